@@ -246,10 +246,7 @@ package final class SnapshotSink: @unchecked Sendable {
     func finish() throws(StoreError) -> Generation {
         if isPrepared { return generation }
         // What cannot be read was sent so: it is the sender's state that is damaged, not this node's.
-        do throws(StoreError) {
-            try generation.renewOlderFigures()
-            try check()
-        } catch {
+        do throws(StoreError) { try check() } catch {
             if case .corrupt = error { throw .badSnapshot("\(error)") }
             throw error
         }

@@ -28,7 +28,7 @@ package struct NodeIdentity: Equatable, Sendable {
     /// Whether log and state have been made for the place. From then on a directory without a log has lost it, and with it what this node has promised.
     package var hasFiles = false
 
-    // magic "KHOIDENT" | format u8 (2; 1 has no starts) | cluster name string16 | name string16 | incarnation u64 | starts u64 | has place u8 (2: and
+    // magic "KHOIDENT" | format u8 (2) | cluster name string16 | name string16 | incarnation u64 | starts u64 | has place u8 (2: and
     // files), then cluster 16, node u32, membership with a length of 4 bytes | CRC-32C of all before u32
 
     private static let magic = Array("KHOIDENT".utf8)
@@ -55,12 +55,11 @@ package struct NodeIdentity: Equatable, Sendable {
     private init(decoding bytes: [UInt8]) throws(DecodingError) {
         self = try bytes.reading { reader throws(DecodingError) in
             guard try reader.copiedBytes(8) == Self.magic else { throw .invalid(at: 0, "not an identity file") }
-            let format = try reader.readUInt8()
-            guard format == 1 || format == 2 else { throw .invalid(at: 8, "a format that this version does not know") }
+            guard try reader.readUInt8() == 2 else { throw .invalid(at: 8, "a format that this version does not know") }
             let clusterName = try reader.readString16()
             let name = try reader.readString16()
             let incarnation = Incarnation(try reader.readUInt64())
-            let starts = format == 1 ? 0 : try reader.readUInt64()
+            let starts = try reader.readUInt64()
             var place: Place?
             let standing = try reader.readUInt8()
             guard standing <= 2 else { throw .invalid(at: reader.position - 1, "neither without a place nor with one") }

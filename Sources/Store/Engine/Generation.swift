@@ -102,8 +102,6 @@ final class Generation: @unchecked Sendable {
         try files.overwrite(dataFile(in: folder), with: checkpoint.pages)
         #endif
         let generation = try Generation(number, folder: folder, cluster: cluster, options: options, files: files, checkpoint: checkpoint)
-        // One that is known to be damaged serves nobody anyway.
-        if generation.damage == nil { try generation.renewOlderFigures() }
         if let suspicion, generation.damage == nil {
             generation.look = Look(why: suspicion.why, found: try suspicion.look(through: generation.environment, generation.databases))
             generation.suspicion = suspicion

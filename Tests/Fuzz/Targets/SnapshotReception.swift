@@ -99,11 +99,7 @@ struct SnapshotReception {
         guard source.header == sent.header else { throw FuzzFinding(what: "\(source.header) is shown, \(sent.header) was sent") }
         let shown = try items(of: store)
         let all = sent.items.flatMap { $0 }
-        // Figures of the older form are made anew; whether they are right is looked at below.
-        func isRenewed(_ sent: SentSnapshot.Item) -> Bool {
-            sent.database == 0 && sent.key.starts(with: DatasetFigures.prefix) && sent.value.count == OlderFigures.bytes
-        }
-        guard shown.count == all.count, zip(shown, all).allSatisfy({ $0 == $1 || $0.key == $1.key && isRenewed($1) }) else { throw FuzzFinding(what: "other entries are shown than were sent") }
+        guard shown.count == all.count, zip(shown, all).allSatisfy({ $0 == $1 }) else { throw FuzzFinding(what: "other entries are shown than were sent") }
         try store.withReadView { view throws(StoreError) in
             guard try view.membership() == sent.header.membership else { throw .badSnapshot("another membership is shown than was sent") }
             for dataset in try view.rescan() ?? [] where dataset.kept != dataset.found { throw .badSnapshot("the figures of \(dataset) are not its records'") }
