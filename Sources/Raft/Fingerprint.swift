@@ -77,10 +77,8 @@ extension RaftCore {
         for peer in progress { peer.add(to: &print, now: now, configuration) }
         // What it says is in the log, or the same for all as long as there is none.
         print.add(membershipIndex)
-        reads.add(to: &print, now: now)
+        reads.add(to: &print)
         print.add(forwarded.count)
-        print.add(vouchersFailed % max(1, membership.voters.count))
-        print.add(max(0, vouchingFrom - now))
         if let handover {
             print.add(handover.target)
             print.add(handover.isAsked)
@@ -115,14 +113,12 @@ extension Progress {
 }
 
 extension ReadQueue {
-    func add(to print: inout Fingerprint, now: Int) {
+    func add(to print: inout Fingerprint) {
         print.add(context)
-        for id in first(now: now) { print.add(id) }
         print.add(waiting.count)
         guard let round else { return }
         print.add(round.index)
         for id in round.acknowledged { print.add(id) }
         print.add(round.reads.count)
-        print.add(round.isNarrow)
     }
 }

@@ -11,7 +11,7 @@ package struct RaftConfiguration: Sendable {
     package var heartbeatTicks: Int
     /// Milliseconds of one tick, for the log's time.
     package var tickMilliseconds: Int
-    /// Seed of the draws: another one in each life of a node, for the numbers of its forwarded reads begin at a draw.
+    /// Seed of the draws: another one in each life of a node, for the numbers of its lease requests begin at a draw.
     package var seed: UInt64
 
     /// Whether the node wants read leases, in a cluster that reads by them: one that answers queries.

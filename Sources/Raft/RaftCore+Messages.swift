@@ -23,7 +23,7 @@ extension RaftCore {
         case let .readRequest(read): readRequested(by: from, read)
         case let .readVouched(read, reader): readVouched(by: from, read, for: reader)
         case let .readReply(read, index): readAnswered(read, index)
-        case let .readRefused(read, refusal): readRefused(by: from, read, refusal)
+        case let .readRefused(read, refusal): readRefused(read, refusal)
         case let .timeoutNow(released): timeoutNow(from, released: released)
         case let .leaseRequest(nonce): leaseRequested(by: from, nonce: nonce)
         case let .leaseGranted(nonce, nanoseconds, index): leaseGranted(by: from, nonce: nonce, nanoseconds: nanoseconds, index: index)

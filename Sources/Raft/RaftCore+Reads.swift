@@ -14,7 +14,8 @@ extension RaftCore {
         } else if forwarded.count >= configuration.waitingReadsMax {
             output.append(.readFailed(read, .busy))
         } else {
-            ask(forwarded.add(read, at: now, deadline: readDeadline))
+            forwarded.append(ReadQueue.Read(origin: id, id: read, deadline: readDeadline))
+            send(.readRequest(read), to: leader)
         }
     }
 
@@ -30,10 +31,6 @@ extension RaftCore {
     /// Begins a round for all reads that wait, if none is under way: whoever comes later waits for the next, since a heartbeat sent
     /// before a read says nothing about it. Not before the first commit of the term: until then the leader's commit index may be
     /// behind what the leader before it has acknowledged.
-    ///
-    /// Where rounds follow one another, one asks only those whose answers ended the one before, the first to come: an answer that nobody waits for costs two processes
-    /// a wake-up each. The next tick asks the others too, should these be silent; and now and then all are asked, so that a voter which has become slow does not stay
-    /// the one that is waited for.
     mutating func beginRound() {
         #if KHO_BUG_READ_BEFORE_COMMIT
         // Bug: a leader answers before it knows what the one before it has committed.
@@ -41,23 +38,10 @@ extension RaftCore {
         #else
         guard role == .leader, hasCommittedInTerm, reads.round == nil, !reads.waiting.isEmpty else { return }
         #endif
-        let first = reads.first(now: now)
         reads.begin(index: commitIndex)
         finishRoundIfConfirmed()
-        guard let round = reads.round else { return }
-        let isNarrow = round.context % Self.roundsToWide != 0 && membership.isQuorum { $0 == id || first.contains($0) }
-        if isNarrow { reads.narrow() }
-        for peer in progress where membership.isVoter(peer.id) && (!isNarrow || first.contains(peer.id)) { sendHeartbeat(to: peer) }
-    }
-
-    /// Each of so many rounds asks every voter, whatever the others do.
-    private static let roundsToWide: UInt64 = 64
-
-    /// Asks everybody who has not answered a round that asked only some.
-    private mutating func widenRound() {
-        guard let round = reads.round, round.isNarrow else { return }
-        reads.widen()
-        for peer in progress where membership.isVoter(peer.id) && !round.acknowledged.contains(peer.id) { sendHeartbeat(to: peer) }
+        guard reads.round != nil else { return }
+        for peer in progress where membership.isVoter(peer.id) { sendHeartbeat(to: peer) }
     }
 
     mutating func acknowledgeReads(_ context: UInt64, by node: NodeID) {
@@ -72,7 +56,7 @@ extension RaftCore {
         #else
         guard let round = reads.round, membership.isQuorum({ $0 == id || round.acknowledged.contains($0) }) else { return }
         #endif
-        _ = reads.finish(now: now)
+        reads.finish()
         for read in round.reads {
             if read.origin == id {
                 output.append(.readReady(read.id, round.index))
@@ -86,25 +70,32 @@ extension RaftCore {
     // MARK: Answers
 
     /// The message's term is this node's, so it comes from the leader that it follows.
-    mutating func readAnswered(_ wire: ReadID, _ index: LogIndex) {
-        if let read = forwarded.finish(wire) { output.append(.readReady(read, index)) }
+    mutating func readAnswered(_ read: ReadID, _ index: LogIndex) {
+        if finishForwarded(read) { output.append(.readReady(read, index)) }
     }
 
-    mutating func readRefused(by node: NodeID, _ wire: ReadID, _ refusal: Refusal) {
-        guard node == leader || leader == .none else { return askLeader([wire]) }
-        if let read = forwarded.finish(wire) { output.append(.readFailed(read, refusal)) }
+    mutating func readRefused(_ read: ReadID, _ refusal: Refusal) {
+        if finishForwarded(read) { output.append(.readFailed(read, refusal)) }
+    }
+
+    /// False if none of this number waits. Answers come nearly in the order of the questions.
+    private mutating func finishForwarded(_ read: ReadID) -> Bool {
+        guard let place = forwarded.firstIndex(where: { $0.id == read }) else { return false }
+        forwarded.remove(at: place)
+        return true
     }
 
     mutating func expireReads() {
         for read in reads.expire(now: now) where read.origin == id { output.append(.readFailed(read.id, .noQuorum)) }
-        widenRound()
         if !reads.waiting.isEmpty { beginRound() }
-        for read in forwarded.expire(now: now) { output.append(.readFailed(read, .noQuorum)) }
-        askLeader(forwarded.overdue(now: now))
+        for read in ReadQueue.expire(&forwarded, now) { output.append(.readFailed(read.id, .noQuorum)) }
+        // What had no answer for two ticks may be lost.
+        for read in forwarded where read.deadline == readDeadline - 2 { send(.readRequest(read.id), to: leader) }
     }
 
     mutating func failForwardedReads() {
-        for read in forwarded.removeAll() { output.append(.readFailed(read, .noQuorum)) }
+        for read in forwarded { output.append(.readFailed(read.id, .noQuorum)) }
+        forwarded = []
     }
 
     /// Leadership is lost: nobody is answered by who no longer leads.

@@ -64,11 +64,8 @@ package struct RaftCore: Sendable {
     /// The tick of the next request.
     var leaseAskAt = 0
     var reads = ReadQueue()
-    var forwarded: ForwardedReads
-    /// Counts up when a voucher's way had no answer: then it is another one's turn.
-    var vouchersFailed = 0
-    /// The tick before which nobody is asked to vouch.
-    var vouchingFrom = 0
+    /// The reads of this node that were sent to the leader, in their order.
+    var forwarded: [ReadQueue.Read] = []
 
     // What the step under way will do, gathered so that it makes one append effect.
     var output: [RaftEffect] = []
@@ -87,9 +84,7 @@ package struct RaftCore: Sendable {
         invariant(restored.base.index <= applied.position.index, "the log begins after what is applied")
         self.configuration = configuration
         draws = Draws(seed: configuration.seed)
-        let nonce = draws.next()
-        forwarded = ForwardedReads(nonce: nonce)
-        leaseNonce = ~nonce
+        leaseNonce = ~draws.next()
         clock = LogClock(tickMilliseconds: configuration.tickMilliseconds, idleMilliseconds: configuration.logTimeIdleMilliseconds)
         log = RaftLog(base: restored.base, time: restored.base == applied.position ? applied.time : .zero)
         for entry in restored.entries { log.append(entry) }

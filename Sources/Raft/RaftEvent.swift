@@ -42,7 +42,7 @@ package struct ProposalID: Identifier {
     package init(rawValue: UInt64) { self.rawValue = rawValue }
 }
 
-/// A number that the driver gives a read that waits.
+/// A number that the driver gives a read that waits. No two lives of a node give the same: an answer to one that is over may still come.
 package struct ReadID: Identifier {
     package let rawValue: UInt64
     package init(rawValue: UInt64) { self.rawValue = rawValue }

@@ -2,23 +2,16 @@ import Core
 
 // A message's bytes: format u8 (1) | kind u8 | from u32 | to u32 | term u64 | body. A position is index u64, term u64.
 //
-//   1 preVote         last position                4 voteReply       granted u8
-//   2 preVoteReply    granted u8                   5 append          previous position, commit u64, count u32, entries
-//   3 vote            last position, transfer u8   6 appendAccepted  match u64
-//   7 appendRejected  previous u64, hint position  8 heartbeat       commit u64, context u64
-//   9 heartbeatReply  context u64                 10 readRequest     read u64
-//  11 readReply       read u64, index u64         12 readRefused     read u64, refusal u8
-//  13 timeoutNow
+//   1 preVote         last position                            2 preVoteReply    granted u8
+//   4 voteReply       granted u8                               5 append          previous position, commit u64, count u32, entries
+//   6 appendAccepted  match u64                                7 appendRejected  previous u64, hint position
+//  10 readRequest     read u64                                11 readReply       read u64, index u64
+//  12 readRefused     read u64, refusal u8                    14 heartbeatReply  context u64, stamp u64, draining u8
+//  15 heartbeat       commit u64, context u64, stamp u64      16 vote            last position, transfer u8, released u64
+//  17 timeoutNow      released u64                            18 leaseRequest    nonce u64
+//  19 leaseGranted    nonce u64, nanoseconds u64, index u64   20 readVouched     read u64, node u32
 //
-// With what only leases and draining need, so that the bytes of the others stay what they are:
-//
-//  14 heartbeatReply  context u64, stamp u64, draining u8
-//  15 heartbeat       commit u64, context u64, stamp u64
-//  16 vote            last position, transfer u8, released u64
-//  17 timeoutNow      released u64
-//  18 leaseRequest    nonce u64                  19 leaseGranted    nonce u64, nanoseconds u64, index u64
-//
-//  20 readVouched     read u64, node u32
+// 0.1.0 sends 3, 8, 9 and 13 for 16, 15, 14 and 17 where the fields from stamp or released on are all 0, and leaves these out.
 //
 // An entry: group u16 | index u64 | term u64 | kind u8 | time i64 | payload with a length of 4 bytes.
 
@@ -53,7 +46,7 @@ extension RaftMessage {
         case let .vote(last, transfer, released):
             out.write(last)
             out.write(transfer)
-            if released > 0 { out.write(released) }
+            out.write(released)
         case let .append(previous, entries, commit):
             out.write(previous)
             out.write(commit.rawValue)
@@ -66,10 +59,9 @@ extension RaftMessage {
         case let .heartbeat(commit, context, stamp):
             out.write(commit.rawValue)
             out.write(context)
-            if stamp > 0 { out.write(stamp) }
+            out.write(stamp)
         case let .heartbeatReply(context, stamp, isDraining):
             out.write(context)
-            guard stamp > 0 || isDraining else { break }
             out.write(stamp)
             out.write(isDraining)
         case let .readRequest(read): out.write(read.rawValue)
@@ -82,7 +74,7 @@ extension RaftMessage {
         case let .readRefused(read, refusal):
             out.write(read.rawValue)
             out.write(refusal.rawValue)
-        case let .timeoutNow(released): if released > 0 { out.write(released) }
+        case let .timeoutNow(released): out.write(released)
         case let .leaseRequest(nonce): out.write(nonce)
         case let .leaseGranted(nonce, nanoseconds, index):
             out.write(nonce)
@@ -95,17 +87,17 @@ extension RaftMessage {
         switch body {
         case .preVote: 1
         case .preVoteReply: 2
-        case let .vote(_, _, released): released > 0 ? 16 : 3
+        case .vote: 16
         case .voteReply: 4
         case .append: 5
         case .appendAccepted: 6
         case .appendRejected: 7
-        case let .heartbeat(_, _, stamp): stamp > 0 ? 15 : 8
-        case let .heartbeatReply(_, stamp, isDraining): stamp > 0 || isDraining ? 14 : 9
+        case .heartbeat: 15
+        case .heartbeatReply: 14
         case .readRequest: 10
         case .readReply: 11
         case .readRefused: 12
-        case let .timeoutNow(released): released > 0 ? 17 : 13
+        case .timeoutNow: 17
         case .leaseRequest: 18
         case .leaseGranted: 19
         case .readVouched: 20
