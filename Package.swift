@@ -283,9 +283,3 @@ for target in package.targets where target.type != .system && !target.isTest && 
 if let wanted = Context.environment["KHO_TESTS"]?.split(separator: ",").map(String.init) {
     package.targets.removeAll { $0.isTest && !wanted.contains($0.name) }
 }
-
-// Bugs on purpose, for Tests/Simulator/bugs: `KHO_BUG=Raft/NAME` in the environment of a build defines `KHO_BUG_NAME` in that room alone, so
-// that little is built again; several stand with commas. Every other build has none.
-for bug in (Context.environment["KHO_BUG"] ?? "").split(separator: ",").map({ $0.split(separator: "/") }) where bug.count == 2 {
-    for target in package.targets where target.name == bug[0] { target.swiftSettings = (target.swiftSettings ?? []) + [.define("KHO_BUG_" + bug[1])] }
-}

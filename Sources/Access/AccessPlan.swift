@@ -175,12 +175,7 @@ package final class AccessPlan: Sendable {
 
     /// Whether the plan still holds at this policy index and this time of the log.
     package func holds(policyIndex: LogIndex, at time: LogTime) -> Bool {
-        #if KHO_BUG_PLAN_OUTLIVES_POLICY
-        // Bug: a plan that was kept holds whatever was revoked since.
-        validUntil.map { time < $0 } ?? true
-        #else
         self.policyIndex == policyIndex && validUntil.map { time < $0 } ?? true
-        #endif
     }
 
     /// Whether there is a field that every record shows, so that its reader knows which keys there are.
@@ -217,12 +212,7 @@ package final class AccessPlan: Sendable {
     /// The fields that a grant's condition sees, of a grant that shows these, where the dataset has those. A condition on a deleted field is UNKNOWN in every record, also where an old value remains: no right hangs on
     /// when a record was last written, nor grows by a deletion.
     private static func conditionFields(_ shown: FieldMask, _ known: FieldMask) -> FieldMask {
-        #if KHO_BUG_CONDITION_AFTER_MASK
-        // Bug: a row condition sees only the fields that its grant shows.
-        shown
-        #else
         known
-        #endif
     }
 
     /// Whether the principal may do such a write, to some record at the least: a whole record needs the right on every field

@@ -24,12 +24,7 @@ package struct MaskedRecord: ~Escapable {
     private var hidesNothing: Bool { plan.hidesNothing }
 
     /// The client's filter, on what is shown: a withheld field is UNKNOWN.
-    #if KHO_BUG_FILTER_SEES_HIDDEN
-    // Bug: a filter sees fields that this record hides.
-    package func fulfils(_ filter: Condition) -> Bool { filter.evaluate(record, shown: plan.visible) == .true }
-    #else
     package func fulfils(_ filter: Condition) -> Bool { filter.evaluate(record, shown: mask) == .true }
-    #endif
 
     /// Appends the record's bytes as the principal may see them, behind so many zeros for what the caller sets before them. `requested`: the fields asked for, nil for all.
     package func write(into out: inout [UInt8], leaving room: Int = 0, requested: FieldMask?) {

@@ -115,13 +115,8 @@ package struct PeerAdmission: Sendable {
         if verdict == .admit, standing.knownLevel < level {
             return .refuse("\(certificateName) knows level \(standing.knownLevel), the cluster is at level \(level); install khod \(level.release ?? Version.current) or later there")
         }
-        #if KHO_BUG_PUT_BACK_ADMITTED
-        // Bug: a directory that was put back to an earlier state is heard as if nothing had been.
-        return verdict
-        #else
         guard verdict == .admit, let objection = met.objection(to: hello) else { return verdict }
         return .refuse(objection)
-        #endif
     }
 
     /// Remembers the start of an admitted node. True if that is news, and is to be kept.

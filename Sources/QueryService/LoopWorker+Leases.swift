@@ -44,12 +44,7 @@ extension LoopWorker {
         _ caller: Caller, _ connection: ClientConnection, _ dataset: DatasetID, _ scope: LeaseScope, _ view: borrowing ReadView
     ) -> Bool {
         let (time, policyIndex) = (view.state.time, view.state.policyIndex)
-        #if KHO_BUG_TERMS_BY_OLD_TIME
-        // Bug: a term that has ended by an entry on its way goes on here.
-        let newest = time
-        #else
         let newest = scope.time ?? time
-        #endif
         if newest == time { return true }
         // Who is nobody here is so by the newest entry too: a change of the catalogue on its way permits nothing.
         guard let principal = caller.principal ?? connection.party(of: caller.handle, view).principal else { return true }

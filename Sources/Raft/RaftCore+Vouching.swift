@@ -14,12 +14,7 @@ extension RaftCore {
     /// The leader's side. Like a round, not before the first commit of the term.
     mutating func readVouched(by voucher: NodeID, _ wire: ReadID, for reader: NodeID) {
         guard membership.contains(reader) else { return }
-        #if KHO_BUG_VOUCHED_BEFORE_COMMIT
-        // Bug: a leader answers a vouched read before it knows what the one before it has committed.
-        let isSettled = true
-        #else
         let isSettled = hasCommittedInTerm
-        #endif
         guard role == .leader, isSettled, membership.isQuorum({ $0 == id || $0 == voucher }) else { return readRequested(by: reader, wire) }
         send(.readReply(wire, commitIndex), to: reader)
     }

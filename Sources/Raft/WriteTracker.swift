@@ -51,10 +51,7 @@ struct WriteTracker: Sendable {
     /// Entries after `index` are taken back: a write of them that completes later must not count for those that take their places.
     mutating func truncate(after index: LogIndex) {
         durableIndex = min(durableIndex, index)
-        #if !KHO_BUG_TRUNCATED_WRITE_COUNTED
-        // Without it: a write under way counts for entries that took the places of those it wrote.
         for i in underWay.indices { underWay[i].last = min(underWay[i].last, index) }
-        #endif
     }
 
     /// A snapshot took the place of the log through `index`; nothing after it is known to be durable.

@@ -248,10 +248,6 @@ final class ApplyLane: LaneWork {
                 guard try judging({ () throws(StoreError) in try digest(before: entry) }) != nil else { return }
             }
             var load = unseen.value.load.adding(entry)
-            #if KHO_BUG_BATCH_SKIPS_ENTRIES
-            // Bug: an entry that finds no room in a transaction is taken for applied.
-            if !load.fits(bounds) { unseen.value.last = entry.index; continue }
-            #endif
             if !load.fits(bounds) {
                 try commit()
                 load = TransactionLoad().adding(entry)

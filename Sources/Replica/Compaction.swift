@@ -14,12 +14,7 @@ enum Compaction {
     ///   - retainedBytes: the weight of the stretch that is kept. While a live follower needs more, up to `keptForFollowers` is.
     ///   - receivers: followers that are sent a snapshot, or were and are not near yet: up to `keptForReceivers` of what comes behind these indexes is kept for them.
     static func index(checkpoint: LogIndex, core: RaftCore, retainedBytes: Int, receivers: [Receiver] = []) -> LogIndex? {
-        #if KHO_BUG_LOG_CUT_TOO_FAR
-        // Bug: entries go that the durable checkpoint does not show.
-        var through = min(core.status.commitIndex, core.index(keeping: retainedBytes))
-        #else
         var through = min(checkpoint, core.index(keeping: retainedBytes))
-        #endif
         for follower in core.followers where follower.isActive {
             if let receiver = receivers.first(where: { $0.node == follower.id }) {
                 through = min(through, max(receiver.from, follower.matchIndex, core.index(keeping: keptForReceivers(retainedBytes))))

@@ -139,12 +139,7 @@ extension ReplicaLoop {
         switch message.body {
         case let .readReply(id, index) where id.lane != nil:
             guard let read = direct.withLock({ $0.finish(id) }) else { return true }
-            #if KHO_BUG_DIRECT_READ_TOO_EARLY
-            // Bug: it passes, however much of the log is applied here.
-            pass(LogIndex(0), askedAt: read.askedAt, [read.completion])
-            #else
             pass(index, askedAt: read.askedAt, [read.completion])
-            #endif
         case let .readRefused(id, _) where id.lane != nil:
             if let read = direct.withLock({ $0.fail(id, at: surroundings.host.now()) }) { ask(read) }
         default: return false

@@ -21,9 +21,6 @@ extension Driver {
     /// The follower is to be sent a snapshot of what is applied by now, or more.
     private func noteReceiver(_ node: NodeID) {
         receivers.removeAll { $0.node == node }
-        #if !KHO_BUG_RECEIVER_FORGOTTEN
-        // Without it: what comes behind a snapshot that is on its way is kept for nobody.
         receivers.append(Compaction.Receiver(node: node, from: surroundings.applyLane.appliedIndex))
-        #endif
     }
 }

@@ -65,10 +65,7 @@ final class Driver {
         options.adjustCore(&configuration)
         core = RaftCore(configuration, restored: restored, at: host.now(), into: &effects)
         host.watch?(core)
-        #if !KHO_BUG_TOUCHED_LOST_AT_START
-        // Without it: entries of an earlier life that are not applied yet touch nothing.
         surroundings.touched?.noteEverything(through: core.status.lastIndex)
-        #endif
         carryOutAll()
         if let what = surroundings.machine.damage { takeOutOfService(what) }
     }
@@ -303,18 +300,12 @@ final class Driver {
         if let snapshot {
             snapshotsInstalled += 1
             if core.needsSnapshot(at: snapshot.position) {
-                #if !KHO_BUG_LOG_NOT_RESET
-                // Without it: the log goes on behind its old entries after a snapshot was installed.
                 surroundings.logLane.post(.reset(snapshot.position))
-                #endif
                 step(.snapshotInstalled(snapshot))
             } else {
                 step(.stateReplaced(snapshot.position))
             }
-            #if !KHO_BUG_DIGEST_OUTLIVES_STATE
-            // Without it: a state is judged by what the one before it was.
             comparison.forgetOwn()
-            #endif
             takeBackIntoService()
         }
         completion?(snapshot != nil)

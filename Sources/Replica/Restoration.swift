@@ -14,12 +14,7 @@ enum Restoration {
         guard base.index <= applied.position.index else { throw .gap(checkpoint: applied.position.index, logBegins: base.index) }
         // A stop between a snapshot's installation and the log's new beginning leaves a log that does not reach the state, or
         // that holds other entries there. The state is committed: the log begins after it (Raft §7).
-        #if KHO_BUG_LOG_KEPT_AFTER_SNAPSHOT
-        // Bug: a log that ends before the snapshot, or has another entry there, goes on as it is.
-        let isReached = base.index <= applied.position.index
-        #else
         let isReached = term(at: applied.position.index, base: base, entries) == applied.position.term
-        #endif
         if !isReached {
             do throws(LogError) { try log.reset(to: applied.position) } catch { throw .log(error) }
             base = applied.position

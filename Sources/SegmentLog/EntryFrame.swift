@@ -37,12 +37,7 @@ struct EntryFrame: Equatable {
         init(_ incarnation: Incarnation, generation: UInt64) {
             var crc = CRC32C()
             crc.update(incarnation.rawValue)
-            #if KHO_BUG_GENERATION_NOT_CHECKED
-            // Bug: the checksums do not know the generation, so an entry of a file's earlier life is sound.
-            _ = generation
-            #else
             crc.update(generation)
-            #endif
             self.crc = crc
         }
 

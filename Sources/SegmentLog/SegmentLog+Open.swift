@@ -50,12 +50,7 @@ extension SegmentLog {
         }
         if isLast, let torn = recovery.tornTail {
             // To the very end: an entry of this generation that stayed would follow a new one of its index.
-            #if KHO_BUG_TORN_TAIL_KEPT
-            // Bug: a torn tail stays on the disk behind what is appended.
-            _ = torn
-            #else
             try file.writeZeros(torn.offset..<header.bytes)
-            #endif
             isChanged = true
         }
         if isChanged { try file.syncData() }

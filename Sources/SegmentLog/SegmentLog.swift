@@ -92,12 +92,7 @@ package final class SegmentLog: @unchecked Sendable {
     package func sync() throws(LogError) {
         try guarding { () throws(LogError) in
             guard isDirty else { return }
-            #if KHO_BUG_SYNC_ERROR_IGNORED
-            // Bug: a sync that failed counts.
-            do { try active.syncData() } catch {}
-            #else
             try active.syncData()
-            #endif
             isDirty = false
             durable = last.index
             // Not synced itself: it reaches the disk in its own time, and then a bad sector among the last entries is not taken for

@@ -37,10 +37,6 @@ struct SegmentScan {
         try scan.readEntries(bytes, header, seed, below: LogIndex(.max), path: path)
         let next = scan.next(header)
         scan.searchBehind(bytes, seed)
-        #if KHO_BUG_CORRUPTION_TAKEN_FOR_TORN
-        // Bug: any bad entry of the last segment is taken for a write that was cut short.
-        scan.proven = LogIndex(0)
-        #endif
         guard scan.proven < next else {
             throw .corrupt(
                 path: path, offset: scan.end, index: next,

@@ -163,12 +163,7 @@ package final class StateStore: Sendable {
     }
 
     private static func oldestSnapshot(_ generation: Generation) -> UInt64 {
-        #if KHO_BUG_FULLNESS_BY_THE_PIN
-        // Bug: of the snapshots that keep pages only the checkpoint's is known.
-        generation.pinnedTransaction
-        #else
         (try? generation.environment.oldestReader()) ?? generation.pinnedTransaction
-        #endif
     }
 
     /// Bytes of pages that can be used again as long as nothing before this transaction is looked at.

@@ -108,12 +108,9 @@ extension Applier {
         else { return .rejected(Rejection(.sessionEnded)) }
         guard write.sequence > 0 else { return .rejected(Rejection(.invalid, text: "sequence numbers begin with 1")) }
         guard write.sequence > session.foot else { return .rejected(Rejection(.sequenceTooOld)) }
-        #if !KHO_BUG_RETRY_APPLIED_TWICE
-        // Without it: a retried write is applied again.
         if write.sequence <= session.highest, let stored = try copied(transaction, databases.sessions, Session.key(write.session, write.sequence)),
             let answer = try Session.answer(stored, to: write.sequence)
         { return answer }
-        #endif
         let outcome = try apply(&transaction)
         // Any number of 64 bits may come: nothing is added to it.
         session.highest = max(session.highest, write.sequence)

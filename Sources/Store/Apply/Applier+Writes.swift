@@ -97,12 +97,9 @@ extension Applier {
         // Who is shown something of every record knows which are there.
         let isAboutKeys = operation.condition == .absent || operation.condition == .present
         let knowsKeys = isAboutKeys && catalogue.level.correctsRights && plan.showsEveryKey
-        #if !KHO_BUG_CONDITION_ON_HIDDEN_RECORD
-        // Without it: who may not read a record learns by a condition whether it is there.
         guard operation.condition == .none || readsAll || mayAddAlone || knowsKeys else {
             return .failure(Refused(.denied))
         }
-        #endif
 
         existing = try stored(dataset.id, operation.key, transaction)
         switch operation.condition {
@@ -182,12 +179,7 @@ extension Applier {
 
     /// The modification time of what the entry writes.
     static func time(of entry: LogEntry) -> LogTime {
-        #if KHO_BUG_OWN_CLOCK_IN_RECORD
-        // Bug: a record gets the replica's own time.
-        LogTime(milliseconds: Int64(MonotonicTime.now().nanoseconds >> 8))
-        #else
         entry.time
-        #endif
     }
 
     /// The first field whose value is no key of its code list, as far as the writer sees the list: a code that is hidden from it is

@@ -81,12 +81,7 @@ final class Applier {
         }
         try writeSessions(&transaction)
         state.policyIndex = catalogue.policyIndex
-        #if KHO_BUG_APPLIED_INDEX_APART
-        // Bug: the applied index that a transaction shows may be that of one before.
-        if state.position.index.rawValue % 2 == 0 { try put(&transaction, databases.meta, AppliedState.key, state.encoded()) }
-        #else
         try put(&transaction, databases.meta, AppliedState.key, state.encoded())
-        #endif
     }
 
     private func apply(_ entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> CommandOutcome? {

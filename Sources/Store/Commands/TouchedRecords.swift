@@ -51,10 +51,6 @@ package final class TouchedRecords: @unchecked Sendable {
             case Command.writeKind: try noteWrite(&reader, at: index)
             // Sessions are shown to nobody.
             case Command.openSessionKind: _ = try reader.readUInt32()
-            #if KHO_BUG_POLICY_TOUCHES_NOTHING
-            // Bug: what was revoked by an entry on its way is shown.
-            case 4: return true
-            #endif
             default: return false
             }
             return reader.isAtEnd
@@ -66,13 +62,8 @@ package final class TouchedRecords: @unchecked Sendable {
     private func noteWrite(_ reader: inout ByteReader, at index: LogIndex) throws(DecodingError) {
         _ = try WriteHeader(from: &reader)
         for _ in 0..<(try reader.readCount16(minimumSize: 10)) {
-            #if KHO_BUG_DELETES_TOUCH_NOTHING
-            // Bug: a record that is removed on its way is answered as if it stayed.
-            let isNoted = try reader.readUInt8() != WriteOperation.Kind.delete.rawValue
-            #else
             _ = try reader.readUInt8()
             let isNoted = true
-            #endif
             let dataset = DatasetID(try reader.readUInt32())
             let length = Int(try reader.readUInt16())
             let key = try reader.readSpan(length)

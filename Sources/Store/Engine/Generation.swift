@@ -97,10 +97,7 @@ final class Generation: @unchecked Sendable {
         // What was found is made durable before it counts.
         try files.syncFolder(folder)
         let suspicion = try Suspicion(of: folder, files)
-        #if !KHO_BUG_META_PAGES_NOT_RESTORED
-        // Without it: the data file is opened as it was found.
         try files.overwrite(dataFile(in: folder), with: checkpoint.pages)
-        #endif
         let generation = try Generation(number, folder: folder, cluster: cluster, options: options, files: files, checkpoint: checkpoint)
         if let suspicion, generation.damage == nil {
             generation.look = Look(why: suspicion.why, found: try suspicion.look(through: generation.environment, generation.databases))
@@ -234,12 +231,7 @@ final class Generation: @unchecked Sendable {
             level: level, cluster: cluster, generation: number, applied: summary.applied, transaction: next.transaction.id, pages: pages)
         try files.replace(folder, "checkpoint", with: checkpoint.encoded)
         // Only now may the pages of the checkpoint before be used again.
-        #if KHO_BUG_PIN_LEFT_OUT
-        // Bug: LMDB may use pages again that the checkpoint needs.
-        pin = nil
-        #else
         pin = next
-        #endif
         checkpointed = summary.applied
         if let suspicion {
             try suspicion.end()
