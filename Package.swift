@@ -257,7 +257,7 @@ let package = Package(
             name: "SimulatorTests", dependencies: ["Simulation", "kho-sim", "Replica", "Store", "Core"], path: "Tests/SimulatorTests", swiftSettings: common),
         .testTarget(
             name: "ReplicaTests",
-            dependencies: ["Replica", "Raft", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Core", "CKhoPlatform"],
+            dependencies: ["Simulation", "Replica", "Raft", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Core", "CKhoPlatform"],
             path: "Tests/ReplicaTests", swiftSettings: common),
         .testTarget(
             name: "RaftTests", dependencies: ["Raft", "Core"], path: "Tests/RaftTests", exclude: ["Transcripts"], swiftSettings: common),

@@ -44,11 +44,8 @@ import Testing
                     return {}
                 }, posted: { _ in }, watch: nil, stand: { standing in stage.standings.withLock { $0.append(standing) } },
                 giveMemoryBack: { stage.givenBack.add(1, ordering: .relaxed) })
-            let checkpoints = CheckpointLane(machine: machine, options: options, host: host, calls: .init(checkpointed: { _ in }, damaged: { _ in false }, failed: { _ in }))
-            lane = ApplyLane(
-                machine: machine, checkpoints: checkpoints, options: options, host: host,
-                calls: .init(
-                    applied: { _ in }, failed: { Issue.record("\($0)") }, canBeRebuilt: { false }, outOfService: { _ in }, damaged: { _ in }, digested: { _ in }))
+            let context = LaneDesk().context(machine, host: host, options: options)
+            lane = ApplyLane(context, checkpoints: CheckpointLane(context))
             lane.start()
             _ = stage.lane.withLock { $0 }?.begin()
         }

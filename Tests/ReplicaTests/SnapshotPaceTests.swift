@@ -9,22 +9,18 @@ import Testing
     /// What a sender said, and the clock that it goes by.
     private final class World: Sendable {
         let clock = Atomic<UInt64>(5_000_000_000)
-        let chunks = Mutex<[(number: UInt32, bytes: Int)]>([])
-        let ended = Mutex<Bool?>(nil)
+        let desk = LaneDesk()
 
         var host: ReplicaHost {
             ReplicaHost(
                 now: { MonotonicTime(nanoseconds: self.clock.load(ordering: .relaxed)) }, wallMilliseconds: { 0 }, draw: { 0 }, run: { _ in {} }, posted: nil, watch: nil)
         }
 
-        func hear(_ message: ReplicaMessage) {
-            guard case let .snapshotChunk(_, chunk) = message else { return }
-            chunks.withLock { $0.append((chunk[4..<8].reduce(0) { $0 << 8 | UInt32($1) }, chunk.count)) }
-        }
+        private var chunks: [[UInt8]] { desk.sent.compactMap { if case let .snapshotChunk(_, chunk) = $0 { chunk } else { nil } } }
 
         func sleep(milliseconds: UInt64) { clock.add(milliseconds * 1_000_000, ordering: .relaxed) }
-        var sent: [UInt32] { chunks.withLock { $0.map(\.number) } }
-        var bytes: Int { chunks.withLock { $0.reduce(0) { $0 + $1.bytes } } }
+        var sent: [UInt32] { chunks.map { $0[4..<8].reduce(0) { $0 << 8 | UInt32($1) } } }
+        var bytes: Int { chunks.reduce(0) { $0 + $1.count } }
     }
 
     /// A sender of some 45 MB, that nobody else runs, at 4 MiB a second. Chunks are of one to two megabytes.
@@ -33,9 +29,10 @@ import Testing
         let leader = try cluster.leader()
         try cluster.makeWorld(at: leader)
         for number in 0..<45 { try cluster.apply(try cluster.put("k\(number)", bytes: 999_000, at: leader), at: leader) }
-        return SnapshotSender(
-            to: NodeID(9), transfer: 1, isWanted: false, bytesPerSecond: 4 << 20, machine: try #require(cluster.stores[leader]), host: world.host,
-            send: { world.hear($0) }, damaged: { Issue.record("\($0)") }, finished: { _, delivered in world.ended.withLock { $0 = delivered } })
+        var options = ReplicaOptions(node: leader)
+        options.snapshotBytesPerSecond = 4 << 20
+        let context = world.desk.context(try #require(cluster.stores[leader]), host: world.host, options: options, listens: true)
+        return SnapshotSender(context, to: NodeID(9), transfer: 1, isWanted: false)
     }
 
     @Test func aWindowGoesAtOnceAndTheRestAtItsRate() throws {
@@ -77,11 +74,11 @@ import Testing
         }
         let again = world.sent.dropFirst(before.count)
         #expect(again.contains(UInt32(first)), "\(world.sent)")
-        #expect(world.ended.withLock { $0 } == nil)
+        #expect(world.desk.delivered == nil)
         for _ in 0..<30 {
             world.sleep(milliseconds: 1_000)
             _ = sender.take([])
         }
-        #expect(world.ended.withLock { $0 } == false)
+        #expect(world.desk.delivered == false)
     }
 }

@@ -9,8 +9,7 @@ import Testing
         let cluster = try ReplicaCluster()
         try cluster.startAll()
         let store = try #require(cluster.stores[try cluster.leader()])
-        let receiver = SnapshotReceiver(
-            machine: store, host: .system, calls: .init(send: { _, _ in }, received: { _, end in end(false) }, failed: { Issue.record("\($0)") }))
+        let receiver = SnapshotReceiver(LaneDesk().context(store, host: .system))
         let chunk = ReplicaMessage.snapshotChunk(transfer: 1, chunk: [UInt8](repeating: 0, count: 1 << 10))
         func hear(_ count: Int) { for _ in 0..<count { receiver.hear(chunk, from: NodeID(2)) } }
         // Its lane has not begun.

@@ -1,8 +1,7 @@
 import Core
 import Raft
-import Synchronization
 
-/// When a replica whose state is damaged asks whom for another state. Owned by the driver.
+/// When a replica whose state is damaged asks whom for another state. Owned by the loop.
 ///
 /// First the leader, then one member after another, with a pause between two that grows: the next one may be sound where the last was not,
 /// and nobody is asked in a tight loop. While a transfer goes on nobody is asked.
@@ -46,45 +45,4 @@ package enum RepairEvent: Equatable, Sendable {
     case rebuilt(LogPosition)
     /// The voters' states differ at this index, and none is that of a majority: nobody can say which is right.
     case disputed(LogIndex)
-}
-
-/// Whether the replica serves, and whether there are others it could be rebuilt from; for every lane.
-final class Standing: Sendable {
-    private let node: NodeID
-    private let now: Mutex<(damage: String?, hasOthers: Bool)>
-    private let damaged: Atomic<Bool>
-
-    init(of node: NodeID, in membership: Membership, damage: String?) {
-        self.node = node
-        damaged = Atomic(damage != nil)
-        now = Mutex((damage, membership.members.contains { $0.id != node }))
-    }
-
-    /// Why the replica is out of service; nil if it serves.
-    var damage: String? {
-        get { now.withLock { $0.damage } }
-        set {
-            now.withLock {
-                $0.damage = newValue
-                damaged.store(newValue != nil, ordering: .sequentiallyConsistent)
-            }
-        }
-    }
-
-    /// Whether it is out of service. Costs a load: for whoever asks often.
-    var isDamaged: Bool { damaged.load(ordering: .acquiring) }
-
-    /// False if the replica is out of service already.
-    func note(newDamage damage: String) -> Bool {
-        now.withLock { now in
-            guard now.damage == nil else { return false }
-            now.damage = damage
-            damaged.store(true, ordering: .sequentiallyConsistent)
-            return true
-        }
-    }
-
-    var hasOthers: Bool { now.withLock { $0.hasOthers } }
-
-    func note(_ membership: Membership) { now.withLock { $0.hasOthers = membership.members.contains { $0.id != node } } }
 }

@@ -11,13 +11,6 @@ final class SnapshotReceiver: LaneWork {
         case ended(NodeID, transfer: UInt64, installed: Bool)
     }
 
-    struct Calls: Sendable {
-        var send: @Sendable (ReplicaMessage, NodeID) -> Void
-        /// The snapshot has come whole and is sound: install it if it is needed, and say whether its position is reached.
-        var received: @Sendable (any IncomingSnapshot, @escaping @Sendable (Bool) -> Void) -> Void
-        var failed: @Sendable (StoreError) -> Void
-    }
-
     private struct Transfer {
         let from: NodeID
         let number: UInt64
@@ -32,21 +25,18 @@ final class SnapshotReceiver: LaneWork {
     }
 
     private let lane: Lane<Item>
-    private let machine: any StateMachine
-    private let calls: Calls
+    private let context: ReplicaContext
+    private var machine: any StateMachine { context.machine }
     private let owned = LaneOwned(Owned())
-    private let host: ReplicaHost
     private let heardNanoseconds = Atomic<UInt64>(0)
     /// Chunks that wait to be written.
     private let waiting = Atomic<Int>(0)
     /// At most: twice what a sender has under way, since it sends it again while the disk stands still. One more is as if it had been lost.
     static let waitingMax = 2 * SnapshotSender.window
 
-    init(machine: any StateMachine, host: ReplicaHost, calls: Calls) {
-        self.machine = machine
-        self.calls = calls
-        self.host = host
-        lane = Lane(.snapshotIn, host: host)
+    init(_ context: ReplicaContext) {
+        self.context = context
+        lane = Lane(.snapshotIn, host: context.host)
     }
 
     func start() { lane.start(self) }
@@ -83,7 +73,7 @@ final class SnapshotReceiver: LaneWork {
                 let transfer = owned.value.current
                 owned.value.current = nil
                 guard case .badSnapshot = error else {
-                    calls.failed(error)
+                    context.fail(.store(error))
                     return .ended
                 }
                 if let transfer { end(transfer.from, transfer.number, installed: false) }
@@ -97,49 +87,49 @@ final class SnapshotReceiver: LaneWork {
     private func end(_ node: NodeID, _ transfer: UInt64, installed: Bool) {
         owned.value.ended = (node, transfer, installed)
         if let current = owned.value.current, current.from == node, current.number == transfer { owned.value.current = nil }
-        calls.send(.snapshotDone(transfer: transfer, installed: installed), node)
+        context.send(.snapshotDone(transfer: transfer, installed: installed), to: node)
     }
 
     private func take(_ message: ReplicaMessage, from node: NodeID) throws(StoreError) {
         switch message {
         case let .snapshotBegin(number, bytes):
             if isEnded(node, number) { return }
-            if let current = current(node, number) { return calls.send(.snapshotAck(transfer: number, next: current.sink.next), node) }
+            if let current = current(node, number) { return context.send(.snapshotAck(transfer: number, next: current.sink.next), to: node) }
             // One that is being installed is waited for; the sender tries again.
             if let current = owned.value.current, current.isInstalling, machine.applied.position.index < current.sink.header.applied.index { return }
             let header: SnapshotHeader
             do throws(DecodingError) { header = try SnapshotHeader(decoding: bytes) } catch {
-                return calls.send(.snapshotDone(transfer: number, installed: false), node)
+                return context.send(.snapshotDone(transfer: number, installed: false), to: node)
             }
             let applied = machine.applied.position.index
             // In the place of a damaged state also one that shows as much.
             guard header.applied.index > applied || header.applied.index == applied && machine.damage != nil else {
-                return calls.send(.snapshotDone(transfer: number, installed: true), node)
+                return context.send(.snapshotDone(transfer: number, installed: true), to: node)
             }
             // The one before goes first: both would lie in the same folder.
             owned.value.current = nil
             owned.value.current = Transfer(from: node, number: number, sink: try machine.beginReceiving(header))
             heard()
-            calls.send(.snapshotAck(transfer: number, next: 0), node)
+            context.send(.snapshotAck(transfer: number, next: 0), to: node)
         case let .snapshotChunk(number, chunk):
             guard let current = current(node, number), !current.isInstalling else { return }
             guard chunk.count >= 8, chunk[4..<8].reduce(UInt32(0), { $0 << 8 | UInt32($1) }) <= current.sink.next else { return }
             try current.sink.write(chunk)
             heard()
-            calls.send(.snapshotAck(transfer: number, next: current.sink.next), node)
+            context.send(.snapshotAck(transfer: number, next: current.sink.next), to: node)
         case let .snapshotEnd(number, chunks):
             if isEnded(node, number) { return }
             guard let transfer = current(node, number), !transfer.isInstalling else { return }
-            guard transfer.sink.next == chunks else { return calls.send(.snapshotAck(transfer: number, next: transfer.sink.next), node) }
+            guard transfer.sink.next == chunks else { return context.send(.snapshotAck(transfer: number, next: transfer.sink.next), to: node) }
             owned.value.current?.isInstalling = true
             let lane = lane
             try transfer.sink.prepare()
-            calls.received(transfer.sink) { installed in lane.post(.ended(node, transfer: number, installed: installed)) }
+            context.report(.snapshotReceived(transfer.sink) { lane.post(.ended(node, transfer: number, installed: $0)) })
         default: break
         }
     }
 
-    private func heard() { heardNanoseconds.store(host.now().nanoseconds, ordering: .relaxed) }
+    private func heard() { heardNanoseconds.store(context.host.now().nanoseconds, ordering: .relaxed) }
 
     private func current(_ node: NodeID, _ number: UInt64) -> Transfer? {
         owned.value.current.flatMap { $0.from == node && $0.number == number ? $0 : nil }
@@ -148,7 +138,7 @@ final class SnapshotReceiver: LaneWork {
     /// Whether this transfer is over; says again how it ended.
     private func isEnded(_ node: NodeID, _ number: UInt64) -> Bool {
         guard let ended = owned.value.ended, ended.from == node, ended.number == number else { return false }
-        calls.send(.snapshotDone(transfer: number, installed: ended.installed), node)
+        context.send(.snapshotDone(transfer: number, installed: ended.installed), to: node)
         return true
     }
 }

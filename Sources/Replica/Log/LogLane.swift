@@ -12,14 +12,6 @@ final class LogLane: LaneWork {
         case reset(LogPosition)
     }
 
-    /// What the lane calls, from its own thread.
-    struct Calls: Sendable {
-        var send: @Sendable (RaftMessage) -> Void
-        var persisted: @Sendable (AppendNumber) -> Void
-        var compacted: @Sendable (LogIndex) -> Void
-        var failed: @Sendable (LogError) -> Void
-    }
-
     /// What is known of the disk.
     struct Figures: Sendable {
         var bytes = 0
@@ -52,14 +44,12 @@ final class LogLane: LaneWork {
     private let lane: Lane<Item>
     private let figures = Mutex(Figures())
     private let log: any DurableLog
-    private let host: ReplicaHost
-    private let calls: Calls
+    private let context: ReplicaContext
 
-    init(log: any DurableLog, host: ReplicaHost, calls: Calls) {
+    init(_ context: ReplicaContext, log: any DurableLog) {
         self.log = log
-        self.host = host
-        self.calls = calls
-        lane = Lane(.log, host: host)
+        self.context = context
+        lane = Lane(.log, host: context.host)
         let (bytes, low) = (log.bytes, log.isLowOnSpace)
         figures.withLock { figures in
             figures.bytes = bytes
@@ -82,7 +72,7 @@ final class LogLane: LaneWork {
     func take(_ items: [Item]) -> LanePause {
         do throws(LogError) { try carryOut(items) } catch {
             // What was not made durable is never confirmed, and nothing is tried again: a retried sync lies.
-            calls.failed(error)
+            context.fail(.log(error))
             return .ended
         }
         return .untilPosted
@@ -100,7 +90,7 @@ final class LogLane: LaneWork {
             case let .compact(index):
                 try release(&waiting)
                 try log.compact(through: index)
-                calls.compacted(index)
+                context.report(.compacted(index))
             case let .reset(position):
                 try release(&waiting)
                 try log.reset(to: position)
@@ -118,15 +108,15 @@ final class LogLane: LaneWork {
     private func release(_ waiting: inout [AppendEffect]) throws(LogError) {
         guard let last = waiting.last else { return }
         if waiting.contains(where: { !$0.entries.isEmpty || $0.hardState != nil }) {
-            let begin = host.now()
+            let begin = context.host.now()
             try log.sync()
-            let end = host.now()
+            let end = context.host.now()
             figures.withLock { $0.add(sync: end.nanoseconds(since: begin), at: end) }
         }
         for append in waiting {
-            for message in append.messages { calls.send(message) }
+            for message in append.messages { context.send(.raft(message), to: message.to) }
         }
-        calls.persisted(last.number)
+        context.report(.persisted(last.number))
         waiting.removeAll(keepingCapacity: true)
     }
 }

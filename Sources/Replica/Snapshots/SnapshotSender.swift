@@ -38,32 +38,19 @@ final class SnapshotSender: LaneWork {
     /// The receiver asked for it, whoever leads.
     let isWanted: Bool
     private let lane: Lane<Item>
-    private let machine: any StateMachine
+    private let context: ReplicaContext
     private let bytesPerSecond: UInt64
-    private let host: ReplicaHost
-    private let send: @Sendable (ReplicaMessage) -> Void
-    private let damaged: @Sendable (String) -> Void
-    private let finished: @Sendable (LogPosition, Bool) -> Void
     private let stream = LaneOwned<Stream?>(nil)
+    private var host: ReplicaHost { context.host }
 
-    /// - Parameters:
-    ///   - damaged: what is to be sent does not fit its checksums. Called before `finished`.
-    ///   - finished: called once after `start`, with the position the snapshot stands for (zero if none could be taken).
-    init(
-        to node: NodeID, transfer: UInt64, isWanted: Bool, bytesPerSecond: Int, machine: any StateMachine, host: ReplicaHost,
-        send: @escaping @Sendable (ReplicaMessage) -> Void, damaged: @escaping @Sendable (String) -> Void,
-        finished: @escaping @Sendable (LogPosition, Bool) -> Void
-    ) {
+    /// Reports `snapshotFinished` once after `start`.
+    init(_ context: ReplicaContext, to node: NodeID, transfer: UInt64, isWanted: Bool) {
+        self.context = context
         self.node = node
         self.transfer = transfer
         self.isWanted = isWanted
-        self.machine = machine
-        self.bytesPerSecond = UInt64(max(1, bytesPerSecond))
-        self.host = host
-        self.send = send
-        self.damaged = damaged
-        self.finished = finished
-        lane = Lane(.snapshotOut, host: host)
+        bytesPerSecond = UInt64(max(1, context.options.snapshotBytesPerSecond))
+        lane = Lane(.snapshotOut, host: context.host)
     }
 
     func start() { lane.start(self) }
@@ -73,7 +60,7 @@ final class SnapshotSender: LaneWork {
 
     func begin() -> LanePause {
         do throws(StoreError) {
-            let source = try machine.beginSending()
+            let source = try context.machine.beginSending()
             let begin = ReplicaMessage.snapshotBegin(transfer: transfer, header: source.header.encoded())
             let now = host.now()
             stream.value = Stream(source: source, begin: begin, heard: now, resendAt: now.adding(milliseconds: Self.resendMilliseconds), paidUntil: now)
@@ -105,6 +92,8 @@ final class SnapshotSender: LaneWork {
         }
         return fill()
     }
+
+    private func send(_ message: ReplicaMessage) { context.send(message, to: node) }
 
     private func postponeResending() { stream.value?.resendAt = host.now().adding(milliseconds: Self.resendMilliseconds) }
 
@@ -162,14 +151,14 @@ final class SnapshotSender: LaneWork {
     private func nanoseconds(for bytes: Int) -> UInt64 { UInt64(bytes) * 1_000_000_000 / bytesPerSecond }
 
     private func finish(_ error: StoreError) -> LanePause {
-        if error.isDamage { damaged("\(error)") }
+        if error.isDamage { context.report(.metDamage("\(error)")) }
         return finish(delivered: false)
     }
 
     private func finish(delivered: Bool) -> LanePause {
         let position = stream.value?.source.header.applied ?? .zero
         stream.value = nil
-        finished(position, delivered)
+        context.report(.snapshotFinished(node, position, delivered: delivered))
         return .ended
     }
 }

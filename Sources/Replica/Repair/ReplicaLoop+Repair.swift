@@ -2,22 +2,22 @@ import Core
 import Raft
 
 /// A damaged state, out of service until another replica's takes its place.
-extension Driver {
+extension ReplicaLoop {
     /// Until it is rebuilt, the state serves nobody, and the node leads only if nobody else can.
     func takeOutOfService(_ what: String) {
-        surroundings.standing.damage = what
+        context.standing.damage = what
         repair.begin()
         step(.drain(true))
-        surroundings.repair(.damaged(what))
+        onRepair(.damaged(what))
     }
 
     func takeBackIntoService() {
-        guard surroundings.machine.damage == nil else { return }
-        surroundings.standing.damage = nil
+        guard machine.damage == nil else { return }
+        context.standing.damage = nil
         guard repair.isUnderWay else { return }
         repair.end()
         step(.drain(isDraining))
-        surroundings.repair(.rebuilt(surroundings.machine.applied.position))
+        onRepair(.rebuilt(machine.applied.position))
     }
 
     func mend(_ now: MonotonicTime) {
@@ -25,8 +25,8 @@ extension Driver {
         // A snapshot that came for another reason may have been installed before the damage was heard of here.
         takeBackIntoService()
         let others = core.membership.members.map(\.id).filter { $0 != options.node }
-        guard let node = repair.whom(now, heardAt: surroundings.heardSnapshotAt(), leader: core.status.leader, others: others) else { return }
-        surroundings.send(.snapshotWanted(atLeast: surroundings.applyLane.appliedIndex), node)
+        guard let node = repair.whom(now, heardAt: receiver.heardAt, leader: core.status.leader, others: others) else { return }
+        context.send(.snapshotWanted(atLeast: applyLane.appliedIndex), to: node)
     }
 
     /// Why the membership is not changed so while the state is damaged: who is to go may have the only good copy of it.
@@ -45,7 +45,7 @@ extension Driver {
         comparison.note(digest)
         let message = ReplicaMessage.stateDigest(scheme: StateDigest.scheme, digest)
         if core.membership.isVoter(options.node) {
-            for member in core.membership.members where member.id != options.node { surroundings.send(message, member.id) }
+            for member in core.membership.members where member.id != options.node { context.send(message, to: member.id) }
         }
         judge()
     }
@@ -60,12 +60,12 @@ extension Driver {
         guard !repair.isUnderWay else { return }
         switch comparison.finding(on: options.node, in: core.membership) {
         case nil: break
-        case let .isWrong(index): _ = surroundings.reportDamage("at log index \(index) it is not what a majority of the voters has")
+        case let .isWrong(index): applyLane.reportDamage("at log index \(index) it is not what a majority of the voters has")
         case let .isDisputed(index):
             let now = host.now()
             guard comparison.toldOfDispute.map({ now >= $0.adding(milliseconds: Self.disputePauseMilliseconds) }) ?? true else { return }
             comparison.toldOfDispute = now
-            surroundings.repair(.disputed(index))
+            onRepair(.disputed(index))
         }
     }
 }

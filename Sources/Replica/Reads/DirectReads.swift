@@ -3,12 +3,12 @@ import Raft
 
 /// The read barriers that threads ask the cluster for by themselves, each over connections of its own to the voters: event loops on which clients wait.
 ///
-/// The usual way (`Replica.readBarrier`) leads over the replica's loop, there and back: two threads are woken, and each waits for a processor. What the cluster does is the same here: a
+/// The usual way (`Replica.readBarrier`) leads over the replica's loop, there and back: two threads are woken, and each waits for a processor. Here a
 /// follower vouches for the read, and the leader answers it (`RaftCore+Vouching`). The answer proves by itself that nothing behind its index was acknowledged before the read was asked, whatever
 /// this node knows of terms and leaders by then; so its core need not hear of it.
 ///
 /// Whatever comes in between leads to the usual way: nobody to ask, nobody reached, a refusal, or no answer for two ticks. After that the usual way is taken for a while. A value without clock or
-/// connections; `ReplicaLoop` has it under a lock.
+/// connections; `ReadBarriers` has it under a lock.
 struct DirectReads {
     struct Read {
         let askedAt: MonotonicTime
@@ -46,7 +46,7 @@ struct DirectReads {
         self.pauseMilliseconds = pauseMilliseconds
     }
 
-    /// What is known of the cluster has changed. A voter asks by the usual way, which is shorter for it, and so does who knows no leader.
+    /// What is known of the cluster has changed. A voter asks by the usual way, and so does who knows no leader.
     mutating func note(_ status: RaftStatus, _ membership: Membership) {
         guard status.leader != .none, status.leader != node, !membership.isVoter(node) else { return route = nil }
         if let route, route.term == status.term, route.leader == status.leader { return }
@@ -116,42 +116,5 @@ extension ReplicaMessage {
         case let .readRequest(read), let .readReply(read, _), let .readRefused(read, _): return read.lane
         default: return nil
         }
-    }
-}
-
-extension ReplicaLoop {
-    /// For a thread that has lanes of its own.
-    func readBarrier(by lane: Int, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
-        let read = DirectReads.Read(askedAt: surroundings.host.now(), completion: completion)
-        guard let request = direct.withLock({ $0.ask(by: lane, read, draw: surroundings.host.draw) }) else { return ask(read) }
-        let message = RaftMessage(from: options.node, to: request.to, term: request.term, body: .readRequest(request.read))
-        guard !surroundings.trySend(.raft(message), request.to) else { return }
-        if let read = direct.withLock({ $0.fail(request.read, at: read.askedAt) }) { ask(read) }
-    }
-
-    /// By the usual way.
-    func ask(_ read: DirectReads.Read) {
-        if !lane.post(.read(read.askedAt, read.completion)) { read.completion(.noQuorum) }
-    }
-
-    /// False if the message is none that answers a read of a thread's own.
-    func hear(_ message: RaftMessage) -> Bool {
-        switch message.body {
-        case let .readReply(id, index) where id.lane != nil:
-            guard let read = direct.withLock({ $0.finish(id) }) else { return true }
-            pass(index, askedAt: read.askedAt, [read.completion])
-        case let .readRefused(id, _) where id.lane != nil:
-            if let read = direct.withLock({ $0.fail(id, at: surroundings.host.now()) }) { ask(read) }
-        default: return false
-        }
-        return true
-    }
-
-    /// Asks anew what had no answer for two ticks; once a tick.
-    func askOverdue() {
-        let now = surroundings.host.now()
-        let patience = 2 * UInt64(options.tickMilliseconds) * 1_000_000
-        guard now.nanoseconds > patience else { return }
-        for read in direct.withLock({ $0.overdue(askedBefore: MonotonicTime(nanoseconds: now.nanoseconds - patience), at: now) }) { ask(read) }
     }
 }

@@ -4,34 +4,20 @@ import Synchronization
 
 /// The checkpoint lane: makes what is applied durable, by bytes or by time, while applying goes on.
 final class CheckpointLane: LaneWork {
-    struct Calls: Sendable {
-        var checkpointed: @Sendable (LogPosition) -> Void
-        /// What it met is damage: whether the state will be taken out of service and rebuilt.
-        var damaged: @Sendable (String) -> Bool
-        var failed: @Sendable (StoreError) -> Void
-    }
-
     enum Item { case due }
 
     private let lane: Lane<Item>
-    private let machine: any StateMachine
-    private let bytesMax: Int
-    private let milliseconds: UInt64
-    private let host: ReplicaHost
-    private let calls: Calls
+    private let context: ReplicaContext
+    private var bytesMax: Int { context.options.checkpointBytes }
     private let dirty = Atomic(0)
     /// Held while a checkpoint is taken, so that a snapshot's installation does not take the files away.
     private let taking = Mutex(())
     /// How many wait until none is taken, or for its last one: then it does not give way to others on the disk.
     private let waiting = Atomic(0)
 
-    init(machine: any StateMachine, options: ReplicaOptions, host: ReplicaHost, calls: Calls) {
-        self.machine = machine
-        bytesMax = options.checkpointBytes
-        milliseconds = UInt64(options.checkpointMilliseconds)
-        self.host = host
-        self.calls = calls
-        lane = Lane(.checkpoint, host: host)
+    init(_ context: ReplicaContext) {
+        self.context = context
+        lane = Lane(.checkpoint, host: context.host)
     }
 
     func start() { lane.start(self) }
@@ -76,21 +62,24 @@ final class CheckpointLane: LaneWork {
     func take(_ items: [Item]) -> LanePause { takeCheckpoint() ? pause : .ended }
     func end() { _ = takeCheckpoint() }
 
-    private var pause: LanePause { .until(host.now().adding(milliseconds: milliseconds)) }
+    private var pause: LanePause { .until(context.host.now().adding(milliseconds: UInt64(context.options.checkpointMilliseconds))) }
 
     /// False if the store failed.
     private func takeCheckpoint() -> Bool {
         // Of a damaged state the older checkpoint is as good.
-        guard dirty.exchange(0, ordering: .relaxed) > 0, machine.damage == nil else { return true }
+        guard dirty.exchange(0, ordering: .relaxed) > 0, context.machine.damage == nil else { return true }
         do throws(StoreError) {
             var position = LogPosition.zero
-            try taken { () throws(StoreError) in position = try machine.checkpoint(haste: { haste }) }
-            calls.checkpointed(position)
+            try taken { () throws(StoreError) in position = try context.machine.checkpoint(haste: { haste }) }
+            context.report(.checkpointed(position))
             return true
         } catch {
             // The log is cut through no checkpoint that was not made.
-            if error.isDamage, calls.damaged("\(error)") { return true }
-            calls.failed(error)
+            if error.isDamage, context.standing.hasOthers {
+                context.report(.metDamage("\(error)"))
+                return true
+            }
+            context.fail(.store(error))
             return false
         }
     }

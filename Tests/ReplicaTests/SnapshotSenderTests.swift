@@ -10,8 +10,7 @@ import Testing
 @Suite struct SnapshotSenderTests {
     /// What the sender sent, how it ended, and the clock.
     private final class Desk: Sendable {
-        let sent = Mutex<[ReplicaMessage]>([])
-        let ended = Mutex<Bool?>(nil)
+        let loop = LaneDesk()
         let milliseconds = Mutex<UInt64>(1)
         let lane = Mutex<(any RunnableLane)?>(nil)
 
@@ -34,9 +33,7 @@ import Testing
     private func begun(
         _ desk: Desk, machine: ModelMachine = ModelMachine(ModelStorage(), cluster: ClusterID(high: 1, low: 1), shelf: SnapshotShelf())
     ) -> SnapshotSender {
-        let sender = SnapshotSender(
-            to: NodeID(2), transfer: 7, isWanted: false, bytesPerSecond: 64 << 20, machine: machine, host: desk.host, send: { message in desk.sent.withLock { $0.append(message) } },
-            damaged: { _ in }, finished: { _, delivered in desk.ended.withLock { $0 = delivered } })
+        let sender = SnapshotSender(desk.loop.context(machine, host: desk.host, listens: true), to: NodeID(2), transfer: 7, isWanted: false)
         sender.start()
         _ = desk.lane.withLock { $0 }?.begin()
         return sender
@@ -47,7 +44,7 @@ import Testing
     @Test func aReceiverThatForgotWhatItHadGetsAnotherTransfer() {
         let desk = Desk()
         let sender = begun(desk)
-        let chunks = desk.sent.withLock { $0.count { if case .snapshotChunk = $0 { true } else { false } } }
+        let chunks = desk.loop.sent.count { if case .snapshotChunk = $0 { true } else { false } }
         #expect(chunks > 1)
         sender.hear(.ack(next: 1))
         desk.work()
@@ -55,7 +52,7 @@ import Testing
         desk.work(after: 1_500)
         sender.hear(.ack(next: 0))
         desk.work()
-        #expect(desk.ended.withLock { $0 } == false)
+        #expect(desk.loop.delivered == false)
     }
 
     /// A transfer whose image stands in the way of the state ends; the leader begins another one later, with a newer image.
@@ -63,12 +60,12 @@ import Testing
         let desk = Desk()
         let machine = ModelMachine(ModelStorage(), cluster: ClusterID(high: 1, low: 1), shelf: SnapshotShelf())
         let sender = begun(desk, machine: machine)
-        let sent = desk.sent.withLock { $0.count }
+        let sent = desk.loop.sent.count
         machine.obstacle = "no room"
         sender.hear(.ack(next: 1))
         desk.work()
-        #expect(desk.ended.withLock { $0 } == false)
-        #expect(desk.sent.withLock { $0.count } == sent)
+        #expect(desk.loop.delivered == false)
+        #expect(desk.loop.sent.count == sent)
     }
 
     /// An acknowledgement that was overtaken by a later one says nothing.
@@ -79,9 +76,9 @@ import Testing
         desk.work()
         sender.hear(.ack(next: 0))
         desk.work()
-        #expect(desk.ended.withLock { $0 } == nil)
+        #expect(desk.loop.delivered == nil)
         sender.hear(.done(installed: true))
         desk.work()
-        #expect(desk.ended.withLock { $0 } == true)
+        #expect(desk.loop.delivered == true)
     }
 }

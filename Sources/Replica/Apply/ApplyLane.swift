@@ -13,23 +13,9 @@ final class ApplyLane: LaneWork {
         /// Somebody waits until readers see this index; false if this replica ends before.
         case whenApplied(LogIndex, @Sendable (Bool) -> Void)
         /// A snapshot has come whole and takes the state's place.
-        case install(any IncomingSnapshot, @Sendable (InstalledSnapshot?) -> Void)
+        case install(any IncomingSnapshot)
         /// The state is damaged: nothing is applied to it any more.
         case damaged(String)
-    }
-
-    /// What the lane calls, from its own thread.
-    struct Calls: Sendable {
-        var applied: @Sendable (LogIndex) -> Void
-        var failed: @Sendable (StoreError) -> Void
-        /// Whether there is another replica whose state can take the place of this one's.
-        var canBeRebuilt: @Sendable () -> Bool
-        /// The state is damaged; nobody is to be served from it from now on.
-        var outOfService: @Sendable (String) -> Void
-        /// That is noted durably; what is to be applied is dropped until a snapshot is installed.
-        var damaged: @Sendable (String) -> Void
-        /// The log's time passes a mark: what the state is before the entry that does.
-        var digested: @Sendable (StateDigest) -> Void
     }
 
     /// Nanoseconds between two looks at the deadlines of those who wait.
@@ -50,11 +36,11 @@ final class ApplyLane: LaneWork {
     private static let memoryBytes = 64 << 20, memoryNanoseconds: UInt64 = 10_000_000_000
 
     private let lane: Lane<Item>
-    private let machine: any StateMachine
+    private let context: ReplicaContext
     private let checkpoints: CheckpointLane
-    private let options: ReplicaOptions
-    private let host: ReplicaHost
-    private let calls: Calls
+    private var machine: any StateMachine { context.machine }
+    private var options: ReplicaOptions { context.options }
+    private var host: ReplicaHost { context.host }
     private let index: Atomic<UInt64>
     private let waiters: LaneOwned<ApplyWaiters>
     private let waiting = Atomic(0)
@@ -92,14 +78,12 @@ final class ApplyLane: LaneWork {
         var isEmpty: Bool { load.entries == 0 }
     }
 
-    init(machine: any StateMachine, checkpoints: CheckpointLane, options: ReplicaOptions, host: ReplicaHost, calls: Calls) {
-        self.machine = machine
+    init(_ context: ReplicaContext, checkpoints: CheckpointLane) {
+        self.context = context
         self.checkpoints = checkpoints
-        self.options = options
-        self.host = host
-        self.calls = calls
-        lane = Lane(.apply, host: host)
-        waiters = LaneOwned(Self.waiters(options))
+        let machine = context.machine
+        lane = Lane(.apply, host: context.host)
+        waiters = LaneOwned(Self.waiters(context.options))
         isDamaged = LaneOwned(machine.damage != nil)
         unseen = LaneOwned(Unseen(after: machine.applied))
         index = Atomic(machine.applied.position.index.rawValue)
@@ -113,6 +97,14 @@ final class ApplyLane: LaneWork {
 
     /// Somebody waits to see all that is committed now, whether it is applied already or not. From any thread.
     func noteInterest() { lookedFor.store(host.now().nanoseconds, ordering: .relaxed) }
+
+    /// Takes the state out of service, from any thread. False, and nothing changes, if no other replica can rebuild it.
+    @discardableResult
+    func reportDamage(_ what: String) -> Bool {
+        guard context.standing.hasOthers else { return false }
+        if context.standing.note(newDamage: what) { post(.damaged(what)) }
+        return true
+    }
 
     func start() { lane.start(self) }
 
@@ -134,7 +126,7 @@ final class ApplyLane: LaneWork {
         endImports()
         do throws(StoreError) { try carryOut(items) } catch {
             end()
-            calls.failed(error)
+            context.fail(.store(error))
             return .ended
         }
         waiters.value.expire(host.now())
@@ -143,7 +135,7 @@ final class ApplyLane: LaneWork {
     }
 
     func end() {
-        do throws(StoreError) { try commit() } catch { calls.failed(error) }
+        do throws(StoreError) { try commit() } catch { context.fail(.store(error)) }
         waiters.value.giveUp()
     }
 
@@ -163,7 +155,7 @@ final class ApplyLane: LaneWork {
         case .apply, .damaged: break
         case let .expect(_, _, completion): completion(.unknown)
         case let .whenApplied(_, completion): completion(false)
-        case let .install(_, completion): completion(nil)
+        case .install: context.report(.snapshotInstalled(nil))
         }
     }
 
@@ -178,9 +170,9 @@ final class ApplyLane: LaneWork {
                     try hold(entries)
                 case let .expect(position, deadline, completion): waiters.value.expect(position, deadline, completion)
                 case let .whenApplied(index, completion): waiters.value.when(index, completion)
-                case let .install(snapshot, completion):
+                case let .install(snapshot):
                     try commit()
-                    completion(try install(snapshot))
+                    context.report(.snapshotInstalled(try install(snapshot)))
                 case let .damaged(what):
                     try commit()
                     try takeOutOfService(what)
@@ -304,14 +296,14 @@ final class ApplyLane: LaneWork {
         index.store(last.rawValue, ordering: .releasing)
         checkpoints.applied(bytes: max(bytes, machine.writtenBytes - written))
         waiters.value.passed(last)
-        calls.applied(last)
+        context.report(.applied(last))
     }
 
     /// What the state says; nil if it has turned out to be damaged, and others can send theirs. After an error it has nothing left that readers do not see.
     private func judging<T>(_ body: () throws(StoreError) -> T) throws(StoreError) -> T? {
         do throws(StoreError) { return try body() } catch {
             unseen.value = Unseen(after: machine.applied)
-            guard error.isDamage, calls.canBeRebuilt() else { throw error }
+            guard error.isDamage, context.standing.hasOthers else { throw error }
             try takeOutOfService("\(error)")
             return nil
         }
@@ -327,8 +319,8 @@ final class ApplyLane: LaneWork {
     private func digest(before entry: LogEntry) throws(StoreError) {
         let applied = machine.applied
         // Who is alone serves what can be read: nobody could tell it anything.
-        guard applied.position.index > LogIndex(0), mark(entry.time) != mark(applied.time), calls.canBeRebuilt() else { return }
-        do throws(StoreError) { calls.digested(StateDigest(index: applied.position.index, value: try machine.digest())) } catch {
+        guard applied.position.index > LogIndex(0), mark(entry.time) != mark(applied.time), context.standing.hasOthers else { return }
+        do throws(StoreError) { context.report(.digested(StateDigest(index: applied.position.index, value: try machine.digest()))) } catch {
             // What is no damage will be met again by whoever needs it.
             if error.isDamage { throw error }
         }
@@ -338,10 +330,10 @@ final class ApplyLane: LaneWork {
     private func takeOutOfService(_ what: String) throws(StoreError) {
         guard !isDamaged.value else { return }
         isDamaged.value = true
-        calls.outOfService(what)
+        context.standing.damage = what
         waiters.value.giveUp()
         try machine.markDamaged(what)
-        calls.damaged(what)
+        context.report(.damaged(what))
     }
 
     /// What the state shows now; nil if it is newer than the snapshot already.

@@ -12,7 +12,7 @@ struct StateDigest: Equatable, Sendable {
     let value: Digest
 }
 
-/// Holds a node's state against those of the voters, which all are the same at the same index. Owned by the driver.
+/// Holds a node's state against those of the voters, which all are the same at the same index. Owned by the loop.
 ///
 /// A state can be wrong though each of its records fits its checksum: an entry was applied otherwise than elsewhere. So each node takes the digest of its
 /// state whenever the log's time passes a mark (`ReplicaOptions.comparisonMilliseconds`), which is at the same index everywhere, and the voters tell

@@ -1,0 +1,50 @@
+import Core
+import Synchronization
+
+/// What the loop and the lanes of one replica share, and their three ways out: an event to the loop, a message to a
+/// peer, and a failure to the node. For any thread.
+final class ReplicaContext: Sendable {
+    let options: ReplicaOptions
+    let host: ReplicaHost
+    let machine: any StateMachine
+    let transport: any ReplicaTransport
+    let standing: Standing
+    /// The loop's mailbox.
+    let inbox: Lane<ReplicaEvent>
+    private let failed: @Sendable (ReplicaFailure) -> Void
+    private let hasFailed = Atomic(false)
+
+    init(
+        options: ReplicaOptions, host: ReplicaHost, machine: any StateMachine, transport: any ReplicaTransport,
+        membership: Membership, failed: @escaping @Sendable (ReplicaFailure) -> Void
+    ) {
+        self.options = options
+        self.host = host
+        self.machine = machine
+        self.transport = transport
+        self.failed = failed
+        standing = Standing(of: options.node, in: membership, damage: machine.damage)
+        inbox = Lane(.loop, host: host)
+    }
+
+    /// Leaves an event for the loop, or refuses it if the loop has ended.
+    func report(_ event: ReplicaEvent) {
+        if !inbox.post(event) { event.refuse() }
+    }
+
+    /// Sends a message, which may be lost.
+    func send(_ message: ReplicaMessage, to node: NodeID) { _ = trySend(message, to: node) }
+
+    /// Sends a message; false if it surely is not on its way.
+    func trySend(_ message: ReplicaMessage, to node: NodeID) -> Bool {
+        let bytes = message.encoded()
+        // A read whose own connection is down takes the usual one.
+        if let lane = message.readLane, transport.send(bytes, to: node, reads: lane) { return true }
+        return transport.send(bytes, to: node, bulk: message.isBulk)
+    }
+
+    /// Tells the node of the first failure of a disk. It is no event, since lanes still write when the loop has ended.
+    func fail(_ failure: ReplicaFailure) {
+        if !hasFailed.exchange(true, ordering: .acquiringAndReleasing) { failed(failure) }
+    }
+}

@@ -1,0 +1,55 @@
+import Core
+import Raft
+import Synchronization
+
+/// What any thread may know of a replica: its part in the cluster as of the loop's last step, and whether it serves.
+final class Standing: Sendable {
+    private let node: NodeID
+    private let now: Mutex<(status: RaftStatus, membership: Membership, damage: String?)>
+    private let damaged: Atomic<Bool>
+
+    init(of node: NodeID, in membership: Membership, damage: String?) {
+        self.node = node
+        damaged = Atomic(damage != nil)
+        let status = RaftStatus(
+            id: node, role: .follower, term: Term(0), leader: .none, commitIndex: LogIndex(0), lastIndex: LogIndex(0))
+        now = Mutex((status, membership, damage))
+    }
+
+    var status: RaftStatus {
+        get { now.withLock { $0.status } }
+        set { now.withLock { $0.status = newValue } }
+    }
+
+    var membership: Membership {
+        get { now.withLock { $0.membership } }
+        set { now.withLock { $0.membership = newValue } }
+    }
+
+    /// Whether there is another replica whose state can take the place of this one's.
+    var hasOthers: Bool { membership.members.contains { $0.id != node } }
+
+    /// Why the replica is out of service; nil if it serves.
+    var damage: String? {
+        get { now.withLock { $0.damage } }
+        set {
+            now.withLock {
+                $0.damage = newValue
+                damaged.store(newValue != nil, ordering: .sequentiallyConsistent)
+            }
+        }
+    }
+
+    /// Whether it is out of service. Costs a load: for whoever asks often.
+    var isDamaged: Bool { damaged.load(ordering: .acquiring) }
+
+    /// False if the replica is out of service already.
+    func note(newDamage damage: String) -> Bool {
+        now.withLock { now in
+            guard now.damage == nil else { return false }
+            now.damage = damage
+            damaged.store(true, ordering: .sequentiallyConsistent)
+            return true
+        }
+    }
+}

@@ -1,0 +1,60 @@
+import Core
+import Raft
+import Store
+
+/// All that reaches the replica's loop: what callers ask, what peers say, and what lanes report.
+enum ReplicaEvent: Sendable {
+    // MARK: From callers
+
+    case propose([UInt8], @Sendable (ProposalResult) -> Void)
+    case proposeMembership(Membership, @Sendable (ProposalResult) -> Void)
+    case transferLeadership(NodeID?, @Sendable (TransferResult) -> Void)
+    case drain(Bool)
+    /// A read barrier, and when it was asked for.
+    case read(MonotonicTime, @Sendable (ReadBarrier) -> Void)
+    case inspect(@Sendable (ReplicaStatus) -> Void)
+
+    // MARK: From peers
+
+    case message(ReplicaMessage, from: NodeID)
+    case disconnected(NodeID)
+
+    // MARK: From lanes
+
+    case persisted(AppendNumber)
+    case compacted(LogIndex)
+    /// Readers see the log through this index.
+    case applied(LogIndex)
+    /// What the state is at a mark of the log's time.
+    case digested(StateDigest)
+    case checkpointed(LogPosition)
+    /// A checkpoint, or a snapshot that is sent, has met damage in the state.
+    case metDamage(String)
+    /// The apply lane has marked the state as damaged, and applies nothing until a snapshot is installed.
+    case damaged(String)
+    /// A snapshot has come whole and checked; the completion says whether its position is reached.
+    case snapshotReceived(any IncomingSnapshot, @Sendable (Bool) -> Void)
+    /// The state is that of the snapshot now; nil if it was not needed or could not be.
+    case snapshotInstalled(InstalledSnapshot?)
+    /// A transfer to this node has ended. The position is zero if no snapshot could be taken.
+    case snapshotFinished(NodeID, LogPosition, delivered: Bool)
+
+    /// Whether it means nothing any more once another state has taken this one's place.
+    var isOfTheState: Bool {
+        switch self {
+        case .metDamage, .digested: true
+        default: false
+        }
+    }
+
+    /// Answers who waits for an event that the loop will never take.
+    func refuse() {
+        switch self {
+        case let .propose(_, completion), let .proposeMembership(_, completion): completion(.refused(.notLeader))
+        case let .transferLeadership(_, completion): completion(.refused(.notLeader))
+        case let .read(_, completion): completion(.noQuorum)
+        case let .snapshotReceived(_, completion): completion(false)
+        default: break
+        }
+    }
+}

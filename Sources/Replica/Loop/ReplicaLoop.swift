@@ -1,0 +1,258 @@
+import Core
+import Raft
+import Store
+
+/// The replica's loop: owns the consensus core, steps it with events, and hands its effects to lanes and peers. It
+/// never blocks.
+///
+/// `@unchecked Sendable` because only the batches of its lane use it, of which one runs at a time.
+final class ReplicaLoop: LaneWork, @unchecked Sendable {
+    let context: ReplicaContext
+    let logLane: LogLane
+    let applyLane: ApplyLane
+    let receiver: SnapshotReceiver
+    let barriers: ReadBarriers
+    let onRepair: @Sendable (RepairEvent) -> Void
+    private let onAlarm: @Sendable (RaftAlarm) -> Void
+    var options: ReplicaOptions { context.options }
+    var host: ReplicaHost { context.host }
+    var machine: any StateMachine { context.machine }
+
+    private(set) var core: RaftCore
+    private var effects: [RaftEffect] = []
+    private var nextTick = MonotonicTime(nanoseconds: 0)
+    private var nextNumber: UInt64
+    private var clockAlarm = ClockAlarm()
+    private(set) var isDraining = false
+
+    // Proposals.
+    var proposals: ProposalBatches
+    var askers: [ProposalID: Asker] = [:]
+    var forwarded: [UInt64: Forwarded] = [:]
+    var scarceSessions = ScarceSessions()
+
+    // Reads.
+    var reads: [ReadID: Round] = [:]
+    /// Those that came with the events at hand.
+    var arriving: Round?
+    var lastRound = MonotonicTime(nanoseconds: 0)
+
+    // Snapshots.
+    var senders: [SnapshotSender] = []
+    var receivers: [Compaction.Receiver] = []
+    /// Who waits for a snapshot that is being installed. Until then the core hears nothing, and events are put off.
+    var installing: (@Sendable (Bool) -> Void)?
+    private var putOff: [ReplicaEvent] = []
+    var snapshotsInstalled: UInt64 = 0
+
+    // Repair.
+    var repair: Repair
+    var comparison = StateComparison()
+
+    init(
+        _ context: ReplicaContext, restored: RestoredState, logLane: LogLane, applyLane: ApplyLane,
+        receiver: SnapshotReceiver, barriers: ReadBarriers, onAlarm: @escaping @Sendable (RaftAlarm) -> Void,
+        onRepair: @escaping @Sendable (RepairEvent) -> Void
+    ) {
+        self.context = context
+        self.logLane = logLane
+        self.applyLane = applyLane
+        self.receiver = receiver
+        self.barriers = barriers
+        self.onAlarm = onAlarm
+        self.onRepair = onRepair
+        let (options, host) = (context.options, context.host)
+        repair = Repair(pauseMilliseconds: options.repairMilliseconds)
+        proposals = ProposalBatches(pauseMicroseconds: options.batchPauseMicroseconds, siblings: options.batchSiblings)
+        // Numbers of another life of this node must not be taken for numbers of this one.
+        nextNumber = host.draw() >> 1
+        var configuration = RaftConfiguration(
+            id: options.node, electionTicks: options.electionTicks, heartbeatTicks: options.heartbeatTicks,
+            tickMilliseconds: options.tickMilliseconds, seed: host.draw())
+        configuration.waitingReadsMax = 1_000_000
+        (configuration.wantsLease, configuration.incarnation) = (options.wantsLease, options.incarnation)
+        options.adjustCore(&configuration)
+        core = RaftCore(configuration, restored: restored, at: host.now(), into: &effects)
+        context.standing.status = core.status
+    }
+
+    /// A number that no proposal, read or transfer of this node has had.
+    func number() -> UInt64 {
+        nextNumber += 1
+        return nextNumber
+    }
+
+    // MARK: The lane's work
+
+    func begin() -> LanePause {
+        host.watch?(core)
+        // Nothing is known of what the entries of an earlier life are about.
+        barriers.touched?.noteEverything(through: core.status.lastIndex)
+        carryOutAll()
+        if let what = machine.damage { takeOutOfService(what) }
+        nextTick = host.now().adding(milliseconds: UInt64(options.tickMilliseconds))
+        return .until(nextTick)
+    }
+
+    func take(_ events: [ReplicaEvent]) -> LanePause {
+        for event in events { hear(event) }
+        flushProposals()
+        flushReads()
+        let now = host.now()
+        if now >= nextTick {
+            if installing == nil { tick() }
+            barriers.askOverdue()
+            // After a pause of the process there is one tick, not all that were missed: others must be heard first.
+            nextTick = max(nextTick.adding(milliseconds: UInt64(options.tickMilliseconds)), now)
+        }
+        guard installing == nil, let due = proposals.due else { return .until(nextTick) }
+        return .until(min(due, nextTick))
+    }
+
+    func end() {
+        for sender in senders { sender.hear(.cancel) }
+        installing?(false)
+        for event in putOff { event.refuse() }
+        giveUpForwarded { _ in true }
+        for id in reads.keys.sorted() { fail(id) }
+        for id in askers.keys.sorted() { refuse(id, .notLeader) }
+        for read in barriers.close() { read.completion(.noQuorum) }
+        forget()
+    }
+
+    func forget() {
+        (askers, forwarded, reads, senders, putOff) = ([:], [:], [:], [], [])
+        installing = nil
+        _ = barriers.close()
+    }
+
+    // MARK: Events
+
+    private func tick() {
+        step(.tick(wallMilliseconds: host.wallMilliseconds()))
+        let now = host.now()
+        giveUpForwarded { $0.deadline < now }
+        keepFresh(now)
+        mend(now)
+    }
+
+    /// Takes an event, or puts it off while a snapshot is being installed.
+    private func hear(_ event: ReplicaEvent) {
+        guard installing != nil else { return take(event) }
+        guard case let .snapshotInstalled(snapshot) = event else { return putOff.append(event) }
+        installed(snapshot)
+        var waiting: [ReplicaEvent] = []
+        swap(&waiting, &putOff)
+        for event in waiting where snapshot == nil || !event.isOfTheState { hear(event) }
+    }
+
+    private func take(_ event: ReplicaEvent) {
+        switch event {
+        case let .propose(payload, completion): propose(payload, completion)
+        case let .proposeMembership(membership, completion): propose(membership, completion)
+        case let .transferLeadership(node, completion): transferLeadership(to: node, completion)
+        case let .drain(draining):
+            flushProposals(always: true)
+            isDraining = draining
+            step(.drain(draining || repair.isUnderWay))
+        case let .read(askedAt, completion): queueRead(askedAt, completion)
+        case let .inspect(completion): completion(status)
+        case let .message(message, node): take(message, from: node)
+        case let .persisted(number): step(.persisted(number))
+        case let .applied(index): step(.applied(index))
+        case let .checkpointed(position): compact(behind: position.index)
+        case let .metDamage(what): applyLane.reportDamage(what)
+        case let .compacted(index): step(.compacted(through: index))
+        case let .snapshotReceived(snapshot, completion): install(snapshot, completion)
+        case .snapshotInstalled: break
+        case let .damaged(what): takeOutOfService(what)
+        case let .digested(digest): compare(own: digest)
+        case let .snapshotFinished(node, position, delivered):
+            senders.removeAll { $0.node == node }
+            step(.snapshotFinished(to: node, through: position, delivered: delivered))
+        case let .disconnected(node):
+            step(.unreachable(node))
+            giveUpForwarded { $0.leader == node }
+        }
+    }
+
+    private func take(_ message: ReplicaMessage, from node: NodeID) {
+        switch message {
+        case let .raft(raft): if !isTooMuch(raft) { step(.message(raft)) }
+        case let .forward(id, payload): propose(payload, forwardedBy: node, as: id)
+        case let .forwardAccepted(id, position):
+            if let one = forwarded.removeValue(forKey: id) { expect(position, one.completion) }
+        case let .forwardRefused(id, refusal): forwarded.removeValue(forKey: id)?.completion(.refused(refusal))
+        case let .snapshotAck(transfer, next): sender(of: transfer, to: node)?.hear(.ack(next: next))
+        case let .snapshotDone(transfer, installed): sender(of: transfer, to: node)?.hear(.done(installed: installed))
+        case let .snapshotWanted(index): sendWantedSnapshot(to: node, atLeast: index)
+        case let .stateDigest(scheme, digest): compare(digest, scheme: scheme, from: node)
+        case .snapshotBegin, .snapshotChunk, .snapshotEnd: break
+        }
+    }
+
+    private var status: ReplicaStatus {
+        let disk = logLane.figuresNow
+        let readers = reads.values.reduce(0) { $0 + $1.completions.count }
+        return ReplicaStatus(
+            raft: core.status, membership: core.membership, followers: core.followers, logBase: core.base,
+            applied: machine.applied, checkpointed: machine.checkpointed, logBytes: disk.bytes,
+            dataBytes: machine.usedBytes, syncMicroseconds99: disk.syncMicroseconds99, syncs: disk.times,
+            isDiskSlow: disk.recent.areSlow(at: host.now()),
+            isLowOnSpace: disk.isLowOnSpace || machine.fullness != .roomy,
+            stalenessMilliseconds: barriers.stalenessMilliseconds, isClockAlarmed: clockAlarm.isOn(at: host.now()),
+            waiting: askers.count + forwarded.count + readers + senders.count + applyLane.waitingCount,
+            isDraining: isDraining, snapshotsInstalled: snapshotsInstalled, damage: context.standing.damage)
+    }
+
+    // MARK: Effects
+
+    func step(_ event: RaftEvent) {
+        core.step(event, at: host.now(), into: &effects)
+        host.watch?(core)
+        carryOutAll()
+    }
+
+    private func carryOutAll() {
+        guard !effects.isEmpty else { return }
+        var now: [RaftEffect] = []
+        swap(&now, &effects)
+        noteTouched(now)
+        for effect in now { carryOut(effect) }
+        now.removeAll(keepingCapacity: true)
+        if effects.isEmpty { swap(&now, &effects) }
+    }
+
+    /// Before anything of the step is carried out: a lease among its effects says that these entries are received.
+    private func noteTouched(_ effects: [RaftEffect]) {
+        guard let touched = barriers.touched else { return }
+        for case let .append(append) in effects where !append.entries.isEmpty { touched.note(append.entries) }
+    }
+
+    private func carryOut(_ effect: RaftEffect) {
+        switch effect {
+        case let .append(append): logLane.post(.append(append))
+        case let .send(message): context.send(.raft(message), to: message.to)
+        case let .apply(entries): applyLane.post(.apply(entries))
+        case let .accepted(id, position): answer(id, position)
+        case let .refused(id, refusal): refuse(id, refusal)
+        case let .handedOver(id, node): if case let .transfer(completion)? = askers.removeValue(forKey: id) { completion(.leads(node)) }
+        case let .leaseChanged(lease): barriers.lease = lease
+        case let .readReady(id, index): passed(id, index)
+        case let .readFailed(id, _): fail(id)
+        case let .sendSnapshot(node): sendSnapshot(to: node)
+        case let .membershipChanged(membership):
+            context.standing.membership = membership
+            barriers.reroute(hasOtherMembers: true)
+            context.transport.membershipChanged(membership, at: core.membershipIndex)
+        case let .statusChanged(status):
+            context.standing.status = status
+            barriers.reroute(hasOtherMembers: false)
+            // The next leader sends its own: two transfers to one node would take each other's place again and again.
+            if status.role != .leader { for sender in senders where !sender.isWanted { sender.hear(.cancel) } }
+        case let .alarm(alarm):
+            clockAlarm.raise(at: host.now())
+            onAlarm(alarm)
+        }
+    }
+}

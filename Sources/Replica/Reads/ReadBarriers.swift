@@ -1,0 +1,105 @@
+import Core
+import Raft
+import Store
+import Synchronization
+
+/// What threads that answer reads use without the loop: the lease, direct ReadIndex, and the wait until the state shows
+/// a confirmed index.
+final class ReadBarriers: Sendable {
+    /// What the entries that this node has received are about; nil unless it wants leases.
+    let touched: TouchedRecords?
+    private let context: ReplicaContext
+    private let applyLane: ApplyLane
+    private let direct: Mutex<DirectReads>
+    private let newestLease = Mutex(ReadLease.none)
+    /// 0 for never.
+    private let freshNanoseconds = Atomic<UInt64>(0)
+    /// So many ticks reads go by rounds after a direct one had no answer.
+    private static let directRestTicks = 20
+
+    init(_ context: ReplicaContext, applyLane: ApplyLane) {
+        self.context = context
+        self.applyLane = applyLane
+        let options = context.options
+        touched = options.wantsLease ? TouchedRecords() : nil
+        direct = Mutex(DirectReads(node: options.node, pauseMilliseconds: UInt64(Self.directRestTicks * options.tickMilliseconds)))
+    }
+
+    /// The newest read lease; none while the state is damaged. The loop sets it.
+    var lease: ReadLease {
+        get { context.standing.isDamaged ? .none : newestLease.withLock { $0 } }
+        set { newestLease.withLock { $0 = newValue } }
+    }
+
+    /// The last moment at which the state here was known to be current. Of a damaged one nothing is known.
+    var freshAt: MonotonicTime? {
+        let nanoseconds = freshNanoseconds.load(ordering: .acquiring)
+        return nanoseconds > 0 && !context.standing.isDamaged ? MonotonicTime(nanoseconds: nanoseconds) : nil
+    }
+
+    var stalenessMilliseconds: UInt64? { freshAt.map { context.host.now().nanoseconds(since: $0) / 1_000_000 } }
+
+    /// Reads that were asked at this moment pass when the state here shows all entries up to `index`.
+    func pass(_ index: LogIndex, askedAt: MonotonicTime, _ completions: [@Sendable (ReadBarrier) -> Void]) {
+        if !completions.isEmpty { applyLane.noteInterest() }
+        let standing = context.standing
+        let finish: @Sendable (Bool) -> Void = { [self] isApplied in
+            let isHere = isApplied && !standing.isDamaged
+            if isHere { freshNanoseconds.max(askedAt.nanoseconds, ordering: .releasing) }
+            for completion in completions { completion(isHere ? .passed : .noQuorum) }
+        }
+        if applyLane.appliedIndex >= index { finish(true) } else { applyLane.post(.whenApplied(index, finish)) }
+    }
+
+    // MARK: Direct ReadIndex
+
+    /// Chooses whom to ask, after the core's status or the membership has changed.
+    func reroute(hasOtherMembers: Bool) {
+        let (status, membership) = (context.standing.status, context.standing.membership)
+        direct.withLock { direct in
+            if hasOtherMembers { direct.forgetRoute() }
+            direct.note(status, membership)
+        }
+    }
+
+    /// Asks nobody any more, and gives the reads that still wait.
+    func close() -> [DirectReads.Read] {
+        direct.withLock { direct in
+            direct.forgetRoute()
+            return direct.removeAll()
+        }
+    }
+
+    /// For a thread that has lanes of its own.
+    func readBarrier(by lane: Int, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
+        let read = DirectReads.Read(askedAt: context.host.now(), completion: completion)
+        guard let request = direct.withLock({ $0.ask(by: lane, read, draw: context.host.draw) }) else { return ask(read) }
+        let message = RaftMessage(from: context.options.node, to: request.to, term: request.term, body: .readRequest(request.read))
+        guard !context.trySend(.raft(message), to: request.to) else { return }
+        if let read = direct.withLock({ $0.fail(request.read, at: read.askedAt) }) { ask(read) }
+    }
+
+    /// By a round of the core.
+    private func ask(_ read: DirectReads.Read) { context.report(.read(read.askedAt, read.completion)) }
+
+    /// False if the message is none that answers a read of a thread's own.
+    func hear(_ message: RaftMessage) -> Bool {
+        switch message.body {
+        case let .readReply(id, index) where id.lane != nil:
+            guard let read = direct.withLock({ $0.finish(id) }) else { return true }
+            pass(index, askedAt: read.askedAt, [read.completion])
+        case let .readRefused(id, _) where id.lane != nil:
+            if let read = direct.withLock({ $0.fail(id, at: context.host.now()) }) { ask(read) }
+        default: return false
+        }
+        return true
+    }
+
+    /// Asks anew what had no answer for two ticks; once a tick.
+    func askOverdue() {
+        let now = context.host.now()
+        let patience = 2 * UInt64(context.options.tickMilliseconds) * 1_000_000
+        guard now.nanoseconds > patience else { return }
+        for read in direct.withLock({ $0.overdue(askedBefore: MonotonicTime(nanoseconds: now.nanoseconds - patience), at: now) }) { ask(read) }
+    }
+}
