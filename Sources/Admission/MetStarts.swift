@@ -26,8 +26,7 @@ package struct MetStarts: Equatable, Sendable {
 
     package init() {}
 
-    /// Why a node of this start is not to be heard; nil if nothing speaks against it. One that tells no start speaks an older form of the handshake than its
-    /// directory has spoken before.
+    /// Why a node of this start is not to be heard; nil if nothing speaks against it.
     package func objection(to peer: PeerIdentity) -> String? {
         guard let place = place(of: peer) else { return nil }
         let met = all[place]

@@ -25,7 +25,7 @@ package struct PeerStart: Equatable, Sendable {
     /// Drawn at the start: two starts of one number are of two copies of a directory.
     package var mark: UInt64
 
-    /// An older form of the handshake does not tell.
+    /// Before any start.
     package static let untold = PeerStart(number: 0, mark: 0)
 
     package init(number: UInt64, mark: UInt64) {

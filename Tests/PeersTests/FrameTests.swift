@@ -61,15 +61,12 @@ import Testing
         let bytes = hello.encoded()
         #expect(try PeerHello(decoding: bytes) == hello)
         #expect(try PeerHello(decoding: bytes + [9, 9]) == hello)
-        // The forms before the standing, the start and the level were added are whole.
-        let withoutStanding = 35, withoutPlaces = bytes.count - 41, withoutLevel = withoutPlaces - 2, withoutStart = withoutPlaces - 18
-        #expect(try PeerHello(decoding: Array(bytes[..<withoutStanding])).standing == .none)
-        let older = try PeerHello(decoding: Array(bytes[..<withoutStart]))
-        #expect(older.standing.address == hello.standing.address && older.sender.start == .untold)
+        // The form of 0.1.0 is whole, and so is one without addresses.
+        let withoutPlaces = bytes.count - 41, withoutLevel = withoutPlaces - 2
         let first = try PeerHello(decoding: Array(bytes[..<withoutLevel]))
         #expect(first.standing.knownLevel == .first && first.sender == hello.sender)
         #expect(try PeerHello(decoding: Array(bytes[..<withoutPlaces])).standing.advertised == nil)
-        for count in bytes.indices where ![withoutStanding, withoutStart, withoutLevel, withoutPlaces].contains(count) { #expect(throws: DecodingError.self) { try PeerHello(decoding: Array(bytes[..<count])) } }
+        for count in bytes.indices where ![withoutLevel, withoutPlaces].contains(count) { #expect(throws: DecodingError.self) { try PeerHello(decoding: Array(bytes[..<count])) } }
     }
 
     @Test func aQueueIsBoundedAndForgetsWithItsConnection() {
