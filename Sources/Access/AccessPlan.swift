@@ -52,10 +52,6 @@ package final class AccessPlan: Sendable {
     package let writable: FieldMask
     /// The fields that may be written in every record; nil if every right to write has a condition.
     private let writableEverywhere: FieldMask?
-    /// Whether whole records may be put: `allows(.put, of:)` of the dataset that the plan was compiled for.
-    package let allowsPuts: Bool
-    /// Whether that holds of every record.
-    package let allowsAllPuts: Bool
 
     /// Compiles a plan. Costs by the number of agreements between the two.
     ///
@@ -149,11 +145,8 @@ package final class AccessPlan: Sendable {
         let writable = writers.reduce(FieldMask.none) { $0.union($1.fields) }
         self.writable = writable
         known = visible.union(writable)
-        allowsPuts = actions.contains(.write) && dataset.schema.mask.isSubset(of: writable)
         let unbounded = writers.filter { $0.condition == nil }
-        let everywhere = unbounded.isEmpty ? nil : unbounded.reduce(FieldMask.none) { $0.union($1.fields) }
-        writableEverywhere = everywhere
-        allowsAllPuts = everywhere.map { dataset.schema.mask.isSubset(of: $0) } ?? false
+        writableEverywhere = unbounded.isEmpty ? nil : unbounded.reduce(FieldMask.none) { $0.union($1.fields) }
     }
 
     /// A number that is the same for plans with the same rights, whatever else has changed in the catalogue. Some microseconds.
@@ -215,30 +208,38 @@ package final class AccessPlan: Sendable {
         known
     }
 
-    /// Whether the principal may do such a write, to some record at the least: a whole record needs the right on every field
-    /// of the dataset, and so does a deletion; an update needs it on the fields that it sets.
-    package func allows(_ write: WriteKind, of dataset: Dataset) -> Bool {
-        actions.contains(.write) && write.fields(of: dataset).isSubset(of: writable)
+    /// To which records a principal may do a write.
+    package enum WriteReach: Sendable {
+        case nowhere
+        /// Rights without a condition do not cover it: `allows(_:from:to:)` decides.
+        case byRecord
+        case everywhere
     }
 
-    /// Whether such a write, which `allows` allows, depends on the record: rights without a condition do not cover it.
-    package func isBounded(_ write: WriteKind, of dataset: Dataset) -> Bool {
-        !(writableEverywhere.map { write.fields(of: dataset).isSubset(of: $0) } ?? false)
+    /// To which records the principal may do such a write. A whole record needs the right on every field of the dataset, and so does a
+    /// deletion; an update needs it on the fields that it sets.
+    package func reach(of write: WriteKind) -> WriteReach {
+        let needed = fields(of: write)
+        if let writableEverywhere, needed.isSubset(of: writableEverywhere) { return .everywhere }
+        return actions.contains(.write) && needed.isSubset(of: writable) ? .byRecord : .nowhere
     }
 
-    /// The grants that allow to write to the record, by their places in `grants`.
-    package func writers(of record: borrowing RecordView) -> Set<Int> {
-        var places: Set<Int> = []
-        for place in grants.indices where grants[place].actions.contains(.write) && holds(grants[place], for: record) {
-            places.insert(place)
+    /// Whether the principal may do such a write, to some record at the least.
+    package func allows(_ write: WriteKind) -> Bool { reach(of: write) != .nowhere }
+
+    /// Whether it may make this change: a right counts where its condition holds of the record that is there and of the one that is written.
+    package func allows(_ write: WriteKind, from old: RecordView?, to new: RecordView?) -> Bool {
+        var granted: FieldMask?
+        for grant in grants where grant.actions.contains(.write) {
+            if let old, !holds(grant, for: old) { continue }
+            if let new, !holds(grant, for: new) { continue }
+            granted = grant.fields.union(granted ?? FieldMask())
         }
-        return places
+        return granted.map(fields(of: write).isSubset) ?? false
     }
 
-    /// Whether these grants together allow such a write.
-    package func allows(_ write: WriteKind, of dataset: Dataset, by writers: Set<Int>) -> Bool {
-        let fields = writers.reduce(FieldMask.none) { $0.union(grants[$1].fields) }
-        return !writers.isEmpty && write.fields(of: dataset).isSubset(of: fields)
+    private func fields(of write: WriteKind) -> FieldMask {
+        if case let .update(fields) = write { fields } else { existing }
     }
 
     package enum WriteKind: Sendable {
@@ -246,10 +247,12 @@ package final class AccessPlan: Sendable {
         case delete
         case update(FieldMask)
 
-        fileprivate func fields(of dataset: Dataset) -> FieldMask {
-            switch self {
-            case .put, .delete: dataset.schema.mask
-            case let .update(fields): fields
+        /// Of an operation that lies in these bytes.
+        package init(_ operation: EncodedOperation, in bytes: RawSpan) {
+            switch operation.kind {
+            case .put: self = .put
+            case .delete: self = .delete
+            case .update: self = .update(operation.mask(in: bytes))
             }
         }
     }

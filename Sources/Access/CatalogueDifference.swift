@@ -88,10 +88,10 @@ package struct CatalogueDifference: Equatable, Sendable {
                 }
             let isStopped = consumers.contains { consumer in
                 let plan = AccessPlan.compile(for: consumer, dataset: before, in: old, at: time)
-                guard plan.allowsPuts, plan.grants.contains(where: { $0.source == .agreement(code: agreement.code) }),
+                guard plan.allows(.put), plan.grants.contains(where: { $0.source == .agreement(code: agreement.code) }),
                     let consumer = new.principal(consumer.id)
                 else { return false }
-                return !AccessPlan.compile(for: consumer, dataset: after, in: new, at: time).allowsPuts
+                return !AccessPlan.compile(for: consumer, dataset: after, in: new, at: time).allows(.put)
             }
             if isStopped { codes.append(agreement.code) }
         }

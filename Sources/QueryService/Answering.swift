@@ -163,12 +163,13 @@ struct Answering {
 
     private func write(_ waiting: WaitingWrite, _ view: borrowing ReadView, _ plans: inout PlanCache) {
         guard isAuthenticated(view) else { return }
-        let message: Write
-        do throws(DecodingError) {
-            message = try waiting.body.reading { reader throws(DecodingError) in try Write(opcode: waiting.opcode, from: &reader) }
-        } catch { return fail(.badBody) }
+        let body = waiting.body
+        do throws(DecodingError) { write(try WriteBody(opcode: waiting.opcode, in: body.span.bytes), view, &plans) } catch { fail(.badBody) }
+    }
+
+    private func write(_ message: WriteBody, _ view: borrowing ReadView, _ plans: inout PlanCache) {
         let writer = Writer(principal: principal, party: party, handle: handle)
-        guard writer.mayWrite else { return deny(message.operations.first?.dataset ?? DatasetID(0)) }
+        guard writer.mayWrite else { return deny(message.operations[0].dataset) }
         guard let denial = WriteCheck.denied(message, principal: principal, view: view, plans: &plans) else {
             return worker.propose(message, stream: stream, by: writer, from: connection)
         }

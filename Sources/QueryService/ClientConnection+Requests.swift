@@ -34,27 +34,18 @@ extension ClientConnection {
             if body.remaining > Limits.lightRequestBytes, worker.mustHoldLargeWrite(of: body.remaining) {
                 worker.hold(opcode, stream: stream, body: try body.readSpan(body.remaining), from: self)
             } else {
-                try begin(opcode, stream, &body)
+                try begin(opcode, stream, try body.readSpan(body.remaining))
             }
         default: fail(stream, WireError(.unknownOpcode))
         }
     }
 
     /// A write.
-    private func begin(_ opcode: Opcode, _ stream: UInt32, _ body: inout ByteReader) throws(DecodingError) {
-        if let plain = PlainWriteBody(opcode: opcode, in: body), let caller = caller(plain.handle),
-            worker.submit(plain, opcode, stream: stream, caller: caller, from: self)
-        { return }
-        let whole = copy body
-        let message = try Write(opcode: opcode, from: &body)
-        guard let caller = caller(message.preamble.handle) else { return fail(stream, WireError(.unknownHandle)) }
-        guard !worker.submit(message, stream: stream, caller: caller, from: self) else { return }
-        // It waits as it came, since its operations would take several times the bytes.
-        var waiting = copy whole
-        submit(
-            Request(
-                stream: stream, caller: caller,
-                body: .write(WaitingWrite(opcode: opcode, body: try waiting.copiedRest()))))
+    private func begin(_ opcode: Opcode, _ stream: UInt32, _ body: RawSpan) throws(DecodingError) {
+        let write = try WriteBody(opcode: opcode, in: body)
+        guard let caller = caller(write.handle) else { return fail(stream, WireError(.unknownHandle)) }
+        guard !worker.submit(write, stream: stream, caller: caller, from: self) else { return }
+        submit(Request(stream: stream, caller: caller, body: .write(WaitingWrite(opcode: opcode, body: body.withUnsafeBytes { [UInt8]($0) }))))
     }
 
     /// A write that has waited for its turn.
@@ -63,8 +54,7 @@ extension ClientConnection {
         if isCancelled(write.stream) {
             fail(write.stream, WireError(.cancelled))
         } else {
-            var body = ByteReader(write.body.span.bytes)
-            do throws(DecodingError) { try begin(write.opcode, write.stream, &body) } catch { fail(write.stream, WireError(.badBody)) }
+            do throws(DecodingError) { try begin(write.opcode, write.stream, write.body.span.bytes) } catch { fail(write.stream, WireError(.badBody)) }
         }
         flushSoon()
     }

@@ -30,7 +30,7 @@ extension LoopWorker {
     }
 
     /// Forwards a write that the newest snapshot here allows. False for one that is to be looked at again behind a barrier.
-    func submit(_ write: Write, stream: UInt32, caller: Caller, from connection: ClientConnection) -> Bool {
+    func submit(_ write: WriteBody, stream: UInt32, caller: Caller, from connection: ClientConnection) -> Bool {
         judge(as: store.applied)
         guard connection.isOpen else { return true }
         let allowed: Writer?
@@ -49,34 +49,11 @@ extension LoopWorker {
         return true
     }
 
-    /// The same of a write whose operations need not be taken apart for it. False if it must be looked at in the general way, which says what is wrong; nothing
-    /// was done then.
-    func submit(_ write: borrowing PlainWriteBody, _ opcode: Opcode, stream: UInt32, caller: Caller, from connection: ClientConnection) -> Bool {
-        let datasets = write.datasets, applied = store.applied
-        judge(as: applied)
-        guard connection.isOpen else { return true }
-        // A token is looked at in a snapshot.
-        var known = caller.principal.map { Writer(principal: $0) }
-        if !(known.map { WriteCheck.lastPlanAllowsPuts(to: datasets, principal: $0.principal, as: applied, plans: plans) } ?? false) {
-            known = try? reader.withReadView { view throws(StoreError) -> Writer? in
-                guard let writer = writer(caller, from: connection, view) else { return nil }
-                return WriteCheck.allowsPuts(to: datasets, principal: writer.principal, view: view, plans: &plans) ? writer : nil
-            }
-        }
-        guard let writer = known, !connection.unconfirmed.contains(writer.principal) else { return false }
+    func propose(_ write: WriteBody, stream: UInt32, by writer: Writer, from connection: ClientConnection) {
         let command = WriteCommand.encoded(
-            by: writer.bearer, principal: writer.principal, session: write.session, sequence: write.sequence, policyIndex: applied.policyIndex, operations: write.operations)
-        propose(command, stream: stream, operation: "\(opcode)", dataset: datasets[0], by: writer, from: connection)
-        return true
-    }
-
-    func propose(_ write: Write, stream: UInt32, by writer: Writer, from connection: ClientConnection) {
-        let command = WriteCommand(
-            principal: writer.principal, session: write.session, sequence: write.sequence, policyIndex: store.applied.policyIndex,
-            operations: write.operations)
-        propose(
-            Command.write(command).by(writer.bearer).encoded(), stream: stream, operation: "\(write.opcode)",
-            dataset: write.operations.first?.dataset ?? DatasetID(0), by: writer, from: connection)
+            by: writer.bearer, principal: writer.principal, session: write.session, sequence: write.sequence, policyIndex: store.applied.policyIndex,
+            operations: write.bytes)
+        propose(command, stream: stream, operation: "\(write.opcode)", dataset: write.operations[0].dataset, by: writer, from: connection)
     }
 
     /// `command`: its bytes.

@@ -69,8 +69,8 @@ public struct Schema: Equatable, Sendable {
     package let mask: FieldMask
     /// Fields whose values must be keys of a code list, and which.
     package let codeLists: [(field: FieldID, list: DatasetID)]
-    /// The rules for `PlainPut`, in the order of the fields.
-    let plainRules: [PlainRule]
+    /// In the order of the fields.
+    let rules: [FieldRule]
 
     public init(version: UInt32, fields: [FieldDefinition]) {
         self.version = version
@@ -79,7 +79,7 @@ public struct Schema: Equatable, Sendable {
         for field in fields where field.id.rawValue <= Limits.fieldID { mask.insert(field.id) }
         self.mask = mask
         codeLists = self.fields.compactMap { field in field.codeList.map { (field.id, $0) } }
-        plainRules = self.fields.map(PlainRule.init)
+        rules = self.fields.map(FieldRule.init)
     }
 
     /// Everything else follows from these.

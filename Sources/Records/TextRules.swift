@@ -33,8 +33,9 @@ public enum TextRules {
     }
 
     /// The same of bytes, which must be well-formed UTF-8.
-    package static func isStorable(_ bytes: [UInt8], at level: Level) -> Bool {
-        String(validating: bytes, as: UTF8.self).map { isStorable($0, at: level) } ?? false
+    package static func isStorable(_ bytes: RawSpan, at level: Level) -> Bool {
+        if isPlain(bytes) { return true }
+        return bytes.withUnsafeBytes { String(validating: $0, as: UTF8.self) }.map { isStorable($0, at: level) } ?? false
     }
 
     private static func isKnown(_ scalar: Unicode.Scalar) -> Bool {

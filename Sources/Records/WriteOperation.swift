@@ -7,6 +7,17 @@ public enum WriteCondition: Equatable, Sendable {
     case present
     /// The record was last changed by the entry of this index.
     case modifiedAt(LogIndex)
+
+    @inline(__always)
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        switch try reader.readUInt8() {
+        case 0: self = .none
+        case 1: self = .absent
+        case 2: self = .present
+        case 3: self = .modifiedAt(LogIndex(try reader.readUInt64()))
+        default: throw .invalid(at: reader.position - 1, "unknown condition of a write")
+        }
+    }
 }
 
 /// One operation on one record.
@@ -44,13 +55,6 @@ public struct WriteOperation: Equatable, Sendable {
         self.fields = fields
     }
 
-    /// The fields that it gives, as far as their numbers are possible.
-    package var mask: FieldMask {
-        var mask = FieldMask()
-        for field in fields where field.id.rawValue <= Limits.fieldID { mask.insert(field.id) }
-        return mask
-    }
-
     /// The value that it gives the field; nil if it gives none.
     package func value(of field: FieldID) -> Value? {
         for given in fields where given.id == field { return given.value }
@@ -86,14 +90,7 @@ public struct WriteOperation: Equatable, Sendable {
         guard let kind = Kind(rawValue: try reader.readUInt8()) else { throw .invalid(at: start, "unknown kind of write") }
         let dataset = DatasetID(try reader.readUInt32())
         let key = try reader.copiedBytes16(max: Limits.recordKeyBytes)
-        let condition: WriteCondition
-        switch try reader.readUInt8() {
-        case 0: condition = .none
-        case 1: condition = .absent
-        case 2: condition = .present
-        case 3: condition = .modifiedAt(LogIndex(try reader.readUInt64()))
-        default: throw .invalid(at: reader.position - 1, "unknown condition of a write")
-        }
+        let condition = try WriteCondition(from: &reader)
         let count = try reader.readCount16(minimumSize: 7)
         var fields: [Field] = []
         fields.reserveCapacity(count)

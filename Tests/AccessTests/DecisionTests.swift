@@ -27,8 +27,7 @@ import Testing
         #expect(plan.hidesNothing == (path == "a/sys"))
         #expect(plan.actions.contains(.write) == writes && plan.writable == (writes ? world.dataset.schema.mask : .none))
         for kind in [AccessPlan.WriteKind.put, .delete, .update(mask(1)), .update(.none)] {
-            #expect(plan.allows(kind, of: world.dataset) == writes)
-            #expect(plan.allowsPuts == plan.allows(.put, of: world.dataset))
+            #expect(plan.allows(kind) == writes)
         }
         #expect(plan.isOpen == (sharing == "open"))
         #expect(plan.validUntil == nil)
@@ -66,7 +65,7 @@ import Testing
         var world = try World()
         try world.agree("g", ["get", "write"], ["open"], state: state)
         #expect(try World.shown(world.plan()) == (state == "approved" ? [1] : nil))
-        #expect(world.plan().allows(.update(mask(1)), of: world.dataset) == (state == "approved"))
+        #expect(world.plan().allows(.update(mask(1))) == (state == "approved"))
     }
 
     @Test func aChangeOfStateTakesEffectInThePlanOfThatIndex() throws {
@@ -121,7 +120,7 @@ import Testing
         for (other, action) in Actions.names where action != .write {
             #expect(try World.shown(plan, for: action) == (other == name ? [1] : nil), "\(other) by \(name)")
         }
-        #expect(!plan.allows(.update(mask(1)), of: world.dataset) && plan.writable.isEmpty)
+        #expect(!plan.allows(.update(mask(1))) && plan.writable.isEmpty)
         #expect(!plan.hidesNothing)
     }
 
@@ -131,7 +130,7 @@ import Testing
         let plan = world.plan()
         for action in [Actions.get, .scan, .count, .watch, .export] { #expect(try World.shown(plan, for: action) == nil) }
         #expect(plan.schema.fields.isEmpty && plan.visible.isEmpty && !plan.hidesNothing)
-        #expect(plan.allows(.put, of: world.dataset) && plan.allows(.delete, of: world.dataset) && plan.allowsPuts)
+        #expect(plan.allows(.put) && plan.allows(.delete))
     }
 
     /// Granted fields, the write, whether it is allowed.
@@ -143,20 +142,20 @@ import Testing
     func writes(_ granted: [UInt16], _ kind: AccessPlan.WriteKind, _ allowed: Bool) throws {
         var world = try World(sharing: "sharedByDefault")
         try world.agree("g", ["write"], granted.map { World.fields[Int($0) - 1]["name"]!.string! })
-        #expect(world.plan().allows(kind, of: world.dataset) == allowed)
-        #expect(!world.plan("c/sys").allows(kind, of: world.dataset))
+        #expect(world.plan().allows(kind) == allowed)
+        #expect(!world.plan("c/sys").allows(kind))
     }
 
     @Test func writeRightsOfSeveralAgreementsAddUp() throws {
         var world = try World()
         try world.agree("g1", ["write"], ["open", "inner", "person"])
-        #expect(!world.plan().allows(.put, of: world.dataset))
+        #expect(!world.plan().allows(.put))
         try world.agree("g2", ["write", "get"], ["health", "district"], consumer: nil, agency: "b")
-        #expect(world.plan().allows(.put, of: world.dataset))
+        #expect(world.plan().allows(.put))
         // A new field is not covered.
         try world.share(as: "sharedOnRequest", fields: World.fields + [["name": "new", "kind": "string", "sensitivity": "public"]])
-        #expect(!world.plan().allows(.put, of: world.dataset) && !world.plan().allows(.delete, of: world.dataset))
-        #expect(world.plan("a/sys").allows(.put, of: world.dataset))
+        #expect(!world.plan().allows(.put) && !world.plan().allows(.delete))
+        #expect(world.plan("a/sys").allows(.put))
     }
 
     @Test func theConsumerIsAPrincipalOrEverySystemOfAnAgency() throws {
@@ -188,7 +187,7 @@ import Testing
         #expect(world.plan("a/sys").hidesNothing)
         try world.share(as: "sharedOnRequest", owner: "b")
         #expect(world.plan("a/sys").grants.isEmpty)
-        #expect(world.plan("b/sys").hidesNothing && world.plan("b/other").allows(.put, of: world.dataset))
+        #expect(world.plan("b/sys").hidesNothing && world.plan("b/other").allows(.put))
     }
 
     @Test func anotherClassEndsWhatTheOldOneGave() throws {
@@ -246,6 +245,6 @@ import Testing
         try world.share(as: "sharedOnRequest", fields: Array(World.fields[..<3]))
         let plan = world.plan()
         #expect(plan.visible.isEmpty && plan.writable.isEmpty)
-        #expect(!plan.allows(.update(mask(world.dataset.schema.field(named: "person")!.id.rawValue)), of: world.dataset))
+        #expect(!plan.allows(.update(mask(world.dataset.schema.field(named: "person")!.id.rawValue))))
     }
 }

@@ -12,7 +12,9 @@ import Testing
     ])
     func textHasNoCharacterThatSomeRuntimeDoesNotKnow(_ text: String, _ isKnown: Bool) throws {
         #expect(TextRules.isStorable(text, at: .completedDocuments) == isKnown)
-        #expect(TextRules.isStorable(Array(text.utf8), at: .completedDocuments) == isKnown)
+        let bytes = Array(text.utf8)
+        let areStorable = TextRules.isStorable(bytes.span.bytes, at: .completedDocuments)
+        #expect(areStorable == isKnown)
         #expect(TextRules.isStorable(text, at: .first) == TextRules.isNFC(text), "as release 0.1.0")
         let fields = [
             FieldDefinition(id: FieldID(1), name: "text", kind: .string),

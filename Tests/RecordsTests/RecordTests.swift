@@ -218,7 +218,8 @@ import Testing
         #expect(!TextRules.isNFC("Nguye\u{302}\u{303}n"))
         #expect(!TextRules.isNFC(Array("o\u{31B}\u{301}".utf8)))
         #expect(!TextRules.isNFC([0xC3, 0x28]))
-        #expect(!TextRules.isStorable([0xC3, 0x28], at: .newest))
+        let malformed: [UInt8] = [0xC3, 0x28], isStorable = TextRules.isStorable(malformed.span.bytes, at: .newest)
+        #expect(!isStorable)
         #expect(TextRules.normalised("Nguye\u{302}\u{303}n").utf8.elementsEqual("Nguyễn".utf8))
     }
 

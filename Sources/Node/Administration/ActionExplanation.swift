@@ -31,7 +31,7 @@ struct ActionExplanation {
         var members = (whole.members ?? []).map { $0.name == "fields" ? .init("fields", .array(rows)) : $0 }
         members.append(.init("action", .string(name)))
         // To put or to delete a record takes the right to every field.
-        if action == .write { members.append(.init("wholeRecords", .bool(plan.allowsPuts))) }
+        if action == .write { members.append(.init("wholeRecords", .bool(plan.allows(.put)))) }
         return .object(members)
     }
 

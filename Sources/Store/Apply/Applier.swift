@@ -15,8 +15,8 @@ final class Applier {
     private let knownLevel: Level
     /// What principals may do, as of the entries applied: compiled once, and again after a change of policy.
     var plans = PlanCache()
-    /// What the last plain put was allowed by: most are followed by one of the same principal into the same dataset.
-    var permission: PutPermission?
+    /// That of the last operation: most are followed by one of the same principal into the same dataset.
+    var target: WriteTarget?
     /// Records that are about to be written: kept for its memory.
     var records: [UInt8] = []
     /// Figures of the datasets that this transaction touches, written back at its end. In the order of first touch.
@@ -48,7 +48,7 @@ final class Applier {
         state = snapshot.state
         // Compiled from a catalogue that is not.
         plans = PlanCache()
-        permission = nil
+        target = nil
         figures = []
         sessions.forget()
     }
@@ -94,11 +94,9 @@ final class Applier {
             return nil
         case .command: break
         }
-        if let plain = PlainWrite(entry.payload) {
-            return try applyOnce(plain.header, at: entry, &transaction) { transaction throws(StoreError) in
-                guard holds(plain.bearer, as: plain.header.principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
-                if let outcome = try apply(plain, at: entry, &transaction) { return outcome }
-                guard case let .write(write) = try Self.command(entry).withoutToken else { throw .unknownCommand(entry.index) }
+        if let write = EncodedWrite(entry.payload) {
+            return try applyOnce(write.header, at: entry, &transaction) { transaction throws(StoreError) in
+                guard holds(write.bearer, as: write.header.principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
                 return try apply(write, at: entry, &transaction)
             }
         }
@@ -124,11 +122,8 @@ final class Applier {
         case let .openSession(principal):
             guard holds(bearer, as: principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
             return try openSession(principal, at: entry, &transaction)
-        case let .write(write):
-            return try applyOnce(WriteHeader(write), at: entry, &transaction) { transaction throws(StoreError) in
-                guard holds(bearer, as: write.principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
-                return try apply(write, at: entry, &transaction)
-            }
+        // Every well-formed one is an `EncodedWrite`.
+        case .write: throw .unknownCommand(entry.index)
         }
     }
 

@@ -77,7 +77,6 @@ package enum Command: Equatable, Sendable {
 
     /// The same command by a token, if there is one.
     package func by(_ bearer: Bearer?) -> Command { bearer.map { .byToken($0, self) } ?? self }
-    var withoutToken: Command { if case let .byToken(_, command) = self { command } else { self } }
 
     package func encoded() -> [UInt8] {
         var out = ByteWriter(capacity: 256)

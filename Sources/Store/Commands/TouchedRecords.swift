@@ -63,21 +63,14 @@ package final class TouchedRecords: @unchecked Sendable {
         _ = try WriteHeader(from: &reader)
         for _ in 0..<(try reader.readCount16(minimumSize: 10)) {
             _ = try reader.readUInt8()
-            let isNoted = true
             let dataset = DatasetID(try reader.readUInt32())
             let length = Int(try reader.readUInt16())
             let key = try reader.readSpan(length)
-            if isNoted {
-                let (first, second) = Self.slots(of: key, in: dataset)
-                raise(slots[first], to: index.rawValue)
-                raise(slots[second], to: index.rawValue)
-                raise(slots[Self.slot(of: dataset)], to: index.rawValue)
-            }
-            switch try reader.readUInt8() {
-            case 0...2: break
-            case 3: _ = try reader.readUInt64()
-            default: throw .invalid(at: reader.position - 1, "unknown condition of a write")
-            }
+            let (first, second) = Self.slots(of: key, in: dataset)
+            raise(slots[first], to: index.rawValue)
+            raise(slots[second], to: index.rawValue)
+            raise(slots[Self.slot(of: dataset)], to: index.rawValue)
+            _ = try WriteCondition(from: &reader)
             for _ in 0..<(try reader.readCount16(minimumSize: 7)) {
                 // Number and kind, and then the length.
                 _ = try reader.readSpan(Int(max(0, Int32(truncatingIfNeeded: try reader.readUInt56()))))

@@ -9,10 +9,6 @@ struct WriteHeader: Equatable {
     var sequence: UInt64
     var policyIndex: LogIndex
 
-    init(_ write: WriteCommand) {
-        (principal, session, sequence, policyIndex) = (write.principal, write.session, write.sequence, write.policyIndex)
-    }
-
     init(from reader: inout ByteReader) throws(DecodingError) {
         principal = PrincipalID(try reader.readUInt32())
         session = SessionID(try reader.readUInt64())
@@ -21,32 +17,24 @@ struct WriteHeader: Equatable {
     }
 }
 
-/// A write of plain puts, looked at where it lies in its entry (`PlainPut`).
-struct PlainWrite {
+/// A `WriteCommand` where it lies in its entry: the form in which it is applied.
+struct EncodedWrite {
     let header: WriteHeader
     /// Whose token it came by.
     let bearer: Bearer?
-    let puts: [PlainPut]
+    let operations: [EncodedOperation]
 
-    /// Nil if the command is another one, or a write of which something is not plain: `Command` says what it is.
+    /// Nil if the command is no write, or malformed.
     init?(_ command: [UInt8]) {
-        let read = try? command.reading { reader throws(DecodingError) -> (WriteHeader, Bearer?, [PlainPut])? in
-            let (kind, bearer) = try Command.readHead(&reader)
-            guard kind == Command.writeKind else { return nil }
-            let header = try WriteHeader(from: &reader)
-            let count = try reader.readCount16(minimumSize: 10)
-            var puts: [PlainPut] = []
-            puts.reserveCapacity(count)
-            for _ in 0..<count {
-                guard let put = PlainPut(from: &reader) else { return nil }
-                puts.append(put)
-            }
-            return reader.isAtEnd ? (header, bearer, puts) : nil
-        }
-        guard let (header, bearer, puts) = read else { return nil }
-        self.header = header
-        self.bearer = bearer
-        self.puts = puts
+        var reader = ByteReader(command.span.bytes)
+        do throws(DecodingError) {
+            let head = try Command.readHead(&reader)
+            guard head.kind == Command.writeKind else { return nil }
+            bearer = head.bearer
+            header = try WriteHeader(from: &reader)
+            operations = try EncodedOperation.readAll(from: &reader)
+            guard reader.isAtEnd else { return nil }
+        } catch { return nil }
     }
 }
 

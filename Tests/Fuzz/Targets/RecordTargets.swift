@@ -37,7 +37,7 @@ let recordTargets = [
             ]
         }),
     FuzzTarget(
-        name: "plain-put", run: { try comparePlain($0) },
+        name: "plain-put", run: { try compareInPlace($0) },
         seeds: {
             let values: [Value] = [
                 .string("Nguyễn Thị Ở"), .bool(true), .int64(-5), .double(0.5), .decimal(DecimalValue(unscaled: 1_234, scale: 2)),
@@ -51,7 +51,7 @@ let recordTargets = [
 ]
 
 /// A field of each kind, with what can be asked of it.
-private let plainSchema = Schema(
+private let schemaOfAllKinds = Schema(
     version: 3,
     fields: [
         FieldDefinition(id: FieldID(1), name: "text", kind: .string, required: true, maxBytes: 24), FieldDefinition(id: FieldID(2), name: "yes", kind: .bool),
@@ -61,30 +61,25 @@ private let plainSchema = Schema(
         FieldDefinition(id: FieldID(9), name: "many", kind: .list),
     ])
 
-/// What is taken for a plain put is one in the general way too, and makes the same record there.
-private func comparePlain(_ bytes: [UInt8]) throws {
+/// An operation says the same where it lies as its values do, breaks the same rule, and makes the same record.
+private func compareInPlace(_ bytes: [UInt8]) throws {
     var reader = ByteReader(bytes.span.bytes)
-    guard let put = PlainPut(from: &reader) else { return }
-    let length = reader.position
-    var general = ByteReader(bytes.span.bytes)
-    guard let operation = try? WriteOperation(from: &general), general.position == length else {
-        throw FuzzFinding(what: "a plain put is none in the general way, or is longer there")
-    }
-    guard operation.kind == .put, operation.condition == .none, operation.dataset == put.dataset, operation.key == Array(bytes[put.key]),
-        TextRules.isNFC(operation.key)
-    else { throw FuzzFinding(what: "a plain put is another one in the general way") }
-    guard written({ operation.encode(into: &$0) }) == Array(bytes[..<length]) else { throw FuzzFinding(what: "a plain put is written otherwise in the general way") }
-    var record: [UInt8] = []
+    var other = ByteReader(bytes.span.bytes)
+    let encoded = try? EncodedOperation(from: &reader), operation = try? WriteOperation(from: &other)
+    if encoded == nil, operation == nil { return }
+    guard let encoded, let operation, reader.position == other.position, operation.kind == encoded.kind, operation.condition == encoded.condition,
+        operation.dataset == encoded.dataset, operation.key == Array(bytes[encoded.key])
+    else { throw FuzzFinding(what: "an operation is another one where it lies") }
     let (index, time) = (LogIndex(7), LogTime(milliseconds: 9))
-    guard plainSchema.append(recordOf: put, in: bytes.span.bytes, modifiedAt: index, time: time, to: &record) else {
-        guard record.isEmpty else { throw FuzzFinding(what: "a plain put that is refused leaves bytes") }
-        return
-    }
-    do { try plainSchema.check(operation.fields.map { ($0.id, $0.value) }, complete: true) } catch {
-        throw FuzzFinding(what: "a plain put is taken that the schema refuses: \(error)")
-    }
-    let fields = plainSchema.fields.map { ($0.id, operation.value(of: $0.id) ?? .null, $0.kind) }
-    guard RecordCodec.encode(key: operation.key, schemaVersion: 3, modifiedAt: index, time: time, fields: fields) == record else {
-        throw FuzzFinding(what: "a plain put makes another record than in the general way")
-    }
+    var found: (record: [UInt8], violation: SchemaViolation?) = ([], nil)
+    var expected = found
+    do throws(SchemaViolation) {
+        try schemaOfAllKinds.append(recordOf: encoded, in: bytes.span.bytes, over: nil, modifiedAt: index, time: time, level: .newest, to: &found.record)
+    } catch { found.violation = error }
+    do throws(SchemaViolation) {
+        try schemaOfAllKinds.check(operation.fields.map { ($0.id, $0.value) }, complete: operation.kind == .put, level: .newest)
+        let fields = schemaOfAllKinds.fields.map { ($0.id, operation.value(of: $0.id) ?? .null, $0.kind) }
+        expected.record = RecordCodec.encode(key: operation.key, schemaVersion: 3, modifiedAt: index, time: time, fields: fields)
+    } catch { expected.violation = error }
+    guard found == expected else { throw FuzzFinding(what: "an operation's bytes make \(found), its values \(expected)") }
 }

@@ -30,20 +30,15 @@ private func splitFrames(_ bytes: [UInt8]) throws {
     }
 }
 
-/// What is taken for a write of plain puts says in the general way what it says there.
-private func comparePlain(_ opcode: Opcode, _ body: [UInt8]) throws {
-    let all = body.span.bytes
-    guard let plain = PlainWriteBody(opcode: opcode, in: ByteReader(all)) else { return }
-    let write = try? body.reading { reader throws(DecodingError) in try Write(opcode: opcode, from: &reader) }
-    guard let write, write.preamble.handle == plain.handle, write.session == plain.session, write.sequence == plain.sequence else {
-        throw FuzzFinding(what: "a plain write is none in the general way, or another")
-    }
-    var out = ByteWriter()
-    out.write(UInt16(write.operations.count))
-    for operation in write.operations { operation.encode(into: &out) }
-    guard plain.operations.withUnsafeBytes({ $0.elementsEqual(out.bytes) }) else { throw FuzzFinding(what: "a plain write's operations are written otherwise") }
-    let datasets = write.operations.map(\.dataset).reduce(into: [DatasetID]()) { if $0.last != $1 { $0.append($1) } }
-    guard plain.datasets == datasets else { throw FuzzFinding(what: "a plain write is of other datasets") }
+/// A write says the same where it lies as its values do.
+private func compareInPlace(_ opcode: Opcode, _ body: [UInt8]) throws {
+    let values = try? body.reading { reader throws(DecodingError) in try Write(opcode: opcode, from: &reader) }
+    do throws(DecodingError) {
+        let write = try WriteBody(opcode: opcode, in: body.span.bytes)
+        let (head, datasets) = ((write.handle, write.session, write.sequence), write.operations.map(\.dataset))
+        if let values, head == (values.preamble.handle, values.session, values.sequence), datasets == values.operations.map(\.dataset) { return }
+    } catch { if values == nil { return } }
+    throw FuzzFinding(what: "a write is another one where it lies")
 }
 
 private func fuzzMessages(_ bytes: [UInt8]) throws {
@@ -62,7 +57,7 @@ private func fuzzMessages(_ bytes: [UInt8]) throws {
     case .scanCredit: try stable(ScanCredit.self, body)
     case .count: try stable(Count.self, body)
     case .put, .update, .delete, .batch:
-        try comparePlain(opcode, body)
+        try compareInPlace(opcode, body)
         try expectStable(
             "\(opcode)", body, decode: { try $0.reading { reader throws(DecodingError) in try Write(opcode: opcode, from: &reader) } },
             encode: { write in written { write.encode(into: &$0) } })

@@ -1,0 +1,108 @@
+import Core
+
+/// A well-formed `WriteOperation` where it lies in a frame or an entry. Nodes check and apply operations in this form,
+/// from bytes to bytes. Its ranges are of the bytes that it was read from.
+package struct EncodedOperation {
+    package let kind: WriteOperation.Kind
+    package let dataset: DatasetID
+    package let key: Range<Int>
+    package let condition: WriteCondition
+    /// For each field: id u16, kind u8, length i32, content.
+    let fields: Range<Int>
+    /// Whether all of its strings are known to be storable without Unicode's tables (`TextRules.isPlain`).
+    let hasPlainStrings: Bool
+
+    /// A field that an operation gives.
+    package struct Field {
+        static var headBytes: Int { 7 }
+        package let id: FieldID
+        let kind: UInt8
+        /// Of the content, or `RecordLayout.lengthNull`.
+        let length: Int32
+        /// Empty for null.
+        package let content: Range<Int>
+        package var isNull: Bool { length < 0 }
+
+        /// The field that begins at this place, which an `EncodedOperation` has found whole.
+        @inline(__always)
+        init(at place: Int, in bytes: RawSpan) {
+            // With the byte before it, in one load.
+            let head = bytes.uncheckedUInt64(place &- 1)
+            id = FieldID(rawValue: UInt16(truncatingIfNeeded: head >> 40))
+            kind = UInt8(truncatingIfNeeded: head >> 32)
+            length = Int32(truncatingIfNeeded: head)
+            let start = place &+ Self.headBytes
+            content = Range(uncheckedBounds: (start, start &+ Int(max(0, length))))
+        }
+    }
+
+    /// Reads an operation, and throws if it or one of its values is malformed. Allocates only for lists, and for text
+    /// that is not Latin.
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        guard let kind = WriteOperation.Kind(rawValue: try reader.readUInt8()) else {
+            throw .invalid(at: reader.position - 1, "unknown kind of write")
+        }
+        self.kind = kind
+        dataset = DatasetID(rawValue: try reader.readUInt32())
+        let keyBytes = try reader.readSpan16(max: Limits.recordKeyBytes).byteCount
+        key = reader.position - keyBytes..<reader.position
+        condition = try WriteCondition(from: &reader)
+        let count = try reader.readUInt16()
+        let start = reader.position
+        var isPlain = true
+        for _ in 0..<count {
+            let place = reader.position
+            let head = try reader.readUInt56()
+            guard UInt16(truncatingIfNeeded: head >> 40) <= Limits.fieldID else {
+                throw .invalid(at: place, "impossible field number")
+            }
+            let length = Int32(truncatingIfNeeded: head)
+            if length == RecordLayout.lengthNull { continue }
+            guard length >= 0, let kind = ValueKind(rawValue: UInt8(truncatingIfNeeded: head >> 32)),
+                Self.isValue(kind, try reader.readSpan(Int(length)), &isPlain)
+            else { throw .invalid(at: place, "a value is malformed") }
+        }
+        fields = start..<reader.position
+        hasPlainStrings = isPlain
+    }
+
+    /// Reads a count u16, and so many operations.
+    package static func readAll(from reader: inout ByteReader) throws(DecodingError) -> [EncodedOperation] {
+        let count = try reader.readCount16(minimumSize: 10)
+        var operations: [EncodedOperation] = []
+        operations.reserveCapacity(count)
+        for _ in 0..<count { operations.append(try EncodedOperation(from: &reader)) }
+        return operations
+    }
+
+    @inline(__always)
+    private static func isValue(_ kind: ValueKind, _ content: RawSpan, _ isPlain: inout Bool) -> Bool {
+        switch kind {
+        case .bool: return content.byteCount == 1 && content.byte(0) <= 1
+        case .int64, .double, .timestamp, .decimal, .date: return content.byteCount == kind.fixedBytes
+        case .bytes: return true
+        case .string where TextRules.isPlain(content): return true
+        case .string: isPlain = false
+        case .list: break
+        }
+        return (try? Value(kind: kind, content: content)) != nil
+    }
+
+    /// The field that is given behind another, or the first; nil at the end.
+    package func field(after other: Field?, in bytes: RawSpan) -> Field? {
+        invariant(fields.upperBound <= bytes.byteCount, "an operation is looked for in other bytes")
+        let place = other?.content.upperBound ?? fields.lowerBound
+        return place < fields.upperBound ? Field(at: place, in: bytes) : nil
+    }
+
+    /// The fields that it gives.
+    package func mask(in bytes: RawSpan) -> FieldMask {
+        var mask = FieldMask()
+        var last: Field?
+        while let field = field(after: last, in: bytes) {
+            mask.insert(field.id)
+            last = field
+        }
+        return mask
+    }
+}

@@ -1,0 +1,142 @@
+import Access
+import Catalogue
+import Core
+import LMDB
+import Records
+
+/// Decides one operation: rights as of its entry, condition, schema and code lists. The order of the checks decides what
+/// a writer learns and what its session stores, so it changes only with the level.
+extension Applier {
+    enum Verdict {
+        case change(Change)
+        case nothing
+        case refused(Rejection.Reason)
+        case violates(SchemaViolation)
+    }
+
+    /// Writes nothing to the state. The record of a put or an update is appended to `records`.
+    @inline(__always)
+    func judge(
+        _ operation: EncodedOperation, in bytes: RawSpan, on target: WriteTarget, at entry: LogEntry,
+        _ records: inout [UInt8], _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) -> Verdict {
+        let kind = AccessPlan.WriteKind(operation, in: bytes)
+        let reach = target.plan.reach(of: kind)
+        guard reach != .nowhere else { return .refused(.denied) }
+        let isBounded = reach == .byRecord
+        // A writer whose right to put depends on the record learns by every put whether there is one.
+        let mayAddAlone = isBounded && operation.kind == .put && operation.condition == .absent && !target.readsAll
+        guard mayAddAlone || target.mayAsk(operation.condition) else { return .refused(.denied) }
+
+        let key = RecordKey(target.dataset, bytes.extracting(operation.key))
+        let old = try stored(key, target.dataset, transaction)
+        guard mayAddAlone || Self.holds(operation.condition, of: old) else { return .refused(.conflict) }
+        // Without a condition, the right to write whole records is one to all of them, shown or not.
+        var isShown = false
+        var digest: RecordsDigest?
+        if let old {
+            isShown = !isBounded && operation.kind != .update || target.plan.shows(old)
+            digest = RecordsDigest(key: key.bytes, record: old.bytes)
+        }
+        // To a deletion and an update, a record that the writer is not shown is one that is not there.
+        if operation.kind == .delete {
+            guard isShown else { return .nothing }
+            guard !isBounded || target.plan.allows(kind, from: old, to: nil) else { return .refused(.denied) }
+            return .change(Change(dataset: target.dataset, key: operation.key, old: digest, new: nil))
+        }
+
+        // How large a record is follows from the schema: a rule on the whole would tell how long hidden values are.
+        let start = records.count
+        do throws(SchemaViolation) {
+            try target.schema.append(
+                recordOf: operation, in: bytes, over: operation.kind == .update ? old : nil, modifiedAt: entry.index,
+                time: entry.time, level: target.level, to: &records)
+        } catch { return .violates(error) }
+        guard isShown || operation.kind == .put else { return .refused(.notFound) }
+        if let field = try codeNotListed(operation, in: bytes, target, at: entry.time, transaction) {
+            return .violates(SchemaViolation(field: field, rule: .notInCodeList))
+        }
+        let place = start..<records.count
+        if isBounded {
+            let new = try Self.view(records.span.bytes.extracting(place), target.dataset)
+            // First the new record alone: who may write none like it is not told whether there is one.
+            guard target.plan.allows(kind, from: nil, to: new) else { return .refused(.denied) }
+            if old != nil {
+                guard !mayAddAlone else { return .refused(.conflict) }
+                // One that the writer is not shown is not replaced, whatever it holds.
+                guard isShown, target.plan.allows(kind, from: old, to: new) else { return .refused(.denied) }
+            }
+        }
+        return .change(Change(dataset: target.dataset, key: operation.key, old: digest, new: place))
+    }
+
+    private static func holds(_ condition: WriteCondition, of record: RecordView?) -> Bool {
+        switch condition {
+        case .none: true
+        case .absent: record == nil
+        case .present: record != nil
+        case let .modifiedAt(index): record?.modifiedAt == index
+        }
+    }
+
+    /// The first field whose value is no key of its code list, as far as the writer sees the list: a code that is hidden
+    /// from it is none, or writes would tell of a dataset that it may not read.
+    private func codeNotListed(
+        _ operation: EncodedOperation, in bytes: RawSpan, _ target: WriteTarget, at time: LogTime,
+        _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) -> FieldID? {
+        guard !target.schema.codeLists.isEmpty else { return nil }
+        var last: EncodedOperation.Field?
+        while let field = operation.field(after: last, in: bytes) {
+            last = field
+            guard !field.isNull, let list = target.schema.codeLists.first(where: { $0.field == field.id })?.list
+            else { continue }
+            guard field.content.count <= Limits.recordKeyBytes, let codes = catalogue.dataset(list),
+                let record = try stored(RecordKey(list, bytes.extracting(field.content)), list, transaction)
+            else { return field.id }
+            if AccessPlan.showsEverybody(codes, level: target.level) { continue }
+            let plan = plans.plan(
+                principal: target.plan.principal, dataset: list, in: catalogue, at: time, level: target.level)
+            guard let plan, plan.shows(record) else { return field.id }
+        }
+        return nil
+    }
+
+    /// The record as it was written, or nil if there is none. One that does not fit its checksum is never built on: an
+    /// update would seal what is damaged anew, and replicas would decide differently.
+    @_lifetime(borrow transaction)
+    private func stored(
+        _ key: borrowing RecordKey, _ dataset: DatasetID, _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) -> RecordView? {
+        guard let bytes = try find(key, transaction) else { return nil }
+        let record = try Self.view(bytes, dataset)
+        do throws(RecordError) { try record.verify(key: key.bytes.extracting(4..<key.bytes.byteCount)) } catch {
+            throw .corruptRecord(dataset: dataset)
+        }
+        return record
+    }
+
+    @_lifetime(borrow transaction)
+    private func find(_ key: borrowing RecordKey, _ transaction: borrowing WriteTransaction) throws(StoreError) -> RawSpan? {
+        do throws(LMDBError) { return try transaction.find(databases.records, key.bytes) } catch { throw .environment(error) }
+    }
+
+    @_lifetime(copy bytes)
+    private static func view(_ bytes: RawSpan, _ dataset: DatasetID) throws(StoreError) -> RecordView {
+        do throws(RecordError) { return try RecordView(bytes) } catch { throw .corruptRecord(dataset: dataset) }
+    }
+}
+
+extension Applier.WriteTarget {
+    fileprivate var readsAll: Bool { plan.hidesNothing && plan.actions.contains(.get) }
+
+    /// Whether there is a record, and when it changed, is for those to know who may read all of it. Who is shown
+    /// something of every record knows which are there.
+    fileprivate func mayAsk(_ condition: WriteCondition) -> Bool {
+        switch condition {
+        case .none: true
+        case .absent, .present: readsAll || level.correctsRights && plan.showsEveryKey
+        case .modifiedAt: readsAll
+        }
+    }
+}

@@ -1,0 +1,36 @@
+import Core
+import Records
+
+/// A `Write` where it lies in its frame. Operations are laid out in the log as they are here, so their bytes go on as
+/// they came.
+package struct WriteBody: ~Escapable {
+    package let opcode: Opcode
+    package let handle: UInt32
+    package let session: SessionID
+    package let sequence: UInt64
+    /// One at the least; they lie in `bytes`.
+    package let operations: [EncodedOperation]
+    /// Their count u16, and the operations.
+    package let bytes: RawSpan
+
+    /// Throws where `Write` does. Allocates the array of operations.
+    @_lifetime(copy body)
+    package init(opcode: Opcode, in body: RawSpan) throws(DecodingError) {
+        var head = ByteReader(body)
+        self.opcode = opcode
+        handle = try RequestPreamble(from: &head).handle
+        session = SessionID(try head.readUInt64())
+        sequence = try head.readUInt64()
+        let place = head.position
+        var reader = ByteReader(body.extracting(place..<body.byteCount))
+        guard (1...Limits.batchOperations).contains(Int(try head.readUInt16())) else {
+            throw .invalid(at: place, "a batch has 1 to 4,096 operations")
+        }
+        let operations = try EncodedOperation.readAll(from: &reader)
+        guard opcode == .batch || operations.count == 1 && Write.opcode(for: operations[0].kind) == opcode else {
+            throw .invalid(at: place, "the operation is not the opcode's one")
+        }
+        self.operations = operations
+        bytes = body.extracting(place..<place + reader.position)
+    }
+}
