@@ -10,8 +10,6 @@ import Store
 package final class EngineData {
     let records: Int
     let store: StateStore
-    /// As a query node's loop has one.
-    let reader: StateReader
     let raw: Environment
     let rawRecords: Database
     let dataset: DatasetID
@@ -44,7 +42,6 @@ package final class EngineData {
         // (`EngineRun.puts`).
         mapBytes = max(1 << 30, records * 16_384)
         store = try StateStore(directory: folder + "/state", cluster: ClusterID(high: 1, low: 1), options: .init(mapBytes: mapBytes))
-        reader = store.makeReader()
         feed = Feed(store)
         try feed.genesis()
         for (agency, system) in [("own", "own"), ("see", "mask"), ("see", "rows")] {

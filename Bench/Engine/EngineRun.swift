@@ -138,7 +138,7 @@ package struct EngineRun {
             var came = gathered.following
             swap(&came, &gathered)
             let gets = GetBatch(came)
-            try data.reader.withReadView { view throws(StoreError) in
+            try data.store.withReadView { view throws(StoreError) in
                 let keys = gets.keys
                 while gets.count > 0 {
                     ahead.removeAll()
@@ -170,7 +170,7 @@ package struct EngineRun {
         var from: ReadView.Start = .at([])
         return try measure(meter) { _ in
             out.bytes.removeAll(keepingCapacity: true)
-            return try data.reader.withReadView { view throws(StoreError) in
+            return try data.store.withReadView { view throws(StoreError) in
                 guard let plan = plans.plan(principal: data.filtered, dataset: data.dataset, in: view.catalogue, at: view.state.time) else { return 0 }
                 let most = min(4_096, data.records)
                 let end = try view.scan(from: from, through: plan, examinedMax: most) { key, record in

@@ -27,6 +27,6 @@ extension LoopWorker {
     func judge(as applied: AppliedState) {
         guard applied.policyIndex != judgedBy else { return }
         // A state that cannot be read is found by who reads it next.
-        try? reader.withReadView { view throws(StoreError) in judge(view) }
+        try? store.withReadView { view throws(StoreError) in judge(view) }
     }
 }

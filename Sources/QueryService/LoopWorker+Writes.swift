@@ -35,7 +35,7 @@ extension LoopWorker {
         guard connection.isOpen else { return true }
         let allowed: Writer?
         do throws(StoreError) {
-            allowed = try reader.withReadView { view throws(StoreError) in
+            allowed = try store.withReadView { view throws(StoreError) in
                 guard let writer = writer(caller, from: connection, view) else { return nil }
                 return WriteCheck.denied(write, principal: writer.principal, view: view, plans: &plans) == nil ? writer : nil
             }

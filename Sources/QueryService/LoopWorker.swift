@@ -20,8 +20,6 @@ final class LoopWorker: @unchecked Sendable {
     let number: Int
     let replica: Replica
     let store: StateStore
-    /// This loop's own.
-    let reader: StateReader
     let settings: QuerySettings
     let audit: @Sendable (QueryEvent) -> Void
     /// What all connections of the server occupy together.
@@ -87,7 +85,6 @@ final class LoopWorker: @unchecked Sendable {
         self.number = number
         self.replica = replica
         self.store = store
-        reader = store.makeReader()
         self.settings = settings
         largeWrites = LargeWrites(pace: settings.writePace)
         polling = BusyPolling(on: eventLoop, microseconds: settings.busyPollMicroseconds)
@@ -251,7 +248,7 @@ final class LoopWorker: @unchecked Sendable {
         var longs = 0
         func isOver() -> Bool { requests.look(.now()).milliseconds(since: began) >= settings.turnMilliseconds }
         do throws(StoreError) {
-            try reader.withReadView { view throws(StoreError) in
+            try store.withReadView { view throws(StoreError) in
                 if view.state.policyIndex != judgedBy { judge(view) }
                 var scope: LeaseScope?
                 if let leaseRead { scope = replica.scope(of: leaseRead, snapshot: view.state.position.index) }

@@ -5,7 +5,7 @@ import Glibc
 import LMDB
 import Records
 
-/// A snapshot of the state: rights and records of one moment. Lives inside `withReadView` of `StateStore` or `StateReader` and no longer.
+/// A snapshot of the state: rights and records of one moment. Lives inside `StateStore.withReadView` and no longer.
 package struct ReadView: ~Copyable {
     let reader: Reader
     let databases: Databases

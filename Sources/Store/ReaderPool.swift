@@ -13,6 +13,12 @@ final class Reader: @unchecked Sendable {
     init(_ environment: Environment) throws(LMDBError) { transaction = try environment.beginRead() }
 }
 
+/// A catalogue that many snapshots show.
+final class KeptCatalogue: Sendable {
+    let value: Catalogue
+    init(_ value: Catalogue) { self.value = value }
+}
+
 /// Read transactions of one environment, and the catalogue of the newest snapshot.
 final class ReaderPool: Sendable {
     private let environment: Environment

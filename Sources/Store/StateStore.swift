@@ -32,20 +32,13 @@ package final class StateStore: Sendable {
     private let files: DurableFiles
     /// Holds the directory for as long as the store lives.
     private let lock: FileLock
-    /// What is open. Replaced under the write lock by a snapshot's installation.
+    /// What is open. A snapshot's installation replaces it; who still reads the one before keeps that open.
     private let current: Mutex<Open>
-    private let switching = ReadWriteLock()
-    /// Readers of threads that look often.
-    private let registered = Mutex<[Registered]>([])
     private let written = Atomic(0)
     private let counted = Mutex<Counted?>(nil)
     private let digested = Mutex<[FiguresAtIndex]>([])
     /// How far the state had come that the summary on the disk speaks of; 0 if none was written by this process.
     private let summarised = Mutex(LogIndex(0))
-
-    private struct Registered: Sendable {
-        weak let reader: StateReader?
-    }
 
     struct Open: Sendable {
         var generation: Generation
@@ -168,10 +161,7 @@ package final class StateStore: Sendable {
 
     /// Bytes of pages that can be used again as long as nothing before this transaction is looked at.
     private func freeBytes(before transaction: UInt64) -> Int? {
-        try? switching.withReadLock { () throws(StoreError) in
-            let open = current.withLock { $0 }
-            let reader = try open.readers.take()
-            defer { open.readers.give(reader) }
+        try? withReader { open, reader throws(StoreError) in
             let pages = try lmdbBorrowing(reader.transaction) { reading throws(LMDBError) in try reading.freePages(before: transaction) }
             return pages * open.generation.environment.pageBytes
         }
@@ -255,20 +245,7 @@ package final class StateStore: Sendable {
     // MARK: Reading
 
     /// Snapshots that are looked at now: pages that they show cannot be used again.
-    package var openReadViews: Int { current.withLock { $0.readers.open } + registered.withLock { $0.count { $0.reader?.isLooking == true } } }
-
-    /// A reader for one thread that looks often.
-    package func makeReader() -> StateReader {
-        // Not during an installation, which waits for those that there are.
-        switching.withReadLock {
-            let reader = StateReader(self)
-            registered.withLock { all in
-                all.removeAll { $0.reader == nil }
-                all.append(Registered(reader: reader))
-            }
-            return reader
-        }
-    }
+    package var openReadViews: Int { current.withLock { $0.readers.open } }
 
     /// What is in force now.
     var open: Open { current.withLock { $0 } }
@@ -277,14 +254,12 @@ package final class StateStore: Sendable {
     /// they are stored, and of how many sessions and answers there are. Of the records it takes the figures' word. Reads as much as the catalogue is
     /// large: some hundred kilobytes mostly, and some milliseconds for each ten megabytes of one that comes near its limits.
     package func digest() throws(StoreError) -> Digest {
-        try switching.withReadLock { () throws(StoreError) in
-            let open = current.withLock { $0 }
-            let reader = try open.readers.take()
-            defer { open.readers.give(reader) }
+        try withReader { open, reader throws(StoreError) in
             let digest = try StateDigestion.digest(reader.transaction, open.generation.databases)
             let index = try AppliedState.read(reader.transaction, open.generation.databases).position.index
             let figures = try DatasetFigures.readAll(reader.transaction, open.generation.databases).map { (dataset: $0, figures: $1) }
             digested.withLock { marks in
+                guard self.open.generation === open.generation else { return }
                 marks.removeAll { $0.index >= index }
                 marks.append(FiguresAtIndex(index: index, figures: figures))
                 if marks.count > Self.marksMax { marks.removeFirst() }
@@ -301,15 +276,19 @@ package final class StateStore: Sendable {
 
     /// Calls with a snapshot of what is applied. Keep it short: LMDB cannot use pages again that an older snapshot shows.
     package func withReadView<T>(_ body: (borrowing ReadView) throws(StoreError) -> T) throws(StoreError) -> T {
-        try switching.withReadLock { () throws(StoreError) in
-            let open = current.withLock { $0 }
-            let reader = try open.readers.take()
-            defer { open.readers.give(reader) }
+        try withReader { open, reader throws(StoreError) in
             let state = try AppliedState.read(reader.transaction, open.generation.databases)
             let catalogue = try open.readers.catalogue(as: state.policyIndex, reader, open.generation.databases)
             return try body(
                 ReadView(reader: reader, databases: open.generation.databases, state: state, kept: catalogue))
         }
+    }
+
+    private func withReader<T>(_ body: (Open, Reader) throws(StoreError) -> T) throws(StoreError) -> T {
+        let open = open
+        let reader = try open.readers.take()
+        defer { withExtendedLifetime(open.generation) { open.readers.give(reader) } }
+        return try body(open, reader)
     }
 
     // MARK: Snapshots
@@ -337,16 +316,7 @@ package final class StateStore: Sendable {
         let generation = try sink.finish()
         let opened = try Self.open(generation, knownLevel: options.knownLevel)
         try files.replace(directory, "current", with: Array("\(generation.number)\n".utf8))
-        let old = switching.withWriteLock {
-            let readers = registered.withLock { $0.compactMap(\.reader) }
-            for reader in readers { reader.hold() }
-            defer { for reader in readers { reader.letGo() } }
-            return current.withLock { open in
-                let old = open.generation
-                open = opened
-                return old
-            }
-        }
+        let old = current.withLock { exchange(&$0, with: opened).generation }
         digested.withLock { $0 = [] }
         try save(StateSummary(sink.header))
         withExtendedLifetime(old) { Self.removeGenerations(of: directory, files) { $0 < generation.number } }
