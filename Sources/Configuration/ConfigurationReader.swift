@@ -36,6 +36,13 @@ package struct ConfigurationReader {
         error(entry, "\(entry.key) must be \(expected), not \(entry.value.kind)")
     }
 
+    /// Nil if the key is not there.
+    package func boolean(_ key: String) throws(ConfigurationError) -> Bool? {
+        guard let entry = file[key] else { return nil }
+        guard case let .boolean(value) = entry.value else { throw wrongKind(entry, "true or false") }
+        return value
+    }
+
     package func optionalString(_ key: String) throws(ConfigurationError) -> String? {
         guard let entry = file[key] else { return nil }
         guard case let .string(text) = entry.value else { throw wrongKind(entry, "a string") }

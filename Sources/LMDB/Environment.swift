@@ -16,8 +16,11 @@ import Glibc
         package var readers: Int
         /// Pages are changed in the map and not written to the file (`MDB_WRITEMAP`). Quicker alone, and dearer as soon as anybody writes the file out, as checkpoints do (README.md): for comparison.
         package var writesInMap: Bool
+        /// Whether `Lookahead` reads pages itself. Otherwise LMDB alone looks keys up.
+        package var readsPages: Bool
 
-        package init(mapBytes: Int = 64 << 30, databases: Int = 8, readers: Int = 512, writesInMap: Bool = false) {
+        package init(mapBytes: Int = 64 << 30, databases: Int = 8, readers: Int = 512, writesInMap: Bool = false, readsPages: Bool = true) {
+            self.readsPages = readsPages
             self.mapBytes = mapBytes
             self.databases = databases
             self.readers = readers
@@ -27,6 +30,8 @@ import Glibc
 
     let handle: OpaquePointer
     package let pageBytes: Int
+    /// It is asked for, and the library is one whose layout `PageTree` knows.
+    let readsPages: Bool
     private let guardian: OpaquePointer?
     /// Where the file is mapped. Nil if nobody watches over it, or the system does not say it: then `PageTree` has to believe a page's number.
     let mapStart: UnsafeRawPointer?
@@ -37,6 +42,9 @@ import Glibc
     /// - Parameter mark: path of a file that is made if a page of the data file ends the process: one that the disk does not give, that is not there, or that
     ///   LMDB goes astray in. The exit code is 74 then.
     package init(folder: String, options: Options, mark: String? = nil) throws(LMDBError) {
+        var (major, minor): (Int32, Int32) = (0, 0)
+        _ = unsafe mdb_version(&major, &minor, nil)
+        readsPages = options.readsPages && (major, minor) == (0, 9)
         var environment: OpaquePointer?
         try unsafe check(mdb_env_create(&environment), "create an environment")
         guard let environment = unsafe environment else { throw LMDBError(code: ENOMEM, operation: "create an environment") }

@@ -9,14 +9,13 @@ import Glibc
 @safe final class KeptCursor {
     private var pointer: OpaquePointer?
     private var database: MDB_dbi = 0
-    /// What is known of where that database ends. It calls nothing while it changes.
-    @exclusivity(unchecked) var end = DatabaseEnd()
+    /// A lookup has passed the last key, so the next writes probably append. A wrong guess costs one call.
+    @exclusivity(unchecked) var isAtEnd = false
 
     /// LMDB's cursor for this database: the same again as long as nobody asks for another.
     func cursor(_ transaction: OpaquePointer, _ database: Database) throws(LMDBError) -> OpaquePointer {
         if let pointer = unsafe pointer, self.database == database.handle { return unsafe pointer }
         close()
-        if self.database != database.handle { unsafe end = DatabaseEnd() }
         var opened: OpaquePointer?
         try unsafe check(mdb_cursor_open(transaction, database.handle, &opened), "open a cursor")
         guard let opened = unsafe opened else { throw LMDBError(code: ENOMEM, operation: "open a cursor") }
@@ -30,7 +29,6 @@ import Glibc
     func leave(_ database: Database) {
         guard self.database == database.handle else { return }
         close()
-        unsafe end = DatabaseEnd()
     }
 
     private func close() {
@@ -54,7 +52,7 @@ extension WriteTransaction {
             return unsafe (code, memcmp(found.mv_data, bytes.baseAddress ?? UnsafeRawPointer(found.mv_data!), bytes.count) == 0)
         }
         if code == MDB_NOTFOUND {
-            unsafe kept.end.hasNothing(from: key)
+            unsafe kept.isAtEnd = true
             return nil
         }
         try check(code, "get")
@@ -63,31 +61,22 @@ extension WriteTransaction {
         return unsafe _overrideLifetime(span(of: value), borrowing: self)
     }
 
-    /// Sets the key's value by the kept cursor; of a key that is known to be above every other so that leaves are filled.
+    /// Sets the key's value by the kept cursor. Keys that were looked up behind all others fill their leaves: without `MDB_APPEND` LMDB leaves each an entry short, six records of 512 bytes
+    /// where seven have room.
     package mutating func set(_ database: Database, _ key: borrowing RawSpan, _ value: borrowing RawSpan) throws(LMDBError) {
         let cursor = try unsafe kept.cursor(pointer, database)
-        let isLast = unsafe kept.end.isPassed(by: key), bytes = DatabaseEnd.bytes(key, value)
-        if isLast, unsafe kept.end.isFull(for: bytes) { return try append(database, key, value, bytes) }
+        let flags = unsafe kept.isAtEnd ? UInt32(MDB_APPEND) : 0
         let code = unsafe key.withUnsafeBytes { key in
             unsafe value.withUnsafeBytes { value in
                 var k = unsafe MDB_val(mv_size: key.count, mv_data: UnsafeMutableRawPointer(mutating: key.baseAddress))
                 var v = unsafe MDB_val(mv_size: value.count, mv_data: UnsafeMutableRawPointer(mutating: value.baseAddress))
-                return unsafe mdb_cursor_put(cursor, &k, &v, 0)
+                return unsafe mdb_cursor_put(cursor, &k, &v, flags)
             }
         }
-        try check(code, "put")
-        if isLast { unsafe kept.end.moved(to: key, bytes, newLeaf: nil) }
-    }
-
-    private mutating func append(_ database: Database, _ key: borrowing RawSpan, _ value: borrowing RawSpan, _ bytes: Int) throws(LMDBError) {
-        var end = unsafe kept.end
-        let leaves = try leaves(database)
-        do throws(LMDBError) { try put(database, key, value, appending: true) } catch {
-            // It is only about full leaves: if the key is not the last after all, LMDB says so before it changes anything, and nothing is known any more.
-            guard error.code == MDB_KEYEXIST else { throw error }
-            return try put(database, key, value)
-        }
-        end.moved(to: key, bytes, newLeaf: try self.leaves(database) > leaves ? pageBytes : nil)
-        unsafe kept.end = end
+        guard code == MDB_KEYEXIST, flags != 0 else { return try check(code, "put") }
+        // It is not the last key, and LMDB has changed nothing.
+        unsafe kept.isAtEnd = false
+        kept.leave(database)
+        try set(database, key, value)
     }
 }

@@ -76,7 +76,7 @@ extension ReadableTransaction where Self: ~Copyable {
         return stat
     }
 
-    /// A cursor before the first entry. In a snapshot, who goes forward through many entries has a quicker one (`ReadTransaction.forwardCursor`).
+    /// A cursor before the first entry.
     @_lifetime(borrow self)
     package borrowing func cursor(_ database: Database) throws(LMDBError) -> Cursor {
         let cursor = try unsafe Cursor(transaction: pointer, database: database)
@@ -155,8 +155,6 @@ extension ReadableTransaction where Self: ~Copyable {
         ended = true
         try unsafe check(mdb_txn_commit(pointer), "commit")
     }
-
-    var pageBytes: Int { environment.pageBytes }
 
     /// The number that its commit gives the newest snapshot.
     package var id: UInt64 { unsafe UInt64(mdb_txn_id(pointer)) }

@@ -93,11 +93,11 @@ package struct ReadView: ~Copyable {
         var last: [UInt8]?
         if let end { last = dataset + end }
         return try Self.scan(
-            reader.transaction, from: first, to: last, prefix: dataset + prefix, through: plan, for: action, examinedMax: examinedMax, body)
+            reader.transaction, databases.records, from: first, to: last, prefix: dataset + prefix, through: plan, for: action, examinedMax: examinedMax, body)
     }
 
     private static func scan(
-        _ transaction: borrowing ReadTransaction, from first: [UInt8], to last: [UInt8]?, prefix: [UInt8], through plan: AccessPlan, for action: Actions, examinedMax: Int,
+        _ transaction: borrowing ReadTransaction, _ records: Database, from first: [UInt8], to last: [UInt8]?, prefix: [UInt8], through plan: AccessPlan, for action: Actions, examinedMax: Int,
         _ body: (_ key: RawSpan, _ record: borrowing MaskedRecord) -> Bool
     ) throws(StoreError) -> ScanEnd {
         var lastKey: [UInt8]?
@@ -116,7 +116,7 @@ package struct ReadView: ~Copyable {
             return goOn
         }
         do {
-            var cursor = try transaction.forwardCursor(Databases.recordsName)
+            let cursor = try transaction.cursor(records)
             var more = try cursor.seek(first.span.bytes)
             while more {
                 guard let goOn = try examine(cursor.key, cursor.value) else { break }

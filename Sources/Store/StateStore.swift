@@ -16,14 +16,17 @@ package final class StateStore: Sendable {
         package var readers: Int
         /// The newest level that is applied: an older one where a test wants a node of an older release.
         package var knownLevel: Level
+        /// Whether keys of a batch are looked up together, by reading LMDB's pages.
+        package var readsPages: Bool
 
-        package init(mapBytes: Int = 64 << 30, readers: Int = 512, knownLevel: Level = .newest) {
+        package init(mapBytes: Int = 64 << 30, readers: Int = 512, knownLevel: Level = .newest, readsPages: Bool = true) {
+            self.readsPages = readsPages
             self.mapBytes = mapBytes
             self.readers = readers
             self.knownLevel = knownLevel
         }
 
-        var environment: Environment.Options { Environment.Options(mapBytes: mapBytes, databases: 8, readers: readers) }
+        var environment: Environment.Options { Environment.Options(mapBytes: mapBytes, databases: 8, readers: readers, readsPages: readsPages) }
     }
 
     package let directory: String

@@ -143,9 +143,7 @@ import Testing
         try set(33, records, &transaction)
         try set(33, records, &transaction)
         // Forged.
-        let eight: [UInt8] = [8]
-        transaction.kept.end = DatabaseEnd()
-        transaction.kept.end.hasNothing(from: eight.span.bytes)
+        transaction.kept.isAtEnd = true
         try set(8, records, &transaction)
         try transaction.commit()
         let reader = try environment.beginRead()

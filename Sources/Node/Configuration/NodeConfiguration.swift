@@ -32,6 +32,8 @@ package struct NodeConfiguration: Equatable, Sendable {
     package struct Bounds: Equatable, Sendable {
         /// Bytes of address space that LMDB reserves; the most that the records may grow to.
         package var mapBytes = 64 << 30
+        /// Whether keys of a batch are looked up together, by reading LMDB's pages.
+        package var readsPages = true
         /// Bytes of one log segment.
         package var segmentBytes = 64 << 20
         /// Free bytes of the log's disk below which writes are refused, while deletions, reads and elections go on.
@@ -82,7 +84,7 @@ extension NodeConfiguration {
     static let keys = [
         "role", "name", "data", "audit", "listen.peer", "listen.admin", "listen.client", "listen.metrics", "advertise.peer", "advertise.admin",
         "advertise.client", "tls.certificate", "tls.key", "tls.ca", "backup.key", "log.level", "storage.map_size", "storage.segment_size",
-        "storage.log_retention", "storage.low_space", "storage.checkpoint_bytes", "storage.checkpoint_milliseconds", "storage.snapshot_rate", "limits.connections",
+        "storage.log_retention", "storage.low_space", "storage.checkpoint_bytes", "storage.checkpoint_milliseconds", "storage.snapshot_rate", "storage.page_reader", "limits.connections",
         "loops.busy_poll_microseconds", "consensus.tick_milliseconds", "consensus.election_ticks", "consensus.heartbeat_ticks",
     ]
 
@@ -127,6 +129,7 @@ extension NodeConfiguration {
         bounds.snapshotBytesPerSecond = try reader.size("storage.snapshot_rate", in: 1 << 20...1 << 40) ?? bounds.snapshotBytesPerSecond
         bounds.checkpointBytes = try reader.size("storage.checkpoint_bytes", in: 1 << 20...1 << 40) ?? bounds.checkpointBytes
         bounds.checkpointMilliseconds = try reader.integer("storage.checkpoint_milliseconds", in: 10...3_600_000) ?? bounds.checkpointMilliseconds
+        bounds.readsPages = try reader.boolean("storage.page_reader") ?? bounds.readsPages
         bounds.connections = try reader.integer("limits.connections", in: 1...Limits.connections) ?? bounds.connections
         bounds.busyPollMicroseconds =
             try reader.integer("loops.busy_poll_microseconds", in: 0...Limits.busyPollMicrosecondsMax) ?? bounds.busyPollMicroseconds

@@ -46,7 +46,7 @@ final class ReplicaStack: Sendable {
         let store: StateStore
         do throws(StoreError) {
             store = try StateStore(
-                directory: configuration.data + "/state", cluster: place.cluster, options: .init(mapBytes: bounds.mapBytes, knownLevel: configuration.knownLevel),
+                directory: configuration.data + "/state", cluster: place.cluster, options: .init(mapBytes: bounds.mapBytes, knownLevel: configuration.knownLevel, readsPages: bounds.readsPages),
                 canBeRebuilt: { membership in
                     (membership == .empty ? place.firstMembership : membership).members.contains { $0.id != place.node }
                 })

@@ -116,7 +116,7 @@ extension ReadTransaction {
     /// instructions a key where three pages are on the way.
     package borrowing func fetch(_ ahead: Lookahead, in database: StaticString, valueBytes: Int) {
         guard ahead.count > 0 else { return }
-        guard let tree = PageTree(of: database, self) else { return ahead.giveUp() }
+        guard environment.readsPages, let tree = PageTree(of: database, self) else { return ahead.giveUp() }
         ahead.fetch(from: tree, valueBytes: valueBytes)
         unsafe ahead.found(in: tree, pointer, snapshot: id)
     }
