@@ -176,7 +176,7 @@ final class ClientConnection: ChannelInboundHandler {
     }
 
     func channelReadComplete(context: ChannelHandlerContext) {
-        worker.read(takeFrames)
+        takeFrames()
         flushOutgoing()
         context.fireChannelReadComplete()
     }

@@ -40,8 +40,6 @@ final class LoopWorker: @unchecked Sendable {
     /// Came since the last barrier was asked for.
     private var arriving: [Item] = []
     private var isFlushScheduled = false
-    /// A connection reads, and no other has anything to read.
-    private var isReadingAlone = false
     private var barriersUnderWay = 0
     /// A barrier that travels while another is on its way serves those who came meanwhile sooner; more would not.
     private static let barriersMax = 2
@@ -114,24 +112,13 @@ final class LoopWorker: @unchecked Sendable {
 
     // MARK: Requests
 
-    /// Has a connection take what it has read. What came alone is answered at once: it would wait in vain for others to be answered with.
-    func read(_ take: () -> Void) {
-        isReadingAlone = polling.takeLone()
-        take()
-        guard isReadingAlone else { return }
-        isReadingAlone = false
-        guard !arriving.isEmpty else { return }
-        figures.alone += 1
-        flush()
-    }
-
     func submit(_ request: Request, from connection: ClientConnection) {
         arriving.append(Item(connection: connection, request: request))
         scheduleFlush()
     }
 
     private func scheduleFlush() {
-        guard !isFlushScheduled, !isReadingAlone else { return }
+        guard !isFlushScheduled else { return }
         isFlushScheduled = true
         // After everything that this turn of the loop reads.
         eventLoop.execute { [self] in

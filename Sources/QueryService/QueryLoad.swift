@@ -41,6 +41,4 @@ package struct TurnFigures: Equatable, Sendable {
     package var largeWritesHeld = 0
     /// Turns after which the loop went on looking at its sockets before it slept.
     package var lookedOn = 0
-    /// Times that requests were answered as soon as they were read, since no other connection had any.
-    package var alone = 0
 }

@@ -27,8 +27,6 @@ package final class BusyPolling: @unchecked Sendable {
     private(set) var isOn = false
     /// Looks so far.
     private(set) var looks = 0
-    /// The last look found one socket that has something, and no other.
-    private var hasFoundOne = false
 
     /// - Parameter microseconds: how long it looks after the last `extend`; 0 for never. Where there is no descriptor left for it, it never looks either.
     package init(on eventLoop: any EventLoop, microseconds: Int) {
@@ -71,29 +69,19 @@ package final class BusyPolling: @unchecked Sendable {
         eventLoop.execute { [self] in look() }
     }
 
-    /// Whether what is read next comes alone: a look has found one socket that has something, and nothing was read since. By who reads it.
-    package func takeLone() -> Bool {
-        defer { hasFoundOne = false }
-        return hasFoundOne
-    }
-
     private func look() {
         for _ in 0..<Self.looksAtOnce {
             // Whoever else wants this processor has it first.
             sched_yield()
             looks += 1
-            let ready = readySockets
-            guard ready == 0, MonotonicTime.now() < until else {
-                (isOn, hasFoundOne) = (false, ready == 1)
-                return
-            }
+            guard isQuiet, MonotonicTime.now() < until else { return isOn = false }
         }
         eventLoop.execute { [self] in look() }
     }
 
-    /// How many sockets have something: two for more than one. Below 0 if there is no telling.
-    private var readySockets: CInt {
-        guard sockets >= 0 else { return -1 }
-        return withUnsafeTemporaryAllocation(of: epoll_event.self, capacity: 2) { epoll_wait(sockets, $0.baseAddress, 2, 0) }
+    /// Whether it is sure that no socket has anything.
+    private var isQuiet: Bool {
+        var event = epoll_event()
+        return sockets >= 0 && epoll_wait(sockets, &event, 1, 0) == 0
     }
 }

@@ -71,39 +71,6 @@ import Testing
         }
     }
 
-    /// Who reads is told whether anybody else has something to read; once, and not if nobody has looked.
-    @Test(arguments: [1, 2]) func whatComesAloneIsKnown(sockets: Int) async throws {
-        try await withLoop(microseconds: 600_000_000) { polling, loop in
-            let reads = (0..<sockets).map { _ in loop.makePromise(of: Bool.self) }
-            let listener = Listener(reads) { polling.takeLone() }
-            let server = try await ServerBootstrap(group: loop)
-                .childChannelInitializer { channel in
-                    polling.watch(channel)
-                    return channel.pipeline.addHandler(listener)
-                }
-                .bind(host: "127.0.0.1", port: 0).get()
-            var clients: [any Channel] = []
-            for _ in 0..<sockets { clients.append(try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton).connect(to: #require(server.localAddress)).get()) }
-            while try await loop.submit({ listener.connections < sockets }).get() {}
-            // The loop does not look before all have sent something.
-            let sent = DispatchSemaphore(value: 0)
-            await withCheckedContinuation { begun in
-                loop.execute {
-                    begun.resume()
-                    sent.wait()
-                    polling.extend()
-                }
-            }
-            for client in clients { try await client.writeAndFlush(ByteBuffer(string: "?")) }
-            sent.signal()
-            #expect(try await reads[0].futureResult.get() == (sockets == 1))
-            for read in reads.dropFirst() { #expect(try await !read.futureResult.get()) }
-            #expect(try await !loop.submit { polling.takeLone() }.get())
-            for client in clients { try await client.close() }
-            try await server.close()
-        }
-    }
-
     /// A closed one leaves nothing behind, looking or not, and is asked in vain.
     @Test func closedItLooksNoMore() async throws {
         try await withLoop(microseconds: 600_000_000) { polling, loop in

@@ -25,18 +25,6 @@ import Wire
         #expect(queue.next() == "a5")
     }
 
-    /// One after the other and with nobody beside, so the loop that looks at its sockets finds each alone.
-    @Test func whatComesAloneIsAnsweredAsItIsRead() async throws {
-        let world = try await World { $0.busyPollMicroseconds = 600_000_000 }
-        try await world.fill(3)
-        let houses = try world.dataset("houses")
-        let reader = try await world.client("own")
-        for _ in 0..<10 { #expect(try await reader.get(World.key(1), from: houses).value != nil) }
-        #expect(await world.server.turns().reduce(0) { $0 + $1.alone } > 0)
-        reader.close()
-        await world.stop()
-    }
-
     /// Twelve connections of the consumer with the fewest rights ask for 600 scans each, in one write each, which find nothing.
     @Test func manyScansOfManyConnectionsLeaveTheOthersTheirTurn() async throws {
         let world = try await World {

@@ -11,56 +11,50 @@ import Wire
 @Suite struct LargeWriteTests {
     // MARK: The pace
 
-    @Test func lateBellsMoveWritesApartUpToABound() {
+    @Test func lagBesideReadersThrottlesUpToABound() {
         var pace = WritePace()
-        #expect(pace.gap == 0)
-        pace.heard(late: WritePace.late, hasReaders: true)
-        #expect(pace.gap == 0, "in time")
-        pace.heard(late: WritePace.late + 1, hasReaders: true)
-        #expect(pace.gap == WritePace.step)
-        for _ in 0..<1_000 { pace.heard(late: 1 << 40, hasReaders: true) }
-        #expect(pace.gap == WritePace.gapMax)
-        #expect(WritePace(gap: .max).gap == WritePace.gapMax)
+        pace.sample(lag: WritePace.lagMax, hasReaders: true)
+        pace.sample(lag: 1 << 40, hasReaders: false)
+        #expect(pace.gap(after: Limits.frameBytes, waiting: 1) == 0)
+        pace.sample(lag: WritePace.lagMax + 1, hasReaders: true)
+        #expect(pace.throttle == 0.25)
+        for _ in 0..<1_000 { pace.sample(lag: 1 << 40, hasReaders: true) }
+        #expect(pace.gap(after: WritePace.bytesPerSecondMin / 10, waiting: 1) / 1_000_000 == 99)
     }
 
-    /// By halves, within 1.4 s; at once, nearly, where nobody reads any more, however late the bells are.
-    @Test func bellsInTimeAndBellsWithoutReadersBringThemTogether() {
-        for (late, hasReaders, half) in [(0, true, 277), (WritePace.late, true, 277), (1 << 40, false, 11)] as [(UInt64, Bool, Int)] {
-            var pace = WritePace(gap: WritePace.gapMax)
-            for _ in 1..<half { pace.heard(late: late, hasReaders: hasReaders) }
-            #expect(pace.gap > WritePace.gapMax / 2, "late by \(late)")
-            pace.heard(late: late, hasReaders: hasReaders)
-            #expect(pace.gap <= WritePace.gapMax / 2, "late by \(late)")
-            for _ in 1...20 * half { pace.heard(late: late, hasReaders: hasReaders) }
-            #expect(pace.gap < 1_000, "late by \(late)")
-        }
+    @Test(arguments: [(true, 277), (false, 11)]) func theThrottleHalves(hasReaders: Bool, samples: Int) {
+        var pace = WritePace(throttle: 1)
+        for _ in 1..<samples { pace.sample(lag: 0, hasReaders: hasReaders) }
+        #expect(pace.throttle > 0.5)
+        pace.sample(lag: 0, hasReaders: hasReaders)
+        #expect(pace.throttle <= 0.5)
     }
 
-    /// 16 ms for one late bell in 400.
-    @Test(arguments: [(1_600, 4_000_000), (400, 16_000_000), (200, 32_000_000), (50, WritePace.gapMax)] as [(Int, UInt64)])
-    func itFollowsTheShareOfLateBells(oneIn count: Int, gap: UInt64) {
-        var pace = WritePace(), sum: UInt64 = 0
-        for bell in 1...20 * count {
-            pace.heard(late: bell.isMultiple(of: count) ? 1 << 30 : 0, hasReaders: true)
-            if bell > 10 * count { sum += pace.gap }
+    @Test(arguments: [(1_600, 0.0625), (400, 0.25), (200, 0.5), (50, 1)])
+    func itFollowsTheShareOfLateSamples(oneIn count: Int, throttle: Double) {
+        var pace = WritePace(), sum = 0.0
+        for sample in 1...20 * count {
+            pace.sample(lag: sample.isMultiple(of: count) ? 1 << 30 : 0, hasReaders: true)
+            if sample > 10 * count { sum += pace.throttle }
         }
-        #expect(gap * 9 / 10...gap * 11 / 10 ~= sum / UInt64(10 * count))
+        #expect(abs(sum / Double(10 * count) - throttle) <= throttle / 10)
     }
 
     @Test func nobodyWaitsLongHoweverManyWait() {
-        let pace = WritePace(gap: WritePace.gapMax)
-        for bytes in [Limits.lightRequestBytes, WritePace.gapBytes, Limits.frameBytes] {
+        let pace = WritePace(throttle: 1)
+        for bytes in [Limits.lightRequestBytes, Limits.frameBytes] {
             for waiting in [0, 1, 100, 1_000, 100_000] { #expect(pace.gap(after: bytes, waiting: waiting) * UInt64(waiting) <= WritePace.waitMax) }
         }
-        #expect(WritePace().gap(after: Limits.frameBytes, waiting: 5) == 0)
     }
 
-    /// A single record of 8 KiB does not keep the next write waiting as an import's batch does.
-    @Test func thePauseFollowsTheBytesOfTheWrite() {
-        let pace = WritePace(gap: WritePace.gapMax)
-        for (bytes, gap) in [(8 << 10, WritePace.gapMax / 8), (WritePace.gapBytes, WritePace.gapMax), (100 << 10, WritePace.gapMax * 100 / 64)] as [(Int, UInt64)] {
-            #expect(pace.gap(after: bytes, waiting: 0) == gap && pace.gap(after: bytes, waiting: 1) == gap)
+    /// Whether a gap is shorter than the timer's interval or longer.
+    @Test(arguments: [4 << 10, 7 << 10, 100 << 10]) func theRateIsTheSameForEverySize(bytes: Int) {
+        var writes = LargeWrites(pace: WritePace(throttle: 1)), begun = 0
+        // Ten seconds.
+        for tick in UInt64(1_001)...3_000 {
+            while writes.admit(bytes: bytes, at: MonotonicTime(nanoseconds: tick * WritePace.interval)) { begun += bytes }
         }
+        #expect(abs(begun - 10 * WritePace.bytesPerSecondMin) <= bytes)
     }
 
     // MARK: The loop
@@ -86,7 +80,7 @@ import Wire
 
     /// In their order, each once; what is small passes them.
     @Test func whatIsHeldIsBegunLater() async throws {
-        let world = try await World { $0.writePace = WritePace(gap: WritePace.gapMax) }
+        let world = try await World { $0.writePace = WritePace(throttle: 1) }
         let houses = try world.dataset("houses")
         let client = try await RawClient(world, as: "own")
         let handle = try await client.greet()
@@ -130,7 +124,7 @@ import Wire
     }
 
     @Test func noLoopLooksOnWhileOneIsUnderWay() async throws {
-        let world = try await World { $0.writePace = WritePace(gap: WritePace.gapMax) }
+        let world = try await World { $0.writePace = WritePace(throttle: 1) }
         let houses = try world.dataset("houses")
         let reader = try await world.client("own")
         #expect(try await lookedOn(world, after: 10, of: houses, by: reader) > 0)
@@ -203,7 +197,7 @@ import Wire
     }
 
     @Test func aCancelledOneIsNotBegun() async throws {
-        let world = try await World { $0.writePace = WritePace(gap: WritePace.gapMax) }
+        let world = try await World { $0.writePace = WritePace(throttle: 1) }
         let houses = try world.dataset("houses")
         let client = try await RawClient(world, as: "own")
         try await send(20, client, try await client.greet(), houses, then: RawClient.frame(Cancel(), 30))
@@ -218,7 +212,7 @@ import Wire
 
     /// Neither what it holds, nor what it would have written.
     @Test func aConnectionThatEndsTakesThemWithIt() async throws {
-        let world = try await World { $0.writePace = WritePace(gap: WritePace.gapMax) }
+        let world = try await World { $0.writePace = WritePace(throttle: 1) }
         let houses = try world.dataset("houses")
         let client = try await RawClient(world, as: "own")
         try await send(50, client, try await client.greet(), houses)
