@@ -118,8 +118,11 @@ package struct ReadView: ~Copyable {
         do {
             let cursor = try transaction.cursor(records)
             var more = try cursor.seek(first.span.bytes)
+            var leaves = LeafCheck(transaction)
             while more {
-                guard let goOn = try examine(cursor.key, cursor.value) else { break }
+                let key = cursor.key
+                try leaves.visit(key)
+                guard let goOn = try examine(key, cursor.value) else { break }
                 guard goOn else { return ScanEnd(lastKey: lastKey, isComplete: false) }
                 more = try cursor.next()
             }

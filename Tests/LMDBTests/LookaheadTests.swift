@@ -50,6 +50,17 @@ import Testing
     }
 
     /// Of one page and of four levels; keys of any length, with zeros and with the same beginnings; values in the page and elsewhere; and of keys that are not there none.
+    @Test func switchedOffItLeavesEveryKeyToLMDB() throws {
+        let environment = try Environment(folder: folder.path, options: .init(mapBytes: 1 << 20, readsPages: false))
+        let database = try environment.openDatabase("records"), key: [UInt8] = [1]
+        try write([key], valueBytes: { _ in 9 }, environment, database)
+        let reader = try environment.beginRead(), ahead = Lookahead()
+        ahead.append(7, key.span.bytes)
+        reader.fetch(ahead, in: "records", valueBytes: 448)
+        let bytes = try reader.get(database, 7, key.span.bytes, at: ahead[0])?.byteCount
+        #expect(ahead.found == 0 && bytes == 9)
+    }
+
     @Test(arguments: [1, 5, 60, 2_000, 40_000])
     func everyKeyIsFoundWhereLMDBFindsIt(count: Int) throws {
         let environment = try makeEnvironment()

@@ -50,6 +50,7 @@ import Testing
             checkpoint_bytes = "2 MiB"
             checkpoint_milliseconds = 500
             snapshot_rate = "16 MiB"
+            page_reader = false
             [limits]
             connections = 50
             [loops]
@@ -66,7 +67,7 @@ import Testing
         #expect(node.tls == .init(certificate: "c", key: "k", ca: "a"))
         #expect(node.logLevel == .debug)
         #expect(node.bounds == .init(
-            mapBytes: 1 << 40, segmentBytes: 32 << 20, lowSpaceBytes: 256 << 20, logRetentionBytes: 64 << 20, checkpointBytes: 2 << 20,
+            mapBytes: 1 << 40, readsPages: false, segmentBytes: 32 << 20, lowSpaceBytes: 256 << 20, logRetentionBytes: 64 << 20, checkpointBytes: 2 << 20,
             checkpointMilliseconds: 500, snapshotBytesPerSecond: 16 << 20, connections: 50, busyPollMicroseconds: 20))
         #expect([node.tickMilliseconds, node.electionTicks, node.heartbeatTicks] == [5, 20, 4])
         #expect(node.backupKey == "b")

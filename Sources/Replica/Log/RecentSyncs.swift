@@ -1,6 +1,7 @@
 import Core
 
-/// Whether the log's disk is slow: of the syncs of the last 30 s, 20 at least, one in a hundred took more than 50 ms. Counted by second.
+/// Whether the log's disk is slow: of the syncs of the last 30 s, 20 at least, one in a hundred took more than 50 ms.
+/// Counted by second.
 package struct RecentSyncs: Sendable {
     private struct Second {
         var number: UInt64 = 0

@@ -35,8 +35,9 @@ extension ReplicaLoop {
 
     // MARK: Installing
 
-    /// Puts a received snapshot in the state's place, if the log does not lead there by itself. The core must hear nothing between the
-    /// question and the answer, which takes no longer than a rename, since the snapshot was checked before.
+    /// Puts a received snapshot in the state's place, if the log does not lead there by itself. The core must hear
+    /// nothing between the question and the answer, which takes no longer than a rename, since the snapshot was checked
+    /// before.
     func install(_ snapshot: any IncomingSnapshot, _ completion: @escaping @Sendable (Bool) -> Void) {
         let position = snapshot.header.applied
         guard core.needsSnapshot(at: position) || repair.isUnderWay && core.hasLog(at: position) else { return completion(!repair.isUnderWay) }

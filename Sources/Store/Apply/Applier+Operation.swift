@@ -4,8 +4,8 @@ import Core
 import LMDB
 import Records
 
-/// Decides one operation: rights as of its entry, condition, schema and code lists. The order of the checks decides what
-/// a writer learns and what its session stores, so it changes only with the level.
+/// Decides one operation: rights as of its entry, condition, schema and code lists. The order of the checks decides
+/// what a writer learns and what its session stores, so it changes only with the level.
 extension Applier {
     enum Verdict {
         case change(Change)
@@ -79,8 +79,8 @@ extension Applier {
         }
     }
 
-    /// The first field whose value is no key of its code list, as far as the writer sees the list: a code that is hidden
-    /// from it is none, or writes would tell of a dataset that it may not read.
+    /// The first field whose value is no key of its code list, as far as the writer sees the list: a code that is
+    /// hidden from it is none, or writes would tell of a dataset that it may not read.
     private func codeNotListed(
         _ operation: EncodedOperation, in bytes: RawSpan, _ target: WriteTarget, at time: LogTime,
         _ transaction: borrowing WriteTransaction
