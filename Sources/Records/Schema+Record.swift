@@ -55,7 +55,9 @@ extension Schema {
     private func locate(
         _ operation: EncodedOperation, in bytes: RawSpan, level: Level, _ record: UnsafeMutableRawBufferPointer
     ) -> SchemaViolation? {
-        func isGiven(_ number: Int) -> Bool { record.loadUnaligned(fromByteOffset: Self.entry(number), as: Int.self) != 0 }
+        func isGiven(_ number: Int) -> Bool {
+            record.loadUnaligned(fromByteOffset: Self.entry(number), as: Int.self) != 0
+        }
         for number in rules.indices { record.storeBytes(of: 0, toByteOffset: Self.entry(number), as: Int.self) }
         var (place, number, given) = (operation.fields.lowerBound, 0, 0)
         while place < operation.fields.upperBound {

@@ -10,16 +10,21 @@ import Testing
 /// it belongs to the level like the records do (`LevelTests`).
 @Suite struct WriteRuleTests {
     private static let fields: [Document] = [
-                ["name": "text", "kind": "string", "sensitivity": "public", "required": true, "maxBytes": 24],
-                ["name": "unit", "kind": "string", "sensitivity": "public", "codeList": "units"],
-                ["name": "yes", "kind": "bool", "sensitivity": "public"], ["name": "number", "kind": "int64", "sensitivity": "public"],
-                ["name": "real", "kind": "double", "sensitivity": "public"], ["name": "money", "kind": "decimal", "scale": 2, "sensitivity": "public"],
-                ["name": "day", "kind": "date", "sensitivity": "public"], ["name": "moment", "kind": "timestamp", "sensitivity": "public"],
-                ["name": "raw", "kind": "bytes", "sensitivity": "public", "maxBytes": 8], ["name": "many", "kind": "list", "sensitivity": "public"],
+        ["name": "text", "kind": "string", "sensitivity": "public", "required": true, "maxBytes": 24],
+        ["name": "unit", "kind": "string", "sensitivity": "public", "codeList": "units"],
+        ["name": "yes", "kind": "bool", "sensitivity": "public"],
+        ["name": "number", "kind": "int64", "sensitivity": "public"],
+        ["name": "real", "kind": "double", "sensitivity": "public"],
+        ["name": "money", "kind": "decimal", "scale": 2, "sensitivity": "public"],
+        ["name": "day", "kind": "date", "sensitivity": "public"],
+        ["name": "moment", "kind": "timestamp", "sensitivity": "public"],
+        ["name": "raw", "kind": "bytes", "sensitivity": "public", "maxBytes": 8],
+        ["name": "many", "kind": "list", "sensitivity": "public"],
         ["name": "secret", "kind": "string", "sensitivity": "public", "codeList": "secrets"],
     ]
     private static let texts = [
-        "", "a", "Hộ kinh doanh Ánh", "日本", "12345678", "1234567é", "Nguye\u{302}n", "\u{1C89}", "longer than the twenty-four bytes",
+        "", "a", "Hộ kinh doanh Ánh", "日本", "12345678", "1234567é", "Nguye\u{302}n", "\u{1C89}",
+        "longer than the twenty-four bytes",
     ]
     private static let codes = ["219", "213", "Ở", "999", "", String(repeating: "9", count: 600)]
 
@@ -63,11 +68,14 @@ import Testing
         mutating func agreement() -> Document {
             let dataset = one(of: ["one", "two", "secrets"])
             let isList = dataset == "secrets"
-            let actions: [Document] = [["write"], ["get", "write"], ["scan", "write"], ["get", "scan", "count", "write"], ["get"]]
+            let actions: [Document] = [
+                ["write"], ["get", "write"], ["scan", "write"], ["get", "scan", "count", "write"], ["get"],
+            ]
             let fields: [Document] = ["*", "*", "*", ["text", "unit", "number"]]
             let conditions: [Document] = [.null, isList ? "text = '219'" : "unit = '219'", "text != 'a'"]
             return [
-                "code": .string("\(dataset)-\(below(2))"), "dataset": .string(dataset), "consumer": "b/sys", "purpose": "p",
+                "code": .string("\(dataset)-\(below(2))"), "dataset": .string(dataset), "consumer": "b/sys",
+                "purpose": "p",
                 "actions": one(of: actions), "fields": isList ? "*" : one(of: fields), "where": one(of: conditions),
             ]
         }
@@ -77,10 +85,18 @@ import Testing
         let world = try Fixture()
         try world.makeWorld()
         try world.apply(.level(level, actor: Fixture.admin))
-        _ = try world.change(.dataset, ["code": "secrets", "owner": "a", "class": "sharedOnRequest", "kind": "codeList", "fields": [Self.fields[0]]])
-        for list in ["units", "secrets"] { _ = try world.write(Self.codes.prefix(3).map { try world.put(list, $0, [(1, .string($0))]) }) }
+        _ = try world.change(
+            .dataset,
+            [
+                "code": "secrets", "owner": "a", "class": "sharedOnRequest", "kind": "codeList",
+                "fields": [Self.fields[0]],
+            ])
+        for list in ["units", "secrets"] {
+            _ = try world.write(Self.codes.prefix(3).map { try world.put(list, $0, [(1, .string($0))]) })
+        }
         for code: Document in ["one", "two"] {
-            _ = try world.change(.dataset, ["code": code, "owner": "a", "class": "sharedOnRequest", "fields": .array(Self.fields)])
+            _ = try world.change(
+                .dataset, ["code": code, "owner": "a", "class": "sharedOnRequest", "fields": .array(Self.fields)])
         }
         return world
     }
@@ -99,8 +115,12 @@ import Testing
         for _ in 0..<400 {
             _ = try world.change(.agreement, draws.agreement())
             let entries = (0..<50).map { _ in
-                let operations = (0..<draws.one(of: [1, 1, 2, 0, 6], usual: 3)).map { _ in draws.operation(in: datasets, at: UInt64(world.log.count)) }
-                let write = WriteCommand(principal: draws.one(of: principals, usual: 3), session: .none, sequence: 0, policyIndex: LogIndex(0), operations: operations)
+                let operations = (0..<draws.one(of: [1, 1, 2, 0, 6], usual: 3)).map { _ in
+                    draws.operation(in: datasets, at: UInt64(world.log.count))
+                }
+                let write = WriteCommand(
+                    principal: draws.one(of: principals, usual: 3), session: .none, sequence: 0,
+                    policyIndex: LogIndex(0), operations: operations)
                 return world.entry(.write(write))
             }
             for outcome in try world.store.apply(entries) {

@@ -12,13 +12,13 @@ import Core
 
     package init(_ transaction: borrowing ReadTransaction) {
         let environment = transaction.environment
-        map = environment.readsPages ? unsafe environment.mapStart.map { unsafe Int(bitPattern: $0) } : nil
+        map = environment.readsPages ? unsafe environment.mapStart.map { Int(bitPattern: $0) } : nil
         pageBytes = environment.pageBytes
     }
 
     /// Throws if the leaf in which a cursor's key lies is another page than it should be.
     package mutating func visit(_ key: RawSpan) throws(LMDBError) {
-        let address = unsafe key.withUnsafeBytes { unsafe Int(bitPattern: $0.baseAddress) } & ~(pageBytes &- 1)
+        let address = unsafe key.withUnsafeBytes { Int(bitPattern: $0.baseAddress) } & ~(pageBytes &- 1)
         guard address != leaf, let map, let page = unsafe UnsafeRawPointer(bitPattern: address) else { return }
         leaf = address
         unsafe kho_prefetch(page, pageBytes)

@@ -26,7 +26,8 @@ extension ReplicaLoop {
         guard status.leader != .none else { return completion(.refused(.notLeader)) }
         let id = number()
         forwarded[id] = Forwarded(
-            leader: status.leader, deadline: host.now().adding(milliseconds: options.forwardMilliseconds), completion: completion)
+            leader: status.leader, deadline: host.now().adding(milliseconds: options.forwardMilliseconds),
+            completion: completion)
         // The leader that this node still believes in may be gone: nobody would ever answer, and nothing was done.
         guard context.trySend(.forward(id: id, payload: payload), to: status.leader) else {
             forwarded.removeValue(forKey: id)?.completion(.refused(.notLeader))
@@ -67,7 +68,8 @@ extension ReplicaLoop {
         guard installing == nil else { return }
         guard proposals.due != nil else { return }
         let status = core.status
-        let batch = proposals.take(at: host.now(), isSettled: status.commitIndex == status.lastIndex, always: always || status.role != .leader)
+        let batch = proposals.take(
+            at: host.now(), isSettled: status.commitIndex == status.lastIndex, always: always || status.role != .leader)
         if !batch.isEmpty { step(.propose(batch)) }
     }
 
@@ -96,6 +98,8 @@ extension ReplicaLoop {
     /// What became of these commands nobody will say.
     func giveUpForwarded(where isGiven: (Forwarded) -> Bool) {
         guard !forwarded.isEmpty else { return }
-        for id in forwarded.filter({ isGiven($0.value) }).keys.sorted() { forwarded.removeValue(forKey: id)?.completion(.unknown) }
+        for id in forwarded.filter({ isGiven($0.value) }).keys.sorted() {
+            forwarded.removeValue(forKey: id)?.completion(.unknown)
+        }
     }
 }

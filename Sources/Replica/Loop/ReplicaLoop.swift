@@ -236,7 +236,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .apply(entries): applyLane.post(.apply(entries))
         case let .accepted(id, position): answer(id, position)
         case let .refused(id, refusal): refuse(id, refusal)
-        case let .handedOver(id, node): if case let .transfer(completion)? = askers.removeValue(forKey: id) { completion(.leads(node)) }
+        case let .handedOver(id, node):
+            if case let .transfer(completion)? = askers.removeValue(forKey: id) { completion(.leads(node)) }
         case let .leaseChanged(lease): barriers.lease = lease
         case let .readReady(id, index): passed(id, index)
         case let .readFailed(id, _): fail(id)

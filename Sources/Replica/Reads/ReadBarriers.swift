@@ -22,7 +22,8 @@ final class ReadBarriers: Sendable {
         self.applyLane = applyLane
         let options = context.options
         touched = options.wantsLease ? TouchedRecords() : nil
-        direct = Mutex(DirectReads(node: options.node, pauseMilliseconds: UInt64(Self.directRestTicks * options.tickMilliseconds)))
+        direct = Mutex(
+            DirectReads(node: options.node, pauseMilliseconds: UInt64(Self.directRestTicks * options.tickMilliseconds)))
     }
 
     /// The newest read lease; none while the state is damaged. The loop sets it.
@@ -73,8 +74,11 @@ final class ReadBarriers: Sendable {
     /// For a thread that has lanes of its own.
     func readBarrier(by lane: Int, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
         let read = DirectReads.Read(askedAt: context.host.now(), completion: completion)
-        guard let request = direct.withLock({ $0.ask(by: lane, read, draw: context.host.draw) }) else { return ask(read) }
-        let message = RaftMessage(from: context.options.node, to: request.to, term: request.term, body: .readRequest(request.read))
+        guard let request = direct.withLock({ $0.ask(by: lane, read, draw: context.host.draw) }) else {
+            return ask(read)
+        }
+        let message = RaftMessage(
+            from: context.options.node, to: request.to, term: request.term, body: .readRequest(request.read))
         guard !context.trySend(.raft(message), to: request.to) else { return }
         if let read = direct.withLock({ $0.fail(request.read, at: read.askedAt) }) { ask(read) }
     }
@@ -100,6 +104,8 @@ final class ReadBarriers: Sendable {
         let now = context.host.now()
         let patience = 2 * UInt64(context.options.tickMilliseconds) * 1_000_000
         guard now.nanoseconds > patience else { return }
-        for read in direct.withLock({ $0.overdue(askedBefore: MonotonicTime(nanoseconds: now.nanoseconds - patience), at: now) }) { ask(read) }
+        for read in direct.withLock({
+            $0.overdue(askedBefore: MonotonicTime(nanoseconds: now.nanoseconds - patience), at: now)
+        }) { ask(read) }
     }
 }

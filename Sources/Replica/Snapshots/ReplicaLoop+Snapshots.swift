@@ -16,11 +16,14 @@ extension ReplicaLoop {
 
     /// For a node whose state is damaged, and showed the log through this index.
     func sendWantedSnapshot(to node: NodeID, atLeast index: LogIndex) {
-            guard !repair.isUnderWay, core.membership.member(node) != nil else { return }
-            if machine.applied.position.index >= index { return sendSnapshot(to: node, isWanted: true) }
-            // Not applied here yet, since nobody waited for it: now somebody does.
-            guard index <= core.status.commitIndex else { return }
-            applyLane.post(.whenApplied(index) { [context] isApplied in if isApplied { context.report(.message(.snapshotWanted(atLeast: index), from: node)) } })
+        guard !repair.isUnderWay, core.membership.member(node) != nil else { return }
+        if machine.applied.position.index >= index { return sendSnapshot(to: node, isWanted: true) }
+        // Not applied here yet, since nobody waited for it: now somebody does.
+        guard index <= core.status.commitIndex else { return }
+        applyLane.post(
+            .whenApplied(index) { [context] isApplied in
+                if isApplied { context.report(.message(.snapshotWanted(atLeast: index), from: node)) }
+            })
     }
 
     func sender(of transfer: UInt64, to node: NodeID) -> SnapshotSender? {
@@ -40,7 +43,9 @@ extension ReplicaLoop {
     /// before.
     func install(_ snapshot: any IncomingSnapshot, _ completion: @escaping @Sendable (Bool) -> Void) {
         let position = snapshot.header.applied
-        guard core.needsSnapshot(at: position) || repair.isUnderWay && core.hasLog(at: position) else { return completion(!repair.isUnderWay) }
+        guard core.needsSnapshot(at: position) || repair.isUnderWay && core.hasLog(at: position) else {
+            return completion(!repair.isUnderWay)
+        }
         installing = completion
         applyLane.post(.install(snapshot))
     }

@@ -117,8 +117,12 @@ extension Applier {
     }
 
     @_lifetime(borrow transaction)
-    private func find(_ key: borrowing RecordKey, _ transaction: borrowing WriteTransaction) throws(StoreError) -> RawSpan? {
-        do throws(LMDBError) { return try transaction.find(databases.records, key.bytes) } catch { throw .environment(error) }
+    private func find(_ key: borrowing RecordKey, _ transaction: borrowing WriteTransaction) throws(StoreError)
+        -> RawSpan?
+    {
+        do throws(LMDBError) { return try transaction.find(databases.records, key.bytes) } catch {
+            throw .environment(error)
+        }
     }
 
     @_lifetime(copy bytes)
