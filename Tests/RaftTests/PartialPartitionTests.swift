@@ -4,7 +4,7 @@ import Testing
 @testable import Raft
 
 /// Networks of which some links are cut for good, as a broken switch or a firewall's rule leaves them, while a majority can still work: there is a leader after a while, it commits, and it is not
-/// deposed again and again. (Simulators ask for this after everything has healed; here nothing heals.)
+/// deposed again and again. (The simulator asks for this after everything has healed; here nothing heals.)
 @Suite struct PartialPartitionTests {
     /// Which links are cut, by places from the leader's own, 0: whether what the first sends the second is lost.
     struct Shape: Sendable, CustomTestStringConvertible {
@@ -32,64 +32,41 @@ import Testing
         Shape(testDescription: "a follower that hears nobody and is heard", voters: 5) { $1 == 4 },
     ]
 
-    @Test(arguments: shapes) func theRestGoesOn(shape: Shape) {
-        for seed in 0..<3 as Range<UInt64> {
-            var world = Simulation(seed: seed, voters: shape.voters)
-            // Nothing but these links is at fault.
-            world.isCalm = true
-            rounds(40, &world) { _, _ in false }
-            guard let leader = world.anyLeader else {
-                Issue.record("seed \(seed): no first leader")
-                continue
+    @Test(arguments: shapes, [false, true]) func theRestGoesOn(shape: Shape, usesLeases: Bool) throws {
+        for seed in 0..<2 as Range<UInt64> {
+            var (cluster, dice) = (Transcript(), Draws(seed: seed))
+            cluster.configuration.seed = seed << 8
+            (cluster.configuration.promiseMilliseconds, cluster.configuration.leaseMilliseconds) = (3_000, 2_500)
+            _ = try cluster.run(["cluster", "\(shape.voters)", "learners", "1"] + (usesLeases ? ["lease", "1"] : []))
+            cluster.isQuiet = true
+            let first = try rounds(40, &cluster, &dice)
+            let order = [first.id] + first.membership.voters.filter { $0 != first.id }
+            for from in order.indices {
+                for to in order.indices where shape.isCut(from, to) { cluster.cuts.insert([order[from], order[to]]) }
             }
-            let order = [leader] + (0..<shape.voters).filter { $0 != leader }
-            func isCut(_ from: Int, _ to: Int) -> Bool {
-                guard let a = order.firstIndex(of: from), let b = order.firstIndex(of: to) else { return false }
-                return shape.isCut(a, b)
-            }
-            // As long as the longest promise to a lease's holder, and some elections.
-            rounds(120, &world, isCut)
-            let (before, terms) = (world.committed, world.leaders.count)
-            rounds(60, &world, isCut)
-            #expect(world.violation == nil, "seed \(seed)")
-            #expect(world.committed.rawValue >= before.rawValue + 30, "seed \(seed): \(before) to \(world.committed)")
-            if shape.isDeposed { #expect(world.anyLeader != leader, "seed \(seed)") }
-            #expect(world.leaders.count <= terms + 1, "seed \(seed): \(world.leaders.count - terms) elections")
+            // As long as a promise to a lease's holder, and some elections.
+            let before = try rounds(120, &cluster, &dice)
+            let after = try rounds(60, &cluster, &dice)
+            #expect(after.commitIndex.rawValue >= before.commitIndex.rawValue + 30, "seed \(seed)")
+            #expect(after.term.rawValue <= before.term.rawValue + 1, "seed \(seed)")
+            if shape.isDeposed { #expect(after.id != first.id, "seed \(seed)") }
         }
     }
 
     /// In each, every node ticks once, in an order by chance, its leader gets a proposal, and what is sent arrives unless its link is cut.
-    private func rounds(_ count: Int, _ world: inout Simulation, _ isCut: (Int, Int) -> Bool) {
-        for _ in 0..<count where world.violation == nil {
-            world.world += 100_000_000
-            var places = world.nodes.indices.filter { world.nodes[$0].core != nil }
-            for place in places.indices { places.swapAt(place, world.dice.below(places.count)) }
+    /// Returns the leader of the highest term.
+    private func rounds(_ count: Int, _ cluster: inout Transcript, _ dice: inout Draws) throws -> RaftCore {
+        var places = Array(cluster.nodes.indices)
+        for _ in 0..<count {
+            for place in places.indices { places.swapAt(place, dice.below(places.count)) }
             for place in places {
-                world.tick(place)
-                world.nextNumber += 1
-                if world.nodes[place].core?.status.role == .leader {
-                    world.step(place, .propose([Proposal(id: ProposalID(world.nextNumber), payload: Array("\(world.nextNumber)".utf8))]))
-                }
-                settleMessages(&world, isCut)
+                let name = "\(cluster.nodes[place].id)"
+                _ = try cluster.run(["tick", name])
+                if cluster.nodes[place].core?.role == .leader { _ = try cluster.run(["propose", name, "x"]) }
+                _ = try cluster.run(["deliver"])
             }
         }
-    }
-
-    private func settleMessages(_ world: inout Simulation, _ isCut: (Int, Int) -> Bool) {
-        var more = 2_000
-        while more > 0, world.violation == nil {
-            more -= 1
-            for place in world.nodes.indices { world.persist(place) }
-            guard let message = world.network.first else {
-                if world.nodes.contains(where: { $0.core != nil && !$0.writing.isEmpty }) { continue }
-                return
-            }
-            if let from = world.place(of: message.from), let to = world.place(of: message.to), isCut(from, to) {
-                world.network.removeFirst()
-            } else {
-                world.deliver(0)
-            }
-            if !world.transfers.isEmpty { world.finishTransfer(0, delivered: true) }
-        }
+        let leader = cluster.nodes.compactMap(\.core).filter { $0.role == .leader }.max { $0.term < $1.term }
+        return try #require(leader)
     }
 }

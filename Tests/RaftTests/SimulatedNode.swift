@@ -45,8 +45,6 @@ struct SimulatedNode {
     var ticks: Int64 = 0
     /// The node's clock, which whoever drives it sets.
     var clock = MonotonicTime(nanoseconds: 10_000_000_000)
-    /// Of its directory; 0 for one that the cluster began with.
-    var incarnation = Incarnation(0)
 
     init(_ configuration: RaftConfiguration, membership: Membership) {
         self.configuration = configuration
@@ -65,9 +63,8 @@ struct SimulatedNode {
         return effects
     }
 
-    /// Loses everything that is not durable; `keeping` of the writes under way were durable, but nobody heard of it.
-    mutating func crash(keeping: Int = 0) {
-        for append in writing.prefix(keeping) { disk.write(append) }
+    /// Loses everything that is not durable.
+    mutating func crash() {
         writing = []
         core = nil
     }

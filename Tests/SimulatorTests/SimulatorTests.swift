@@ -128,6 +128,15 @@ import Testing
         runUntilAllHappened([\.putBacks, \.twins, \.twinRefusals], worlds: 2...100, events: 10_000) { WorldSettings(seed: $0, faults: [.putBack, .partition, .loss]) }
     }
 
+    /// Leaders are drained, deposed and removed, beside leases.
+    @Test func leadersComeAndGo() {
+        runUntilAllHappened([\.drains, \.transfers, \.truncations, \.jointChanges, \.removedLeaders, \.fences], worlds: 3...60, events: 5_000) { seed in
+            var settings = WorldSettings(seed: seed, faults: [.transfer, .members, .partition, .crash])
+            (settings.usesLeases, settings.haste) = (true, 3)
+            return settings
+        }
+    }
+
     /// The worlds of the seeds from 1 on, until each of these things has happened in one. Which one that is changes with every change of what nodes send.
     private func runUntilAllHappened(
         _ wanted: [KeyPath<World.Counts, Int>], worlds: ClosedRange<UInt64>, events: Int, settings: (UInt64) -> WorldSettings

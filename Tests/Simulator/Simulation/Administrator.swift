@@ -48,6 +48,11 @@ extension World {
         if !isCalm, settings.usesLeases, dice.permille(60) { return membership.reading(membership.readMode == .lease ? .readIndex : .lease) }
         // A voter whose log is damaged is as lost, and nobody knows it yet: who takes another's vote away now may leave no majority.
         guard !isCalm, settings.faults.contains(.members), nodes.allSatisfy({ !$0.isDamaged }), dice.permille(600) else { return nil }
+        if dice.permille(80) {
+            var moved = dice.pick(membership.members)
+            moved.clientAddress = "\(moved.id):\(1 + dice.below(1_000))"
+            return membership.adding(learner: moved)
+        }
         let learners = membership.learners
         if settings.spares > 0, dice.permille(700), let next = exchanged(membership) { return next }
         switch dice.below(4) {

@@ -129,6 +129,8 @@ extension World {
     }
 
     func askBarrier(_ number: Int, _ step: UInt64, _ node: SimulatedNode, _ floor: LogIndex) {
+        // A leader may have acknowledged whatever it has committed.
+        let floor = max(floor, record.committedIndex)
         node.replica?.readBarrier(by: settings.readsDirectly ? number : nil) { [unowned self, unowned node] barrier in readAnswered(number, step, node, barrier, floor) }
     }
 

@@ -2,6 +2,8 @@ extension World {
     /// What happened, so that a run in which nothing happens is seen.
     package struct Counts: Sendable, CustomStringConvertible {
         package var elections = 0, applied = 0, writes = 0, reads = 0, failedReads = 0, snapshots = 0, checkpoints = 0, memberships = 0, transfers = 0
+        /// Nodes that were drained; logs whose end was replaced; leaders that began a joint change, that lost their vote, and that held an entry back for a lease.
+        package var drains = 0, truncations = 0, jointChanges = 0, removedLeaders = 0, fences = 0
         /// Of clients: requests that nobody answered, outcomes that the node did not know, and commands that it refused, some of them since its disk was nearly full.
         package var unanswered = 0, unknown = 0, refusedCommands = 0, refusedForSpace = 0
         /// Of the crashes, those in the middle of a call of the log.
@@ -38,6 +40,7 @@ extension World {
             ("comers", \.comers), ("removals", \.removals), ("timeSteps", \.timeSteps), ("endedSessions", \.endedSessions), ("delivered", \.delivered),
             ("lost", \.lost), ("doubled", \.doubled), ("overflows", \.overflows), ("strayMessages", \.strayMessages), ("leaseReads", \.leaseReads),
             ("untouchedReads", \.untouchedReads), ("leaseRefusals", \.leaseRefusals), ("looks", \.looks), ("shown", \.shown), ("withheld", \.withheld),
+            ("drains", \.drains), ("truncations", \.truncations), ("jointChanges", \.jointChanges), ("removedLeaders", \.removedLeaders), ("fences", \.fences),
         ]
         /// Only real stores are looked at.
         private static let ofStores = ["looks", "shown", "withheld"]

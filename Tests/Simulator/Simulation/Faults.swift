@@ -40,8 +40,8 @@ package struct FaultSet: OptionSet, Sendable {
         ("clock", .clock, "clocks drift and jump"),
         ("identity", .identity, "a voter loses its directory: the new one must be refused until it was added again"),
         ("damage", .damage, "bits flip in a voter's log on a disk while the others have all that it has"),
-        ("members", .members, "voters come and go by joint consensus"),
-        ("transfer", .transfer, "leadership is handed over"),
+        ("members", .members, "voters come and go by joint consensus, and addresses change"),
+        ("transfer", .transfer, "leadership is handed over, nodes are drained, and some are told to campaign without a hand-over"),
         ("rot", .rot, "a state is found to be damaged, by a reader, by an entry, by a checkpoint, by comparison with the others or at a start that cannot open it: it must be rebuilt and meanwhile serve nobody"),
         ("putBack", .putBack, "a directory is put back to an earlier state under the same identity, or a copy of it runs beside it: it must be refused until it is replaced"),
     ]

@@ -88,7 +88,9 @@ extension World {
     }
 
     /// The first byte of a message between two cores.
-    private static let raftKind: UInt8 = 1
+    static let raftKind: UInt8 = 1
+    /// The third byte of an append.
+    private static let appendKind: UInt8 = 5
 
     private func has(_ fault: FaultSet) -> Bool { !isCalm && settings.faults.contains(fault) }
 
@@ -170,8 +172,8 @@ extension World {
 
     /// What a message says of its sender must be on the sender's disk when it leaves.
     private func checkSent(_ bytes: [UInt8], by node: SimulatedNode) {
-        // Kind 4 is a vote's answer, 3 a vote asked for, 6 an acknowledgement: the only ones that promise.
-        guard bytes.count > 2, bytes[2] == 3 || bytes[2] == 4 || bytes[2] == 6 else { return }
+        // Appends are long, and their sender has led by votes that were checked.
+        guard bytes.count > 2, bytes[2] != Self.appendKind else { return }
         guard let message = try? RaftMessage(decoding: Array(bytes[1...])) else { return fail("\(node.id) sends what cannot be read") }
         let truth = node.truth
         if message.from != node.id { fail("\(node.id) sends in the name of \(message.from)") }
@@ -188,7 +190,14 @@ extension World {
         case let .appendAccepted(match):
             // Of an older term it may be late: what it was about has been replaced in the same batch.
             if message.term == truth.hardState.term, max(truth.durable, node.checkpointed) < match { fail("\(node.id) acknowledges \(match), and has synced through \(truth.durable)") }
+        // These name a term that is only asked for.
+        case .preVote, .preVoteReply(granted: true): return
+        // A read past the core names a term that has a leader, so others know it.
+        case let .readRequest(read) where read.rawValue >> 63 == 1: return
         default: break
+        }
+        if max(truth.hardState.term, truth.lastPosition.term) < message.term {
+            fail("\(node.id) tells of term \(message.term), and has written \(truth.hardState)")
         }
     }
 

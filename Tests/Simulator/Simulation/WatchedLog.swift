@@ -144,6 +144,7 @@ final class WatchedLog: DurableLog, @unchecked Sendable {
             for old in place..<truth.entries.count {
                 world.record.replaced(LogIndex(truth.base.index.rawValue + UInt64(old) + 1), truth.entries[old].term, in: newer, by: node, world)
             }
+            world.counts.truncations += 1
             truth.entries.removeSubrange(place...)
             truth.durable = min(truth.durable, first.previous)
         }

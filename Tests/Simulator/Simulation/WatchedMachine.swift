@@ -53,6 +53,9 @@ final class WatchedMachine: StateMachine, @unchecked Sendable {
         }
         let before = staged?.index ?? machine.applied.position.index
         if let first = entries.first, first.index != before.next { world.fail("\(node) applies \(first.index) after \(before)") }
+        if let last = entries.last, !world.nodes[Int(node.rawValue) - 1].hasDurably(LogPosition(index: last.index, term: last.term)) {
+            world.fail("\(node) applies \(last.index), which its disk does not have")
+        }
         let outcomes = try machine.stage(entries)
         for (entry, outcome) in zip(entries, outcomes) { world.record.applied(entry, outcome, by: node, world) }
         world.counts.applied += entries.count

@@ -1,6 +1,7 @@
 import Admission
 import Core
 import Glibc
+import Raft
 import SimulatedDisk
 
 /// What goes wrong, and how it ends.
@@ -65,10 +66,25 @@ extension World {
         case .damage: damage(node)
         case .rot: rot(node)
         case .putBack: goOnPuttingBack()
-        case .transfer:
-            guard let leader = nodes.first(where: { $0.isLeader && $0.pausedUntil <= time }) else { return }
-            let target = dice.permille(500) ? nil : dice.pick(nodes).id
-            leader.replica?.transferLeadership(to: target) { [unowned self] result in
+        case .transfer: moveLeadership(node)
+        }
+    }
+
+    /// A node is drained or no longer so, the leader hands over, or a node is told to campaign without a hand-over.
+    private func moveLeadership(_ node: SimulatedNode) {
+        guard let leader = nodes.first(where: { $0.isLeader && $0.pausedUntil <= time }) else { return }
+        switch dice.below(6) {
+        case 0:
+            let (drained, isDraining) = (dice.permille(500) ? leader : node, dice.permille(700))
+            trace.line("\(moment) \(drained.id) \(isDraining ? "drains" : "drains no more")")
+            if isDraining { counts.drains += 1 }
+            drained.replica?.drain(isDraining)
+        case 1:
+            // As of a transfer that was given up long ago: it releases no promise.
+            let message = RaftMessage(from: leader.id, to: node.id, term: leader.seenTerm, body: .timeoutNow())
+            _ = send([Self.raftKind] + message.encoded(), from: leader, to: node.id, bulk: false)
+        default:
+            leader.replica?.transferLeadership(to: dice.permille(500) ? nil : node.id) { [unowned self] result in
                 trace.line("\(moment) transfer from \(leader.id): \(result)")
                 if case .leads = result { counts.transfers += 1 }
             }

@@ -98,6 +98,7 @@ extension World {
             if !votes.elect(core.id, in: status.term, of: core.membership) { fail("\(node.id) leads term \(status.term), and no quorum has voted for it") }
         }
         if status.commitIndex > node.seenCommit {
+            if status.commitIndex > record.committedIndex { checkOnDisks(core, status.commitIndex, node) }
             record.commits(core, from: node.seenCommit, to: status.commitIndex, isLeader: status.role == .leader, self)
             if settings.usesLeases { checkHolders(have: status.commitIndex, as: node) }
             if status.commitIndex > status.lastIndex { fail("\(node.id) commits \(status.commitIndex), and its log ends at \(status.lastIndex)") }
@@ -108,6 +109,8 @@ extension World {
             if status.role == .leader, node.seenRole == .leader, !Quorums.intersect(node.seenMembership, membership) {
                 fail("\(node.id) goes from \(Quorums.text(node.seenMembership)) to \(Quorums.text(membership)), which can decide without each other")
             }
+            if status.role == .leader, membership.isJoint { counts.jointChanges += 1 }
+            if status.role == .leader, !membership.isVoter(node.id) { counts.removedLeaders += 1 }
             node.seenMembership = membership
             node.seenMembershipIndex = core.membershipIndex
         }
@@ -117,6 +120,15 @@ extension World {
         node.seenCommit = status.commitIndex
         node.seenRole = status.role
         node.hasSpoken = true
+    }
+
+    /// What is first counted as committed is on the disks of a quorum, by the membership before the step or after it.
+    private func checkOnDisks(_ core: borrowing RaftCore, _ index: LogIndex, _ node: SimulatedNode) {
+        guard let term = core.term(at: index) else { return }
+        let holders = nodes.filter { $0.hasDurably(LogPosition(index: index, term: term)) }.map(\.id)
+        if ![node.seenMembership, core.membership].contains(where: { Quorums.isQuorum(holders, of: $0) }) {
+            fail("\(node.id) commits \(index), which the disks of no quorum have")
+        }
     }
 
     /// The membership in force is that of an entry of the own log or of the state, and none that is known to be committed is newer.

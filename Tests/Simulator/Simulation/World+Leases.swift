@@ -117,6 +117,7 @@ extension World {
         }
         let now = node.clock(time)
         guard var fenced = node.fenced, fenced.term == status.term, fenced.index == first else {
+            counts.fences += 1
             node.fenced = Fenced(term: status.term, index: first, seenAt: now)
             return
         }

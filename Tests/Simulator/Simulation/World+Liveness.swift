@@ -114,6 +114,8 @@ extension World {
         guard clients.allSatisfy(\.isDone), let leader = nodes.first(where: { $0.isLeader }) else { return false }
         if index == nil, leader.seenCommit == record.committedIndex { index = record.committedIndex }
         guard let index, leader.seenCommit >= index else { return false }
+        // No change of the voters is left half done.
+        guard !leader.seenMembership.isJoint, leader.seenMembership.isVoter(leader.id) else { return false }
         return nodes.filter(isIn).allSatisfy { node in
             node.isUp && !node.isRotten && (node.machine?.applied.position.index ?? LogIndex(0)) >= index && leader.seenMembership.member(node.id)?.incarnation.rawValue == node.incarnation
         }

@@ -38,12 +38,14 @@ extension World {
         options.firstMembership = node.isFounder ? firstMembership : .empty
         options.wantsLease = settings.usesLeases && !node.isVoterAtFirst
         let settings = settings
+        let promotionEntries = dice.permille(300) ? dice.below(20) : nil
         options.adjustCore = { core in
             core.appendEntriesMax = settings.appendEntries
             core.appendBytesMax = settings.appendBytes
             core.inflightAppendsMax = settings.inflightAppends
             core.inflightBytesMax = settings.inflightBytes
             core.uncommittedBytesMax = settings.uncommittedBytes
+            if let promotionEntries { core.promotionEntriesMax = promotionEntries }
             core.waitingReadsMax = 20
             core.logTimeIdleMilliseconds = settings.logTimeIdleMilliseconds
             core.promiseMilliseconds = settings.promiseMilliseconds
