@@ -56,7 +56,7 @@ import Testing
     @Test func bytesAreThese() {
         let heartbeat = Self.message(.heartbeat(commit: LogIndex(4), context: 258))
         #expect(
-            heartbeat.encoded() == [1, 8, 0, 0, 0, 1, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 1, 2])
+            heartbeat.encoded() == [1, 15, 0, 0, 0, 1, 0, 0, 0, 3, 0, 0, 0, 0, 0, 0, 0, 9, 0, 0, 0, 0, 0, 0, 0, 4, 0, 0, 0, 0, 0, 0, 1, 2, 0, 0, 0, 0, 0, 0, 0, 0])
         let entry = LogEntry(index: LogIndex(8), term: Term(4), kind: .command, time: LogTime(milliseconds: 5), payload: [0xAA])
         #expect(
             Self.message(.append(previous: Self.position, entries: [entry], commit: LogIndex(6))).encoded() == [

@@ -26,7 +26,7 @@ extension Transcript {
     static func name(_ id: NodeID) -> String { id == .none ? "-" : "\(id)" }
 
     /// Nil for what shows itself elsewhere: a message when it arrives.
-    mutating func text(_ effect: RaftEffect) -> String? {
+    func text(_ effect: RaftEffect) -> String? {
         switch effect {
         case .send: return nil
         case let .append(append):
@@ -61,13 +61,7 @@ extension Transcript {
         return "\(entry.index)/\(entry.term) \(payload)"
     }
 
-    mutating func wire(_ id: ReadID) -> String {
-        let number = wires[id] ?? wires.count + 1
-        wires[id] = number
-        return "q\(number)"
-    }
-
-    mutating func text(_ message: RaftMessage) -> String {
+    func text(_ message: RaftMessage) -> String {
         let body: String
         switch message.body {
         case let .preVote(last): body = "preVote, log through \(text(last))"
@@ -82,10 +76,10 @@ extension Transcript {
         case let .heartbeat(commit, context, stamp): body = "heartbeat commit \(commit) context \(context)\(stamp > 0 ? ", promise?" : "")"
         case let .heartbeatReply(context, stamp, isDraining):
             body = "heartbeat answered, context \(context)\(stamp > 0 ? ", promised" : "")\(isDraining ? ", draining" : "")"
-        case let .readRequest(read): body = "read \(wire(read))"
-        case let .readVouched(read, reader): body = "read \(wire(read)) of \(reader), vouched for"
-        case let .readReply(read, index): body = "read \(wire(read)) at \(index)"
-        case let .readRefused(read, refusal): body = "read \(wire(read)) refused: \(refusal)"
+        case let .readRequest(read): body = "read \(read)"
+        case let .readVouched(read, reader): body = "read \(read) of \(reader), vouched for"
+        case let .readReply(read, index): body = "read \(read) at \(index)"
+        case let .readRefused(read, refusal): body = "read \(read) refused: \(refusal)"
         case let .timeoutNow(released): body = "timeoutNow\(released > 0 ? ", promises released" : "")"
         case .leaseRequest: body = "lease?"
         case let .leaseGranted(_, nanoseconds, index): body = "lease for \(nanoseconds / 1_000_000) ms at \(index)"

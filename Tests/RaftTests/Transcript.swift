@@ -13,6 +13,7 @@ import Core
 ///     cut n1 n2                   isolate n1    messages are lost from now on;  heal
 ///     disk n1 slow|fast           persist n1 [count]    a slow disk writes when it is told to
 ///     propose n1 x y              read n1 7     handover n1 n2   a timeoutNow as if n1 had sent it
+///     ask n4 n2 7                 a read that n4 asks of n2 past its own core
 ///     add n1 n4 [9]   remove n1 n4   move n1 n4   promote n1 n4 n5   demote n1 n2   replace n1 n2 n4   voters n1 n2 n3
 ///     transfer n1 n2|any          drain n1 [off]
 ///     mode n1 lease|readIndex     pause n1 500  its clock alone goes on, so many milliseconds
@@ -28,14 +29,12 @@ struct Transcript {
     var aside: [RaftMessage] = []
     var cuts: Set<[NodeID]> = []
     var slow: Set<NodeID> = []
-    var configuration = RaftConfiguration(id: n(0), electionTicks: 10, heartbeatTicks: 2, tickMilliseconds: 100, seed: 1)
+    var configuration = RaftConfiguration(id: n(0), electionTicks: 10, heartbeatTicks: 2, tickMilliseconds: 100, seed: 0)
     /// As many of the first nodes do not want leases.
     var voters: Int?
     var lines: [String] = []
     var isQuiet = false
     var nextProposal: UInt64 = 1
-    /// Numbers of forwarded reads begin at a draw; they are shown as q1, q2 … in the order in which they are seen.
-    var wires: [ReadID: Int] = [:]
 
     mutating func run(_ words: [String]) throws -> [String] {
         lines = []
@@ -71,6 +70,9 @@ struct Transcript {
                 return Proposal(id: ProposalID(nextProposal), payload: Array(word.utf8))
             }))
         case ("read", 3): step(try place(words[1]), .read(ReadID(UInt64(try int(words[2])))))
+        case ("ask", 4):
+            let (term, read) = (nodes[try place(words[1])].core?.term ?? Term(0), ReadID(UInt64(try int(words[3]))))
+            network.append(RaftMessage(from: try id(words[1]), to: try id(words[2]), term: term, body: .readRequest(read)))
         case ("add", 3...), ("remove", 3), ("move", 3), ("promote", 3...), ("demote", 3), ("replace", 4), ("voters", 3...):
             try changeMembership(words)
         case ("transfer", 3):
@@ -132,7 +134,7 @@ struct Transcript {
     private func configuration(of id: NodeID) -> RaftConfiguration {
         var configuration = configuration
         configuration.id = id
-        configuration.seed = UInt64(id.rawValue)
+        configuration.seed += UInt64(id.rawValue)
         // Those who answer queries.
         configuration.wantsLease = voters.map { id.rawValue > UInt32($0) } ?? true
         return configuration

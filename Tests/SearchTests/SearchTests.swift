@@ -1,5 +1,6 @@
-import Search
 import Testing
+
+@testable import Search
 
 /// The search at a size that an unoptimised build does in seconds; `kho-search` goes deeper.
 @Suite struct SearchTests {
@@ -79,14 +80,33 @@ import Testing
         bounds.crashes = 1
         var world = SearchWorld(bounds)
         let path: [SearchChoice] = [
-            .request(node: 0), .persist(node: 0), .read(node: 1), .crash(node: 1), .restart(node: 1), .deliver(from: 0, to: 1), .persist(node: 1),
-            .deliver(from: 1, to: 0), .deliver(from: 1, to: 0), .read(node: 1), .deliver(from: 0, to: 1),
+            // The round for the first read is confirmed, and its answer waits behind a new entry.
+            .read(node: 1), .deliver(from: 1, to: 0), .request(node: 0), .persist(node: 0), .deliver(from: 0, to: 2), .deliver(from: 2, to: 0),
+            // The entry is committed.
+            .deliver(from: 0, to: 2), .persist(node: 2), .deliver(from: 2, to: 0),
+            .crash(node: 1), .restart(node: 1), .deliver(from: 0, to: 1), .read(node: 1), .deliver(from: 0, to: 1), .deliver(from: 0, to: 1),
         ]
         for choice in path {
             #expect(world.choices.contains(choice), "\(choice)")
             world.happen(choice)
             #expect(world.violation == nil, "\(choice)")
         }
+    }
+
+    /// Either follower may be asked, and the leader's answer ends the read.
+    @Test func vouchedReadsAreSearched() {
+        var bounds = SearchBounds()
+        (bounds.elected, bounds.timeouts, bounds.heartbeats, bounds.requests, bounds.crashes) = (1, 1, 0, 1, 0)
+        (bounds.vouchedReads, bounds.depth) = (1, 7)
+        var world = SearchWorld(bounds)
+        #expect(world.choices.contains(.vouchedRead(node: 2, voucher: 1)) && world.choices.contains(.vouchedRead(node: 1, voucher: 2)))
+        world.happen(.vouchedRead(node: 2, voucher: 1))
+        #expect(world.past.reads.count == 1)
+        world.happen(.deliver(from: 1, to: 0))
+        #expect(world.past.reads.isEmpty && world.violation == nil)
+        var search = Search(bounds)
+        let result = search.run()
+        #expect(result.violation == nil && result.isComplete, "\(result.path)")
     }
 
     /// A learner gets a vote: by both memberships, and never by a majority of all.

@@ -75,14 +75,14 @@ private let membership = Membership(
 
 /// A message of each kind with so many bytes of body, and an append with an entry.
 private let raftSeeds: [[UInt8]] =
-    (1...13).map { kind in
+    (1...20).map { kind in
         written {
             $0.write(UInt8(1))
             $0.write(UInt8(kind))
             $0.write(UInt32(1))
             $0.write(UInt32(2))
             $0.write(UInt64(5))
-            let bytes = [16, 1, 17, 1, 28, 8, 24, 16, 8, 8, 16, 9, 0][kind - 1]
+            let bytes = [16, 1, 17, 1, 28, 8, 24, 16, 8, 8, 16, 9, 0, 17, 24, 25, 8, 8, 24, 12][kind - 1]
             $0.write(raw: [UInt8](repeating: 0, count: bytes))
         }
     } + [

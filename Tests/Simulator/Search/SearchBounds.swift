@@ -16,6 +16,10 @@ package struct SearchBounds: Equatable, Sendable {
     package var requests = 3
     /// Reads through a quorum.
     package var reads = 0
+    /// Only the node of this number is asked for `reads`, and only while it leads. 0: any node that knows a leader.
+    package var readingLeader = 0
+    /// Reads that are asked of a follower, which vouches for them.
+    package var vouchedReads = 0
     /// Nodes that lose everything that is not durable.
     package var crashes = 2
     /// Messages lost.
@@ -56,6 +60,8 @@ package enum SearchChoice: Equatable, Sendable, CustomStringConvertible {
     case restart(node: Int)
     case request(node: Int)
     case read(node: Int)
+    /// The node asks a follower for a read index, past its own core.
+    case vouchedRead(node: Int, voucher: Int)
     /// The member gets a vote, or loses the one it has.
     case change(node: Int, member: Int)
     /// The one loses its vote and the other gets one, in one change.
@@ -76,6 +82,7 @@ package enum SearchChoice: Equatable, Sendable, CustomStringConvertible {
         case let .restart(node): "\(n(node)) restarts"
         case let .request(node): "a command for \(n(node))"
         case let .read(node): "a read at \(n(node))"
+        case let .vouchedRead(node, voucher): "a read of \(n(node)) arrives at \(n(voucher))"
         case let .change(node, member): "\(n(node)) is asked to give \(n(member)) a vote or to take it"
         case let .exchange(node, from, to): "\(n(node)) is asked to give the vote of \(n(from)) to \(n(to))"
         }

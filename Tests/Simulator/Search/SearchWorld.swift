@@ -14,7 +14,7 @@ package struct SearchWorld: Sendable {
         var writing: [AppendEffect] = []
         /// Entries applied in this life.
         var applied = 0
-        /// How often it has begun: each life draws anew, as a node does, so that no answer to a read of the life before passes for one of this.
+        /// How often it has begun: each life draws anew, as a node does.
         var lives: UInt64 = 0
         /// Of all of the above; made anew when something of it changes.
         var print = Fingerprint()
@@ -47,7 +47,7 @@ package struct SearchWorld: Sendable {
     var links: [Link]
     var past = Past()
     // What has happened of what is bounded.
-    var timeouts = 0, heartbeats = 0, requests = 0, reads = 0, crashes = 0, losses = 0, duplicates = 0, overtakings = 0, resends = 0, changes = 0
+    var timeouts = 0, heartbeats = 0, requests = 0, reads = 0, vouchedReads = 0, crashes = 0, losses = 0, duplicates = 0, overtakings = 0, resends = 0, changes = 0
     /// Times that anybody asked for votes.
     private var asked = 0
     /// The first broken rule; nothing happens after it.
@@ -93,7 +93,9 @@ package struct SearchWorld: Sendable {
             if leads, resends < bounds.resends {
                 for to in nodes.indices where to != place && nodes[to].core != nil { for after in nodes[place].entries.indices { all.append(.resend(from: place, to: to, after: after)) } }
             }
-            if reads < bounds.reads, core.status.leader != .none { all.append(.read(node: place)) }
+            let mayRead = bounds.readingLeader == 0 ? core.status.leader != .none : leads && bounds.readingLeader == place + 1
+            if reads < bounds.reads, mayRead { all.append(.read(node: place)) }
+            if vouchedReads < bounds.vouchedReads, let read = vouchedRead(by: place, core.status) { all.append(read) }
             if !nodes[place].writing.isEmpty { all.append(.persist(node: place)) }
             if crashes < bounds.crashes { all.append(.crash(node: place)) }
         }
@@ -183,9 +185,11 @@ package struct SearchWorld: Sendable {
             requests += 1
             step(place, .propose([Proposal(id: ProposalID(UInt64(requests)), payload: [UInt8(truncatingIfNeeded: requests)])]))
         case let .read(place):
+            // Counted through all lives of all nodes, as `ReadID` demands.
             reads += 1
             past.reads.append((place, ReadID(UInt64(reads)), past.committed.count))
             step(place, .read(ReadID(UInt64(reads))))
+        case let .vouchedRead(place, voucher): askVouchedRead(of: place, by: voucher)
         case let .change(place, member):
             guard let now = nodes[place].core?.membership else { return }
             let id = Self.id(member)
@@ -281,6 +285,8 @@ package struct SearchWorld: Sendable {
         checkSent(message, by: place)
         switch message.body {
         case .preVote, .vote: asked += 1
+        case let .readReply(id, index) where id.isVouched: return endVouchedRead(id, at: index)
+        case let .readRefused(id, _) where id.isVouched: return endVouchedRead(id, at: nil)
         default: break
         }
         let to = Int(message.to.rawValue) - 1

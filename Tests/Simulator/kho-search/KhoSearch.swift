@@ -6,7 +6,8 @@ import Search
 @main struct KhoSearch {
     static let usage = """
         usage: kho-search [--voters N] [--learners N] [--changes N] [--elected 0|1|2] [--timeouts N] [--heartbeats N] [--requests N] [--reads N]
-                          [--crashes N] [--losses N] [--duplicates N] [--overtakings N] [--resends N] [--depth N] [--states N] [--quiet]
+                          [--reading-leader N] [--vouched N] [--crashes N] [--losses N] [--duplicates N] [--overtakings N] [--resends N]
+                          [--depth N] [--states N] [--quiet]
         Visits every state of a new cluster in which no more than so many of each thing happen on the way, to a depth of so many events.
         Exit status: 0 nothing found, 2 a rule is broken (the shortest way to it is printed), 75 more states than --states, 64 usage.
 
@@ -49,7 +50,8 @@ import Search
 
     private static let fields: [(name: String, path: WritableKeyPath<SearchBounds, Int> & Sendable, range: ClosedRange<Int>)] = [
         ("--voters", \.voters, 1...5), ("--learners", \.learners, 0...2), ("--changes", \.changes, 0...5), ("--elected", \.elected, 0...2), ("--timeouts", \.timeouts, 0...20), ("--heartbeats", \.heartbeats, 0...20), ("--requests", \.requests, 0...20),
-        ("--reads", \.reads, 0...20), ("--crashes", \.crashes, 0...20), ("--losses", \.losses, 0...20), ("--duplicates", \.duplicates, 0...20),
+        ("--reads", \.reads, 0...20), ("--reading-leader", \.readingLeader, 0...7), ("--vouched", \.vouchedReads, 0...20),
+        ("--crashes", \.crashes, 0...20), ("--losses", \.losses, 0...20), ("--duplicates", \.duplicates, 0...20),
         ("--overtakings", \.overtakings, 0...20), ("--resends", \.resends, 0...20), ("--depth", \.depth, 1...1_000), ("--states", \.statesMax, 1...1_000_000_000),
     ]
 
