@@ -143,7 +143,7 @@ package final class AccessPlan: Sendable {
         unconditional = readable.allSatisfy { $0.condition == nil && $0.actions.intersection(.read) == reading } ? reading : []
         existing = dataset.schema.mask
         let test = grants.count == 1 ? grants[0].condition.flatMap { EqualityTest($0) } : nil
-        onlyTest = test.flatMap { test in Self.conditionFields(grants[0].fields, dataset.schema.mask).contains(test.field) ? test : nil }
+        onlyTest = test.flatMap { test in dataset.schema.mask.contains(test.field) ? test : nil }
         isOpen = dataset.sharing == .open
         let writers = grants.filter { $0.actions.contains(.write) }
         let writable = writers.reduce(FieldMask.none) { $0.union($1.fields) }
@@ -202,17 +202,11 @@ package final class AccessPlan: Sendable {
         return false
     }
 
-    /// Whether the grant covers the record.
-    func holds(_ grant: borrowing Grant, for record: borrowing RecordView) -> Bool {
-        grant.condition.map {
-            $0.evaluate(record, shown: Self.conditionFields(grant.fields, existing)) == .true
-        } ?? true
-    }
-
-    /// The fields that a grant's condition sees, of a grant that shows these, where the dataset has those. A condition on a deleted field is UNKNOWN in every record, also where an old value remains: no right hangs on
+    /// Whether the grant covers the record. Its condition sees every field of the dataset, shown or not.
+    /// A condition on a deleted field is UNKNOWN in every record, also where an old value remains: no right hangs on
     /// when a record was last written, nor grows by a deletion.
-    private static func conditionFields(_ shown: FieldMask, _ known: FieldMask) -> FieldMask {
-        known
+    func holds(_ grant: borrowing Grant, for record: borrowing RecordView) -> Bool {
+        grant.condition.map { $0.evaluate(record, shown: existing) == .true } ?? true
     }
 
     /// Whether the principal may do such a write, to some record at the least: a whole record needs the right on every field

@@ -95,7 +95,7 @@ extension RaftCore {
 
     /// Whether a log that ends there holds everything that this one may have seen committed (Raft §5.4.1).
     private func isUpToDate(_ other: LogPosition) -> Bool {
-        return other.term != log.last.term ? other.term > log.last.term : other.index >= log.lastIndex
+        other.term != log.last.term ? other.term > log.last.term : other.index >= log.lastIndex
     }
 
     mutating func preVoteRequested(by candidate: NodeID, term asked: Term, last: LogPosition) {

@@ -7,16 +7,16 @@ import Core
 /// read.
 extension RaftCore {
     /// Another node's read has come to one that does not lead.
-    mutating func passOn(_ wire: ReadID, of reader: NodeID) {
-        if role == .follower, leader != .none { send(.readVouched(wire, for: reader), to: leader) } else { send(.readRefused(wire, .notLeader), to: reader) }
+    mutating func passOn(_ read: ReadID, of reader: NodeID) {
+        if role == .follower, leader != .none { send(.readVouched(read, for: reader), to: leader) } else { send(.readRefused(read, .notLeader), to: reader) }
     }
 
     /// The leader's side. Like a round, not before the first commit of the term.
-    mutating func readVouched(by voucher: NodeID, _ wire: ReadID, for reader: NodeID) {
+    /// A follower of 0.1.0 vouches for its own reads too: then `voucher` is `reader`.
+    mutating func readVouched(by voucher: NodeID, _ read: ReadID, for reader: NodeID) {
         guard membership.contains(reader) else { return }
-        let isSettled = hasCommittedInTerm
-        guard role == .leader, isSettled, membership.isQuorum({ $0 == id || $0 == voucher }) else { return readRequested(by: reader, wire) }
-        send(.readReply(wire, commitIndex), to: reader)
+        guard role == .leader, hasCommittedInTerm, membership.isQuorum({ $0 == id || $0 == voucher }) else { return readRequested(by: reader, read) }
+        send(.readReply(read, commitIndex), to: reader)
     }
 }
 

@@ -108,6 +108,7 @@ package struct RaftCore: Sendable {
         role = memberships.mayLead(configuration.id, configuration.incarnation) ? .follower : .learner
         resetElectionTimer()
         self.time = time.nanoseconds
+        // Leases may still rest on a promise of the life before, so no other leader is elected until it has run out.
         // A promise is made in a term that is durable: who has none has never made one.
         if hardState.term > Term(0) { waitUntil = self.time + withDrift(self.configuration.promiseNanoseconds) }
         finish(into: &effects)

@@ -45,7 +45,7 @@ extension SegmentLog {
     ) throws(LogError) -> DiskFile {
         let name = spare ?? SparePool.freshName
         try writeHeader(header, identity, try directory.open(name, spare == nil ? .replace : .readWrite), isNew: spare == nil)
-        // Only a file whose both headers are durable gets a segment's name.
+        // Only a file whose both headers are durable gets a segment's name, and the name is durable before an entry is written.
         try directory.rename(name, to: header.name)
         try directory.sync()
         return try directory.open(header.name)

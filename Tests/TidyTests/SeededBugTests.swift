@@ -1,63 +1,91 @@
 import Foundation
 import Testing
 
-/// Bugs on purpose (docs/verification.md) are in no build that does not ask for one, each at one place, and each on the list of those that the
-/// weapons must find.
+/// Seeded bugs (docs/verification.md) are short patches that apply to the sources, and a weapon looks for each.
 @Suite struct SeededBugTests {
     private let package = Checkout.shared
-    private static let flag = "KHO_BUG_"
+    private static let folder = "Tests/Simulator/Patches"
 
-    /// The bugs in the sources: room and name.
-    private var seeded: [(room: String, name: String, file: String, line: Int)] {
-        get throws {
-            var all: [(room: String, name: String, file: String, line: Int)] = []
-            for file in try package.swiftFiles(below: "Sources") {
-                for place in file.places(of: Array(Self.flag.utf8)) {
-                    let line = file.line(at: place)
-                    let name = line.text.components(separatedBy: Self.flag).last ?? ""
-                    all.append((String(file.path.split(separator: "/")[1]), name, file.path, line.number))
-                }
+    /// Room, name, weapon and budget of each bug.
+    private func listed() throws -> [[String]] {
+        try package.text("Tests/Simulator/bugs.txt").split(separator: "\n").filter { !$0.hasPrefix("#") }.map { line in
+            let fields = line.split(separator: "|").map { $0.trimmingCharacters(in: .whitespaces) }
+            try #require(fields.count == 4 && ["sim", "search", "crash", "test"].contains(fields[2]), "\(line)")
+            return fields
+        }
+    }
+
+    private func patches() throws -> [(room: String, name: String, patch: Patch)] {
+        try listed().map { ($0[0], $0[1], Patch(try package.text("\(Self.folder)/\($0[1]).patch"))) }
+    }
+
+    @Test func theSourcesHaveNone() throws {
+        for file in try package.swiftFiles(below: "Sources") {
+            #expect(file.places(of: Array("KHO_BUG".utf8)).isEmpty, "\(file.path): a bug belongs in \(Self.folder)")
+        }
+    }
+
+    @Test func eachIsListedOnce() throws {
+        let files = try FileManager.default.contentsOfDirectory(atPath: "\(package.root.path)/\(Self.folder)")
+        let names = try listed().map { $0[1] + ".patch" }
+        #expect(Set(files).symmetricDifference(names) == [])
+        #expect(files.count == names.count && names.count >= 25)
+    }
+
+    /// Line numbers do not count: `patch` finds a hunk that has moved, so its text must be unique in its file.
+    @Test func eachAppliesAtExactlyOnePlace() throws {
+        for (room, name, patch) in try patches() {
+            for hunk in patch.hunks {
+                #expect(hunk.path.hasPrefix("Sources/\(room)/"), "\(name) changes \(hunk.path)")
+                let counts = [hunk.lines(without: "+").count, hunk.lines(without: "-").count]
+                #expect(counts == hunk.counts, "\(name): a hunk's header counts other lines than it has")
+                let lines = ((try? package.text(hunk.path)) ?? "").components(separatedBy: "\n")
+                let before = hunk.lines(without: "+")
+                let places = lines.indices.count { lines[$0...].starts(with: before) }
+                #expect(places == 1, "\(name) fits \(places) places of \(hunk.path)")
             }
-            return all
         }
     }
 
-    @Test func aBuildHasNoneUnlessTheEnvironmentAsksForIt() throws {
-        let manifest = try package.text("Package.swift")
-        let lines = manifest.split(separator: "\n").filter { $0.contains("KHO_BUG") && !$0.trimmingCharacters(in: .whitespaces).hasPrefix("//") }
-        #expect(lines.count == 2)
-        #expect(lines.first?.hasPrefix(#"for bug in (Context.environment["KHO_BUG"] ?? "")"#) == true)
-        #expect(lines.last?.contains(#".define("KHO_BUG_" + bug[1])"#) == true)
-        for script in ["Tests/run", "Cluster/verify", "Cluster/build"] where package.exists(script) {
-            #expect(try !package.text(script).contains("KHO_BUG"), "\(script) builds with a bug")
-        }
-    }
-
-    @Test func eachStandsWhereItIsNamedAndIsLookedFor() throws {
-        let listed = try package.text("Tests/Simulator/bugs.txt").split(separator: "\n").filter { !$0.hasPrefix("#") }.map { line in
-            line.split(separator: "|").map { $0.trimmingCharacters(in: .whitespaces) }
-        }
-        let seeded = try seeded
-        #expect(listed.count >= 25)
-        for bug in seeded {
-            #expect(listed.contains { $0.count == 4 && $0[0] == bug.room && $0[1] == bug.name }, "\(bug.file):\(bug.line): nothing looks for \(bug.name)")
-            #expect(seeded.count { $0.name == bug.name } == 1, "\(bug.name) stands at more than one place")
-        }
-        for bug in listed {
-            #expect(bug.count == 4 && ["sim", "search", "crash", "test"].contains(bug[2]), "\(bug)")
-            #expect(seeded.contains { $0.room == bug[0] && $0.name == bug[1] }, "\(bug[1]) is looked for and is nowhere in \(bug[0])")
-        }
-    }
-
-    /// A condition of one flag, a comment that says what is wrong, and at most three lines of it.
     @Test func eachIsShortAndSaysWhatIsWrong() throws {
-        for bug in try seeded {
-            let lines = try package.text(bug.file).components(separatedBy: "\n")[(bug.line - 1)...].map { $0.trimmingCharacters(in: .whitespaces) }
-            let isLeftOut = lines[0] == "#if !\(Self.flag)\(bug.name)"
-            #expect(isLeftOut || lines[0] == "#if \(Self.flag)\(bug.name)", "\(bug.file):\(bug.line): \(lines[0])")
-            #expect(lines[1].hasPrefix(isLeftOut ? "// Without it" : "// Bug: "), "\(bug.file):\(bug.line): \(lines[1])")
-            let end = lines.firstIndex { $0 == "#else" || $0 == "#endif" } ?? lines.count
-            #expect(end <= 5, "\(bug.file):\(bug.line): a bug of \(end - 2) lines")
+        for (_, name, patch) in try patches() {
+            #expect(patch.summary.hasSuffix("."), "\(name): its first line is no sentence")
+            let lines = patch.hunks.flatMap(\.body)
+            let (added, removed) = (lines.count { $0.hasPrefix("+") }, lines.count { $0.hasPrefix("-") })
+            #expect(added + removed > 0 && added <= 3 && removed <= 10, "\(name): +\(added), -\(removed) lines")
+        }
+    }
+}
+
+/// A sentence and a unified diff.
+private struct Patch {
+    struct Hunk {
+        let path: String
+        /// Lines before and after, by its header.
+        let counts: [Int]
+        var body: [String] = []
+
+        func lines(without mark: Character) -> [String] {
+            body.filter { $0.first != mark }.map { String($0.dropFirst()) }
+        }
+    }
+
+    let summary: String
+    private(set) var hunks: [Hunk] = []
+
+    init(_ text: String) {
+        let lines = text.split(separator: "\n").map(String.init)
+        summary = lines.first ?? ""
+        var path = ""
+        for line in lines where !["--- a/", "diff ", "index "].contains(where: { line.hasPrefix($0) }) {
+            if line.hasPrefix("+++ b/") {
+                path = String(line.dropFirst(6))
+            } else if line.hasPrefix("@@ ") {
+                let ranges = line.split(separator: " ").dropFirst().prefix(2).map { $0.split(separator: ",") }
+                hunks.append(Hunk(path: path, counts: ranges.map { $0.count == 2 ? Int($0[1]) ?? 0 : 1 }))
+            } else if !hunks.isEmpty {
+                hunks[hunks.count - 1].body.append(line)
+            }
         }
     }
 }
