@@ -76,7 +76,7 @@ struct LongCommand {
         .read("Cluster/verify --long", since: "takes days"),
         .read("Tests/Fuzz/run csv 60", since: fuzzing),
         .read("Tests/Fuzz/run all 60", since: fuzzing),
-        .read("Tests/Simulator/bugs --only VOTE_FORGOTTEN", since: "builds the simulator twice"),
+        .read("Tests/Simulator/bugs --only VOTE_FORGOTTEN", since: "builds the search with a bug"),
         .read("Tests/Simulator/bugs", since: "builds the simulator for every bug"),
         .read("kho-counts", since: "Tests/run runs it in release; a debug build allocates more"),
         .read("kho-counts --instructions", since: "Tests/run runs it in release; a debug build takes more"),
