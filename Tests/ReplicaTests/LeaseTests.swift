@@ -59,7 +59,7 @@ import Testing
         cluster.stop(n4)
         try cluster.start(n4, membership: Membership.empty)
         cluster.network.isolate(n4)
-        let touched = try #require(cluster.replicas[n4]?.touched)
+        let touched = try #require(cluster.replicas[n4]?.barriers.touched)
         #expect(last > LogIndex(3))
         try cluster.wait("every record to be touched") { touched.newest(DatasetID(7), [1, 2, 3].span.bytes) >= last && touched.newest(DatasetID(7)) >= last }
     }
