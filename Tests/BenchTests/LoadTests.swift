@@ -53,6 +53,16 @@ import Testing
         try await server.stop()
     }
 
+    @Test(arguments: [0, 1]) func putsCountOnlyWithAReplicasSync(replicas: Int) async throws {
+        let server = try await RedisLike(.init(pieceBytes: 7, syncedReplicas: replicas))
+        let job = job(server, connections: 1, depth: 16, source: .list((0..<160).map { Operation(.put, record: $0) }))
+        let outcome = try await job.run(.resp(RESPSpeech(shape: shape, waitsForReplica: true)))
+        #expect(outcome.errors == (replicas == 0 ? 160 : 0))
+        // One WAITAOF for each batch of 16.
+        if replicas > 0 { #expect(server.commands == 170) }
+        try await server.stop()
+    }
+
     /// Both sides', or none.
     private func contexts(_ isWanted: Bool = true) throws -> (server: NIOSSLContext?, load: ClientTLS?) {
         guard isWanted else { return (nil, nil) }

@@ -68,6 +68,56 @@ import Wire
         }
     }
 
+    /// A connection to a replicated server that has sent these batches, with slots counted from 0.
+    private func replicated(_ batches: [[OperationKind]], _ out: inout ByteWriter) -> RESPProtocol {
+        var proto = RESPProtocol(RESPSpeech(shape: shape, waitsForReplica: true))
+        var slot = 0
+        for batch in batches {
+            for kind in batch {
+                proto.write(Operation(kind, record: 0), slot: slot, into: &out)
+                slot += 1
+            }
+            proto.endBatch(into: &out)
+        }
+        return proto
+    }
+
+    @Test func oneWaitFollowsEachBatchWithWrites() {
+        var out = ByteWriter()
+        _ = replicated([[.put, .put], [], [.get, .readModifyWrite], [.importBatch]], &out)
+        let text = String(decoding: out.bytes, as: UTF8.self)
+        let commands = text.split(separator: "\r\n").filter { ["GET", "SET", "MSET", "WAITAOF"].contains($0) }
+        #expect(commands == ["SET", "SET", "WAITAOF", "GET", "GET", "MSET", "WAITAOF"])
+        #expect(text.hasSuffix("*4\r\n$7\r\nWAITAOF\r\n$1\r\n1\r\n$1\r\n1\r\n$4\r\n5000\r\n"))
+    }
+
+    @Test(arguments: pieces) func aWriteIsAnsweredByTheWaitOfItsOwnBatch(_ piece: Int) throws {
+        var out = ByteWriter()
+        var proto = replicated([[.put, .get, .put, .put], [.put]], &out)
+        let early = try answers(&proto, Array("+OK\r\n$-1\r\n-OOM\r\n+OK\r\n".utf8), piece: piece, &out)
+        #expect(early.map(\.0.slot) == [1, 2] && early.map(\.0.outcome) == [.absent, .failed])
+        let first = try answers(&proto, Array("*2\r\n:1\r\n:1\r\n+OK\r\n".utf8), piece: piece, &out)
+        #expect(first.map(\.0.slot) == [0, 3] && first.map(\.0.outcome) == [.written, .written])
+        let second = try answers(&proto, Array("*2\r\n:1\r\n:2\r\n".utf8), piece: piece, &out)
+        #expect(second.map(\.0.slot) == [4] && second.map(\.0.outcome) == [.written])
+    }
+
+    @Test(arguments: ["*2\r\n:1\r\n:0\r\n", "*2\r\n:0\r\n:2\r\n", "-ERR unknown command 'WAITAOF'\r\n"])
+    func anUnconfirmedBatchFails(_ answer: String) throws {
+        var out = ByteWriter()
+        var proto = replicated([[.put, .put]], &out)
+        let found = try answers(&proto, Array("+OK\r\n+OK\r\n\(answer)".utf8), piece: 1, &out)
+        #expect(found.map(\.0.outcome) == [.failed, .failed])
+        #expect(proto.failure.contains("WAITAOF"))
+    }
+
+    @Test(arguments: ["+OK\r\n", "\r\n", "*1\r\n:1\r\n", "*2\r\n:1\r\n\r\n", "*2\r\n:x\r\n:1\r\n"])
+    func aMalformedAnswerToAWaitIsRefused(_ answer: String) {
+        var out = ByteWriter()
+        var proto = replicated([[.put]], &out)
+        #expect(throws: ProtocolFailure.self) { try answers(&proto, Array("+OK\r\n\(answer)".utf8), piece: 1, &out) }
+    }
+
     // MARK: PostgreSQL
 
     private var postgres: PostgresSpeech {

@@ -17,6 +17,8 @@ final class RedisLike: Sendable {
         var startsReadingAfter = TimeAmount.zero
         /// Of a GET.
         var refuses = false
+        /// The replicas' fsyncs that WAITAOF reports.
+        var syncedReplicas = 1
     }
 
     private let group = MultiThreadedEventLoopGroup(numberOfThreads: 1)
@@ -95,7 +97,9 @@ private final class RedisLikeConnection: ChannelInboundHandler {
                 context.writeAndFlush(wrapOutboundOut(out)).assumeIsolated().whenComplete { _ in context.close(promise: nil) }
                 return
             }
-            if words[0] != Array("GET".utf8) {
+            if words[0] == Array("WAITAOF".utf8) {
+                out.writeString("*2\r\n:1\r\n:\(behaviour.syncedReplicas)\r\n")
+            } else if words[0] != Array("GET".utf8) {
                 out.writeString("+OK\r\n")
             } else if behaviour.refuses {
                 out.writeString("-BUSY asked too much\r\n")

@@ -3,14 +3,25 @@ import Core
 /// What a load over RESP, the protocol of redis, asks for.
 package struct RESPSpeech: Sendable {
     package var shape: DataShape
-    package init(shape: DataShape) { self.shape = shape }
+    /// `WAITAOF 1 1` follows each batch that has writes, and its answer decides their outcome.
+    package var waitsForReplica: Bool
+
+    package init(shape: DataShape, waitsForReplica: Bool = false) {
+        self.shape = shape
+        self.waitsForReplica = waitsForReplica
+    }
 }
 
-/// RESP2: GET, SET and MSET; answers come in the order of the requests. There is no scan: redis does not keep its keys in order.
+/// RESP2: GET, SET, MSET and WAITAOF; answers come in the order of the requests. There is no scan: redis does not keep its keys in order.
 struct RESPProtocol: LoadProtocol {
     private let speech: RESPSpeech
     private let order = ScatteredOrder(count: OperationSource.scatterWindow)
     private var waiting = SlotQueue()
+    /// Writes that the server has accepted and whose WAITAOF is still to decide.
+    private var held = SlotQueue()
+    /// The outcome of the held writes, from their WAITAOF's answer until the last of them is handed out.
+    private var heldOutcome: Outcome?
+    private var batchHasWrites = false
     let isReady: Bool
     private(set) var failure = ""
 
@@ -27,6 +38,10 @@ struct RESPProtocol: LoadProtocol {
     private static let deniedGet = Array("*2\r\n$3\r\nGET\r\n$6\r\ndenied\r\n".utf8)
     private static let set = Array("*3\r\n$3\r\nSET\r\n".utf8)
     private static let mset = Array("\r\n$4\r\nMSET\r\n".utf8)
+    /// With a timeout of 5 s, so that writes fail instead of hanging when both replicas are gone.
+    private static let waitAOF = Array("*4\r\n$7\r\nWAITAOF\r\n$1\r\n1\r\n$1\r\n1\r\n$4\r\n5000\r\n".utf8)
+    /// Stands for a WAITAOF in `waiting`.
+    private static let waitSlot = -1
     private static let key = Array("$12\r\n".utf8)
     private static let end: [UInt8] = [0x0D, 0x0A]
 
@@ -41,14 +56,23 @@ struct RESPProtocol: LoadProtocol {
             out.write(raw: Self.end)
         case .deniedGet: out.write(raw: Self.deniedGet)
         case .put, .update, .insert:
+            batchHasWrites = true
             out.write(raw: Self.set)
             pair(operation.record, operation.stamp, &out)
         case .importBatch:
+            batchHasWrites = true
             out.write(UInt8(ascii: "*"))
             decimal(Int(operation.count) * 2 + 1, &out)
             out.write(raw: Self.mset)
             for place in 0..<operation.count { pair(OperationSource.record(place, of: operation, order), operation.stamp, &out) }
         }
+    }
+
+    mutating func endBatch(into out: inout ByteWriter) {
+        guard speech.waitsForReplica, batchHasWrites else { return }
+        batchHasWrites = false
+        waiting.append(Self.waitSlot)
+        out.write(raw: Self.waitAOF)
     }
 
     private func pair(_ record: UInt64, _ stamp: UInt64, _ out: inout ByteWriter) {
@@ -76,7 +100,17 @@ struct RESPProtocol: LoadProtocol {
 
     mutating func next(in bytes: UnsafeRawBufferPointer, from offset: inout Int, out: inout ByteWriter) throws(ProtocolFailure) -> Answer? {
         while true {
+            if let outcome = heldOutcome {
+                if let slot = held.removeFirst() { return Answer(slot: slot, outcome: outcome) }
+                heldOutcome = nil
+            }
             guard let line = Self.line(bytes, offset) else { return nil }
+            if speech.waitsForReplica, waiting.first == Self.waitSlot {
+                guard let outcome = try outcomeOfWait(in: bytes, from: &offset, line: line) else { return nil }
+                _ = waiting.removeFirst()
+                heldOutcome = outcome
+                continue
+            }
             switch bytes[offset] {
             case UInt8(ascii: "$"):
                 guard let length = Self.number(bytes, offset + 1..<line) else { throw ProtocolFailure("a length that is none") }
@@ -91,7 +125,9 @@ struct RESPProtocol: LoadProtocol {
                 offset = line + 2
                 // The answer to PING.
                 if waiting.count == 0 { continue }
-                return Answer(slot: try slot(), outcome: .written)
+                let slot = try slot()
+                guard speech.waitsForReplica else { return Answer(slot: slot, outcome: .written) }
+                held.append(slot)
             case UInt8(ascii: "-"):
                 failure = bytes.text(offset + 1..<line)
                 offset = line + 2
@@ -99,6 +135,29 @@ struct RESPProtocol: LoadProtocol {
             default: throw ProtocolFailure("an answer that begins with the byte \(bytes[offset])")
             }
         }
+    }
+
+    /// Takes WAITAOF's answer: an error, or the counts of local and of replicas' fsyncs. Nil if more bytes are needed.
+    private mutating func outcomeOfWait(
+        in bytes: UnsafeRawBufferPointer, from offset: inout Int, line: Int
+    ) throws(ProtocolFailure) -> Outcome? {
+        if bytes[offset] == UInt8(ascii: "-") {
+            failure = bytes.text(offset + 1..<line)
+            offset = line + 2
+            return .failed
+        }
+        func number(after mark: Unicode.Scalar, _ start: Int, _ end: Int) -> Int? {
+            bytes[start] == UInt8(ascii: mark) ? Self.number(bytes, start + 1..<end) : nil
+        }
+        let malformed = "an answer to WAITAOF that is not two numbers"
+        guard number(after: "*", offset, line) == 2 else { throw ProtocolFailure(malformed) }
+        guard let second = Self.line(bytes, line + 2), let third = Self.line(bytes, second + 2) else { return nil }
+        guard let local = number(after: ":", line + 2, second), let replicas = number(after: ":", second + 2, third)
+        else { throw ProtocolFailure(malformed) }
+        offset = third + 2
+        if local >= 1, replicas >= 1 { return .written }
+        failure = "WAITAOF timed out with \(local) local and \(replicas) replica fsyncs"
+        return .failed
     }
 
     private mutating func slot() throws(ProtocolFailure) -> Int {
