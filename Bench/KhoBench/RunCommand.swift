@@ -14,7 +14,7 @@ struct RunCommand: AsyncParsableCommand {
             a second that are sent when they are due, whether answers come or not; latency counts from when they were due.
             """)
 
-    @Option(help: "kho, redis, redis-tls, etcd, postgres, postgres-batch, lmdb, null (knows nothing, on epoll and OpenSSL), null-nio (the same on swift-nio).") var target = "kho"
+    @Option(help: "kho, redis, redis-tls, redis-tls-io, redis-repl, redis-repl-io, etcd, postgres, postgres-batch, lmdb, null (knows nothing, on epoll and OpenSSL), null-nio (the same on swift-nio).") var target = "kho"
     @Option(help: "The name of a file of Bench/Workloads, or a path.") var workload = "lgsp-lookup"
     @Option(help: "64x16, open-5000. (default: 64x16; 4x4 for a workload that imports)") var shape: String?
     @Flag(help: "Looks where the processors' time goes, with perf and as root.") var profile = false

@@ -4,54 +4,64 @@ import Core
 import Glibc
 import Harness
 
-/// One `redis-server`. Each write is synced before it is answered, as a Kho write is on each node.
+/// Valkey or Redis: one server, or a primary with two replicas. Each syncs every write, as a Kho node does.
 final class RedisTarget: Target {
     let name: String
     let loading = Loading(connections: 4, depth: 4, batch: 256)
-    private let isTLS: Bool
+    private let setting: RedisSetting
     private let folder: TemporaryFolder
-    private let program: String
+    private let paths: (server: String, client: String)
+    private let version: String
+    private let processors = sysconf(Int32(_SC_NPROCESSORS_ONLN))
     private let certificates: Certificates?
-    private let port = HeldPort()
-    private var server: ChildProcess?
+    /// The primary's comes first, as in `servers`.
+    private let ports: [HeldPort]
+    private var servers: [ChildProcess] = []
     private var shape = DataShape()
 
-    init(isTLS: Bool, programs: String) throws {
-        self.isTLS = isTLS
-        name = isTLS ? "redis-tls" : "redis"
-        program = try Programs.find("redis-server", package: "redis-server")
+    init(_ setting: RedisSetting, programs: String) throws {
+        self.setting = setting
+        name = setting.rawValue
+        paths = try RedisRelease.programs()
+        version = Programs.version(paths.server, ["--version"])
+        if let refusal = RedisRelease(versionLine: version)?.refusal(ofTarget: name) {
+            throw BenchError("\(setting.rawValue) cannot be run: \(refusal)", remedy: "put Valkey 9 on the PATH")
+        }
+        ports = (0...setting.replicas).map { _ in HeldPort() }
         folder = try TemporaryFolder(prefix: "kho-bench-redis")
-        certificates = isTLS ? try Certificates(in: folder.path, programs: programs) : nil
+        certificates = setting.isTLS ? try Certificates(in: folder.path, programs: programs) : nil
     }
 
-    var processes: [ProcessMeter.Subject] { server.map { [ProcessMeter.Subject(name: "redis-server", pid: $0.pid)] } ?? [] }
-
-    /// Without what was made for this machine.
-    private var configuration: [String] {
-        [
-            "save \"\"", "appendonly yes", "appendfsync always", "auto-aof-rewrite-percentage 0", "user default on nopass \(Self.everyKey) +@all",
-        ]
+    var processes: [ProcessMeter.Subject] {
+        servers.enumerated().map { ProcessMeter.Subject(name: $0 == 0 ? "redis-server" : "replica-\($0)", pid: $1.pid) }
     }
 
     func start(_ shape: DataShape) async throws {
         self.shape = shape
-        var lines = configuration + ["bind 127.0.0.1", "dir \(folder.path)", "daemonize no", "loglevel warning", "logfile \(folder.path)/redis.log"]
-        if let certificates {
-            lines += [
-                "port 0", "tls-port \(port.number)", "tls-cert-file \(certificates.serverCertificate)", "tls-key-file \(certificates.serverKey)",
-                "tls-ca-cert-file \(certificates.authority)", "tls-auth-clients yes", "tls-protocols TLSv1.3",
-            ]
-        } else {
-            lines.append("port \(port.number)")
+        for place in ports.indices {
+            let home = "\(folder.path)/server-\(place)", log = home + "/redis.log"
+            guard mkdir(home, 0o700) == 0 else { throw BenchError("\(home) cannot be created: errno \(errno)") }
+            try Files.write(configuration(of: place, in: home).joined(separator: "\n") + "\n", to: home + "/redis.conf")
+            servers.append(try ChildProcess(paths.server, [home + "/redis.conf"], output: log, errors: log))
+            try await Servers.waitForPort(ports[place].number, servers[place], log: log, name: name)
         }
-        try Files.write(lines.joined(separator: "\n") + "\n", to: folder.path + "/redis.conf")
-        server = try ChildProcess(program, [folder.path + "/redis.conf"], output: folder.path + "/redis.out", errors: folder.path + "/redis.out")
-        try await Servers.waitForPort(port.number, server, log: folder.path + "/redis.log", name: name)
+    }
+
+    private func configuration(of place: Int, in home: String) -> [String] {
+        var lines = setting.configuration(processors: processors, isReplica: place > 0)
+        lines += ["bind 127.0.0.1", "dir \(home)", "daemonize no", "loglevel warning"]
+        if place > 0 { lines.append("replicaof 127.0.0.1 \(ports[0].number)") }
+        guard let certificates else { return lines + ["port \(ports[place].number)"] }
+        return lines + [
+            "port 0", "tls-port \(ports[place].number)", "tls-cert-file \(certificates.serverCertificate)",
+            "tls-key-file \(certificates.serverKey)", "tls-ca-cert-file \(certificates.authority)",
+            "tls-auth-clients yes", "tls-protocols TLSv1.3",
+        ]
     }
 
     func stop() {
-        server?.destroy()
-        server = nil
+        for server in servers.reversed() { server.destroy() }
+        servers = []
         folder.remove()
     }
 
@@ -60,14 +70,31 @@ final class RedisTarget: Target {
 
     func prepare(_ workload: Workload) async throws {
         let keys = workload.shares.contains { $0.kind == .deniedGet } ? Self.loadedKeys : "resetkeys " + Self.everyKey
-        var command = ["-p", "\(port.number)"]
-        if let certificates { command += ["--tls", "--cert", certificates.loadCertificate, "--key", certificates.loadKey, "--cacert", certificates.authority] }
-        let process = try ChildProcess(
-            try Programs.find("redis-cli", package: "redis-tools"), command + ["ACL", "SETUSER", "default"] + keys.split(separator: " ").map(String.init),
-            output: folder.path + "/redis-cli.out", errors: folder.path + "/redis-cli.out")
-        guard process.wait() == 0, try Files.text(folder.path + "/redis-cli.out").hasPrefix("OK") else {
-            throw BenchError("redis did not take its keys: \(try Files.text(folder.path + "/redis-cli.out"))")
+        let answer = try ask("ACL SETUSER default " + keys)
+        guard answer.hasPrefix("OK") else { throw BenchError("\(name) did not take its keys: \(answer)") }
+        if setting.replicas > 0 { try await waitForReplicas() }
+    }
+
+    /// Waits at most 20 s until every replica is online: WAITAOF 1 1 would not notice that one is missing.
+    private func waitForReplicas() async throws {
+        let end = MonotonicTime.now().adding(milliseconds: 20_000)
+        while true {
+            let state = try ask("INFO replication")
+            if state.split(separator: ",").count(where: { $0 == "state=online" }) == setting.replicas { return }
+            guard MonotonicTime.now() < end else { throw BenchError("\(name): a replica is not online:\n\(state)") }
+            try await Task.sleep(for: .milliseconds(100))
         }
+    }
+
+    /// What the command-line client prints for a command to the primary.
+    private func ask(_ command: String) throws -> String {
+        var arguments = ["-h", "127.0.0.1", "-p", "\(ports[0].number)"]
+        if let certificates {
+            arguments += ["--tls", "--cert", certificates.loadCertificate, "--key", certificates.loadKey]
+            arguments += ["--cacert", certificates.authority]
+        }
+        let result = try ChildProcess.run(paths.client, arguments + command.split(separator: " ").map(String.init))
+        return result.output + result.errors
     }
 
     func refusal(of workload: Workload) -> String? {
@@ -78,16 +105,13 @@ final class RedisTarget: Target {
 
     func run(_ job: LoadJob, _ workload: Workload, began: @escaping @Sendable (MonotonicTime) -> Void) async throws -> LoadOutcome {
         var job = job
-        job.endpoints = [Endpoint(host: "127.0.0.1", port: port.number)]
+        job.endpoints = [Endpoint(host: "127.0.0.1", port: ports[0].number)]
         job.tls = try certificates?.clientTLS([])
-        return try await job.run(.resp(RESPSpeech(shape: shape)), began: began)
+        return try await job.run(.resp(RESPSpeech(shape: shape, waitsForReplica: setting.replicas > 0)), began: began)
     }
 
     func description(of workload: Workload) -> TargetDescription {
-        TargetDescription(
-            name: name, version: Programs.version(program, ["--version"]), durability: "append-only file, fdatasync before the answer (appendfsync always)",
-            replication: "none: one server", encryption: isTLS ? "TLS 1.3 with certificates on both sides" : "none", filtering: "none: the whole value",
-            consistency: "linearizable, one server", configuration: configuration)
+        setting.description(version: version, processors: processors)
     }
 
     func seen(_ answer: CapturedAnswer, _ workload: Workload) -> SeenRecord? { SeenRecord(value: answer.value, shape: shape) }

@@ -110,7 +110,7 @@ extension Target {
 
 /// The targets by their names.
 @Conductor package enum Targets {
-    package static let names = ["kho", "redis", "redis-tls", "etcd", "postgres", "postgres-batch", "lmdb", "null", "null-nio"]
+    package static let names = ["kho"] + RedisSetting.allCases.map(\.rawValue) + ["etcd", "postgres", "postgres-batch", "lmdb", "null", "null-nio"]
 
     /// Query nodes that a cluster can be given.
     package nonisolated static let queryNodes = 1...16
@@ -119,10 +119,9 @@ extension Target {
     ///   - programs: the folder of `kho`, `khod` and this program.
     ///   - queryNodes: of `kho`; connections are spread over them.
     package static func make(_ name: String, programs: String, queryNodes: Int) throws -> any Target {
+        if let setting = RedisSetting(rawValue: name) { return try RedisTarget(setting, programs: programs) }
         switch name {
         case "kho": return try KhoTarget(programs: programs, queryNodes: queryNodes)
-        case "redis": return try RedisTarget(isTLS: false, programs: programs)
-        case "redis-tls": return try RedisTarget(isTLS: true, programs: programs)
         case "etcd": return try EtcdTarget(programs: programs)
         case "postgres", "postgres-batch": return try PostgresTarget(sharesSync: name == "postgres-batch", programs: programs)
         case "lmdb": return try LMDBTarget()
