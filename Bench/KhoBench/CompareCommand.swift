@@ -15,7 +15,8 @@ struct CompareCommand: AsyncParsableCommand {
             the aims are computed, after the access path was measured in one process as by engine; otherwise they are every target with every workload in every shape. Writes comparison.json and a folder for each run.
 
             With --before another build of Kho takes part, and it is judged whether this one is faster, as by diff: 20 rounds of a second tell more of it than 5 of four. \
-            After half of the rounds all are started anew, in the other order.
+            After half of the rounds both builds are started anew, in the other order. With --table the other build's figures follow the aims, \
+            and aims that are near get no more rounds.
             """)
 
     @Flag(help: "The runs and the aims of the documentation's table.") var table = false
@@ -26,12 +27,12 @@ struct CompareCommand: AsyncParsableCommand {
     @Option(help: "The folder with kho and khod of another build, which takes part beside this one as \(earlier).") var before: String?
     @OptionGroup var options: MeasureOptions
 
-    private static let earlier = "kho-before"
+    private static let earlier = ComparisonPlan.earlier
 
     func validate() throws {
         guard (1...100).contains(rounds) else { throw ValidationError("--rounds is from 1 to 100, not \(rounds)") }
-        guard before == nil || !table && target.split(separator: ",").contains("kho") else {
-            throw ValidationError("--before needs kho among the targets, and does not go with --table")
+        guard before == nil || target.split(separator: ",").contains("kho") else {
+            throw ValidationError("--before needs kho among the targets")
         }
         if let before {
             for program in ["kho", "khod"] where !FileManager.default.isExecutableFile(atPath: before + "/" + program) {
@@ -41,9 +42,7 @@ struct CompareCommand: AsyncParsableCommand {
     }
 
     func run() async throws {
-        var targets = target.split(separator: ",").map(String.init)
-        // Beside each other, since neighbours are compared.
-        if before != nil, let place = targets.firstIndex(of: "kho") { targets.insert(Self.earlier, at: place + 1) }
+        let targets = target.split(separator: ",").map(String.init)
         var plan = ComparisonPlan.table
         if !table {
             plan = ComparisonPlan(
@@ -51,6 +50,10 @@ struct CompareCommand: AsyncParsableCommand {
                 shapes: try shapes.split(separator: ",").map { try LoadShape(String($0)) })
         }
         plan.lines.removeAll { !targets.contains($0.target) }
+        if before != nil { plan.addEarlierBuild() }
+        var leftOut: [String] = []
+        if table, let release = RedisRelease.installed() { leftOut = plan.removeTargets(refusedBy: release) }
+        for warning in leftOut { Output.say("warning: \(warning)") }
         guard !plan.lines.isEmpty else {
             let names = ComparisonPlan.table.targets.joined(separator: ", ")
             throw BenchError("nothing is left to run", remedy: "--target names targets of the table: \(names)")
@@ -75,6 +78,7 @@ struct CompareCommand: AsyncParsableCommand {
             return calibration.ceilings
         }
         var runs = ComparedRuns(of: environment, rounds: rounds, folder: options.folder("comparison"))
+        runs.comparison.warnings += leftOut
         func session(_ target: String, for lines: [ComparisonPlan.Line]) async throws -> TargetSession {
             let own = lines.filter { $0.target == target }.compactMap { workloads[$0.workload] }
             let isEarlier = target == Self.earlier
@@ -106,21 +110,25 @@ struct CompareCommand: AsyncParsableCommand {
                 for round in 1...rounds { try await measure(line, of: session, round) }
             }
         }
-        for stretch in plan.stretches(of: rounds, areBuilds: before != nil) {
-            try await Stage.whileSet {
-                var sessions: [String: TargetSession] = [:]
-                for name in stretch.targets { sessions[name] = try await session(name, for: plan.linesInTurns) }
+        try await Stage.whileSet {
+            var sessions: [String: TargetSession] = [:]
+            for stretch in plan.stretches(of: rounds, areBuilds: before != nil) {
+                // Only the builds change places. The peers keep running, since loading them takes minutes.
+                for build in ["kho", Self.earlier] { if let ended = sessions.removeValue(forKey: build) { await Stage.end(ended) } }
+                for name in stretch.targets where sessions[name] == nil { sessions[name] = try await session(name, for: plan.linesInTurns) }
                 for round in stretch.rounds {
                     Output.say(round <= rounds ? "round \(round) of \(rounds)" : "round \(round) of \(stretch.rounds.upperBound), for aims that are near")
                     for line in plan.lines(inRound: round, of: rounds) { if let session = sessions[line.target] { try await measure(line, of: session, round) } }
                 }
             }
         }
-        let medians = runs.medians
-        runs.comparison.aims = plan.goals.compactMap { Aim(name: $0.name, atLeast: $0.atLeast, rounds: $0.reached(medians), unit: $0.unit) } + (runs.comparison.engines ?? []).flatMap(\.aims)
+        let medians = runs.medians(), promises = runs.comparison.promises ?? []
+        runs.comparison.aims = plan.aims(medians, promises: promises) + (runs.comparison.engines ?? []).flatMap(\.aims)
+        if before != nil { runs.comparison.aims += plan.aimsOfEarlierBuild(runs.medians(of: Self.earlier), promises: promises) }
         try RunFolder.write(runs.comparison, to: runs.folder)
         try ReportWriter.write(for: runs.folder)
         Self.show(plan, medians, runs.comparison)
+        for warning in leftOut { Output.say("warning: \(warning)") }
         if before != nil { Output.say("\nA is \(Self.earlier), B is kho\n\(Diff.compare(a: runs.results[Self.earlier] ?? [], b: runs.results["kho"] ?? []).text)") }
         Output.say("written to \(runs.folder); read \(runs.folder)/report.html")
         let failed = runs.comparison.warnings.count { $0.contains(": FAILED: ") }
@@ -136,14 +144,14 @@ struct CompareCommand: AsyncParsableCommand {
             let runs = comparison.runs.filter { $0.target == line.target && $0.workload == line.workload && $0.shape == line.shape.description }
             let rates = runs.map(\.perSecond)
             let range = "(\(Output.grouped(rates.min() ?? 0)) – \(Output.grouped(rates.max() ?? 0)))"
-            let name = "\(Output.padded(line.target, 10)) \(Output.padded(line.workload, 23)) \(Output.padded(line.shape.description, 9))"
+            let name = "\(Output.padded(line.target, 14)) \(Output.padded(line.workload, 23)) \(Output.padded(line.shape.description, 9))"
             let model = line.shape.ratePerSecond == nil ? "closed" : "open  "
             Output.say("\(name) \(model) \(Output.padded(Output.grouped(median), 9, right: true))/s \(range)")
         }
         Output.say("\nwhat each promises (\"/\" parts what differs with the work)")
         for target in plan.targets {
             let promises = (comparison.promises ?? []).filter { $0.target.name == target }
-            if !promises.isEmpty { Output.say("\(Output.padded(target, 10)) \(promises.words)") }
+            if let version = promises.first?.target.version { Output.say("\(Output.padded(target, 14)) \(version) · \(promises.words)") }
         }
         Output.aims(comparison.aims)
         if comparison.rounds < 5 { Output.say("warning: fewer than 5 rounds; medians of so few are not to be quoted") }

@@ -7,8 +7,8 @@ struct ComparedRuns {
     let folder: String
     /// Whole results of Kho's builds, by the name under which each takes part.
     private(set) var results: [String: [RunResult]] = [:]
-    /// Anonymous memory of Kho's query node, the most that any run of a workload saw.
-    private var queryNodeBytes: [String: Double] = [:]
+    /// Anonymous memory of Kho's query node by build, the most that any run of a workload saw.
+    private var queryNodeBytes: [String: [String: Double]] = [:]
 
     init(of environment: RunEnvironment, rounds: Int, folder: String) {
         comparison = Comparison(beganAt: WallClock.now() / 1_000, environment: environment, rounds: rounds, runs: [], warnings: [], aims: [])
@@ -26,7 +26,7 @@ struct ComparedRuns {
         Output.remarks(result)
         comparison.add(result, line, round: round, folder: place)
         if let bytes = result.usage?.anonymousBytesByProcess?.filter({ $0.key.hasPrefix("query") }).values.max() {
-            queryNodeBytes[line.workload] = max(queryNodeBytes[line.workload] ?? 0, Double(bytes))
+            queryNodeBytes[line.target, default: [:]].merge([line.workload: Double(bytes)], uniquingKeysWith: max)
         }
         try RunFolder.write(comparison, to: folder)
     }
@@ -38,18 +38,18 @@ struct ComparedRuns {
         try RunFolder.write(comparison, to: folder)
     }
 
-    /// By line, of the runs so far.
-    var medians: ComparisonPlan.Medians {
+    /// By line, of the runs so far. The runs of `build` stand in the place of `kho`.
+    func medians(of build: String = "kho") -> ComparisonPlan.Medians {
         var rates: [ComparisonPlan.Line: [Double]] = [:]
         var p99s: [ComparisonPlan.Line: [Double]] = [:]
-        for run in comparison.runs {
+        for run in comparison.runs where run.target != "kho" || build == "kho" {
             guard let shape = try? LoadShape(run.shape) else { continue }
-            let line = ComparisonPlan.Line(target: run.target, workload: run.workload, shape: shape)
+            let line = ComparisonPlan.Line(target: run.target == build ? "kho" : run.target, workload: run.workload, shape: shape)
             rates[line, default: []].append(run.perSecond)
             p99s[line, default: []].append(run.p99.map { Double($0) } ?? .nan)
         }
         var medians = ComparisonPlan.Medians()
-        (medians.rates, medians.p99s, medians.queryNodeBytes) = (rates, p99s, queryNodeBytes)
+        (medians.rates, medians.p99s, medians.queryNodeBytes) = (rates, p99s, queryNodeBytes[build] ?? [:])
         return medians
     }
 }

@@ -17,6 +17,8 @@ struct ComparisonPlan: Sendable {
         var unit: String
         /// What is reached is so near to it that a few rounds do not decide whether it is met.
         var isNear = false
+        /// The peer's runs, one for each of its settings. The aim is held against the strongest.
+        var peers: [Line] = []
         /// What each round reached; none if a run that it needs was not made.
         var reached: @Sendable (Medians) -> [Double]
     }
@@ -43,6 +45,15 @@ struct ComparisonPlan: Sendable {
 
     /// What is needed to judge aims that are near: measured in twice as many rounds and one.
     private var near: Set<Line> = []
+
+    /// Gives the earlier build each run of `kho`, next to it. Near aims then get no more rounds, since each build is to
+    /// be the first one started for half of them.
+    mutating func addEarlierBuild() {
+        lines = lines.flatMap { line in
+            line.target == "kho" ? [line, Line(target: Self.earlier, workload: line.workload, shape: line.shape)] : [line]
+        }
+        near = []
+    }
 
     /// Rounds in which anything is measured, where everything is in so many.
     func roundsInAll(of rounds: Int) -> Int { near.isEmpty ? rounds : 2 * rounds + 1 }
@@ -98,6 +109,9 @@ extension ComparisonPlan {
     private static let s64x64 = LoadShape(connections: 64, depth: 64), s64x16 = LoadShape(connections: 64, depth: 16)
     private static let s4x16 = LoadShape(connections: 4, depth: 16), s4x32 = LoadShape(connections: 4, depth: 32)
 
+    /// Valkey or Redis with one thread and with I/O threads.
+    private static let single = ["redis-tls", "redis-tls-io"], replicated = ["redis-repl", "redis-repl-io"]
+
     private init(alone: Set<String>, engines: [Int], goals: [(Goal, [Line])]) {
         (self.alone, self.engines, lengthOfOpenLoads) = (alone, engines, 3)
         self.goals = goals.map(\.0)
@@ -110,10 +124,10 @@ extension ComparisonPlan {
     static let table = ComparisonPlan(
         alone: ["first-import", large], engines: [1_000_000, 10_000_000],
         goals: [
-            near(against("redis-tls", "GET by field mask, read lease", "lgsp-lookup", s1x1, 1.0)),
-            near(against("redis-tls", "GET by field mask, read lease", "lgsp-lookup", s64x1, 1.0)),
-            against("redis-tls", "GET by field mask, read lease", "lgsp-lookup", s16x16, 1.25),
-            against("redis-tls", "GET by field mask, read lease", "lgsp-lookup", s64x64, 1.6),
+            near(against(strongestOf: single, "GET by field mask, read lease", "lgsp-lookup", s1x1, 1.0)),
+            near(against(strongestOf: single, "GET by field mask, read lease", "lgsp-lookup", s64x1, 1.0)),
+            against(strongestOf: single, "GET by field mask, read lease", "lgsp-lookup", s16x16, 1.25),
+            against(strongestOf: single, "GET by field mask, read lease", "lgsp-lookup", s64x64, 1.6),
             reported("redis", "GET by field mask, read lease, in the clear for redis", s1x1), reported("redis", "GET by field mask, read lease, in the clear for redis", s64x1),
             reported("redis", "GET by field mask, read lease, in the clear for redis", s16x16), reported("redis", "GET by field mask, read lease, in the clear for redis", s64x64),
             // How near each is to what this machine can do at all.
@@ -133,7 +147,9 @@ extension ComparisonPlan {
             near(against("postgres", "GET by field mask and row condition", "filtered-read-both", s64x16, 10)),
             against("postgres-batch", "GET by field mask and row condition", "filtered-read-both", s64x16, 0),
             against("etcd", "linearizable GET", "lgsp-lookup", s64x1, 6), against("etcd", "linearizable GET", "lgsp-lookup", s64x16, 12),
-            near(against("etcd", "PUT, three durable nodes", "put", s64x16, 3)), against("redis-tls", "PUT, against one server with appendfsync always", "put", s64x16, 0.5),
+            near(against("etcd", "PUT, three durable nodes", "put", s64x16, 3)),
+            against(strongestOf: replicated, "PUT, durable on two of three nodes", "put", s64x16, 0.5),
+            against("redis-tls", "PUT, beside one server that replicates to nobody", "put", s64x16, 0),
             near(underImport), rate("bulk import in key order into a cluster that knows nothing else", "first-import", s4x16, 100_000),
             // Into the pages that puts and scattered imports have let go of, all over the file.
             rate("the same behind other writes", "bulk-import", s4x16, 0),
@@ -148,8 +164,18 @@ extension ComparisonPlan {
     }
 
     private static func against(_ target: String, _ name: String, _ workload: String, _ shape: LoadShape, _ atLeast: Double) -> (Goal, [Line]) {
-        let own = Line(target: "kho", workload: workload, shape: shape), other = Line(target: target, workload: workload, shape: shape)
-        return (Goal(name: "\(name), \(shape), against \(target)", atLeast: atLeast, unit: "×") { $0.ratios(own, other) }, [own, other])
+        against(strongestOf: [target], name, workload, shape, atLeast)
+    }
+
+    private static func against(
+        strongestOf targets: [String], _ name: String, _ workload: String, _ shape: LoadShape, _ atLeast: Double
+    ) -> (Goal, [Line]) {
+        let own = Line(target: "kho", workload: workload, shape: shape)
+        let peers = targets.map { Line(target: $0, workload: workload, shape: shape) }
+        let goal = Goal(name: "\(name), \(shape)", atLeast: atLeast, unit: "×", peers: peers) { medians in
+            medians.strongest(of: peers).map { medians.ratios(own, $0) } ?? []
+        }
+        return (goal, [own] + peers)
     }
 
     /// A ratio without an aim.

@@ -96,7 +96,7 @@ enum Output {
     static func line(_ result: RunResult, shape: String) -> String {
         let rate = result.own.reduce(0) { $0 + $1.perSecond }
         let latencies = result.own.first.map { $0.response ?? $0.service }
-        var text = "\(padded(result.target.name, 10)) \(padded(result.workload.name, 23)) \(padded(shape, 9)) \(padded(grouped(rate), 9, right: true))/s"
+        var text = "\(padded(result.target.name, 14)) \(padded(result.workload.name, 23)) \(padded(shape, 9)) \(padded(grouped(rate), 9, right: true))/s"
         text += "  p50 \(milliseconds(latencies?.p50))  p99 \(milliseconds(latencies?.p99))  max \(milliseconds(latencies?.max)) ms"
         if let nanoseconds = result.processorNanoseconds { text += String(format: "  %.1f µs processor", nanoseconds / 1_000) }
         return text

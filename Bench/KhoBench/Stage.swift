@@ -55,6 +55,12 @@ enum Stage {
         }
     }
 
+    /// Ends one target while the others keep running.
+    @Conductor static func end(_ session: TargetSession) {
+        running.withLock { $0.removeAll { $0 === session } }
+        session.stop()
+    }
+
     @Conductor private static func clear() {
         let sessions = running.withLock { sessions in
             defer { sessions = [] }

@@ -33,7 +33,7 @@ import Testing
         for line in ComparisonPlan.table.lines {
             #expect(FileManager.default.fileExists(atPath: Self.folder.appendingPathComponent(line.workload + ".toml").path), "\(line.workload)")
         }
-        #expect(ComparisonPlan.table.targets == ["kho", "redis-tls", "redis", "null", "lmdb", "postgres", "postgres-batch", "etcd"])
+        #expect(ComparisonPlan.table.targets == ["kho", "redis-tls", "redis-tls-io", "redis", "null", "lmdb", "postgres", "postgres-batch", "etcd", "redis-repl", "redis-repl-io"])
     }
 
     /// No run always follows the same one, each round has every run once, and what makes the data grow comes last.
@@ -60,7 +60,7 @@ import Testing
         let more = (6...11).map { Set(plan.lines(inRound: $0, of: 5)) }
         #expect(Set(more).count == 1 && more[0].count < plan.linesInTurns.count / 2)
         // Both sides of a ratio, or a round has none.
-        for target in ["kho", "redis-tls"] {
+        for target in ["kho", "redis-tls", "redis-tls-io"] {
             for shape in [LoadShape(connections: 1, depth: 1), LoadShape(connections: 64, depth: 1)] {
                 #expect(more[0].contains(ComparisonPlan.Line(target: target, workload: "lgsp-lookup", shape: shape)))
             }
