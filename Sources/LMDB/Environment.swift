@@ -16,7 +16,7 @@ import Glibc
         package var readers: Int
         /// Pages are changed in the map and not written to the file (`MDB_WRITEMAP`). Quicker alone, and dearer as soon as anybody writes the file out, as checkpoints do (README.md): for comparison.
         package var writesInMap: Bool
-        /// Whether `Lookahead` reads pages itself. Otherwise LMDB alone looks keys up.
+        /// Whether lookups and scans may use `PageTree` (Pages/README.md).
         package var readsPages: Bool
 
         package init(mapBytes: Int = 64 << 30, databases: Int = 8, readers: Int = 512, writesInMap: Bool = false, readsPages: Bool = true) {

@@ -102,10 +102,10 @@ package struct ReadView: ~Copyable {
     ) throws(StoreError) -> ScanEnd {
         var lastKey: [UInt8]?
         var examined = 0
-        /// Whether to go on; nil behind the range.
-        func examine(_ whole: RawSpan, _ value: RawSpan) throws(RecordError) -> Bool? {
-            guard whole.starts(with: prefix), last.map({ whole.precedes($0) }) ?? true else { return nil }
-            guard examined < examinedMax else { return false }
+        /// Nil to go on.
+        @inline(__always) func examine(_ whole: RawSpan, _ value: RawSpan) throws(RecordError) -> ScanEnd? {
+            guard whole.starts(with: prefix), last.map({ whole.precedes($0) }) ?? true else { return ScanEnd(lastKey: lastKey, isComplete: true) }
+            guard examined < examinedMax else { return ScanEnd(lastKey: lastKey, isComplete: false) }
             examined += 1
             let key = whole.extracting(4..<whole.byteCount)
             let view = try RecordView(value)
@@ -113,18 +113,23 @@ package struct ReadView: ~Copyable {
             var goOn = true
             if let record = MaskedRecord(view, key: key, through: plan, for: action) { goOn = body(key, record) }
             if !goOn || examined == examinedMax { lastKey = key.withUnsafeBytes { [UInt8]($0) } }
-            return goOn
+            return goOn ? nil : ScanEnd(lastKey: lastKey, isComplete: false)
         }
         do {
-            let cursor = try transaction.cursor(records)
-            var more = try cursor.seek(first.span.bytes)
-            var leaves = LeafCheck(transaction)
-            while more {
-                let key = cursor.key
-                try leaves.visit(key)
-                guard let goOn = try examine(key, cursor.value) else { break }
-                guard goOn else { return ScanEnd(lastKey: lastKey, isComplete: false) }
-                more = try cursor.next()
+            if transaction.readsPages {
+                var cursor = try transaction.forwardCursor(Databases.recordsName)
+                var more = try cursor.seek(first.span.bytes)
+                while more {
+                    if let end = try examine(cursor.key, cursor.value) { return end }
+                    more = try cursor.next()
+                }
+            } else {
+                let cursor = try transaction.cursor(records)
+                var more = try cursor.seek(first.span.bytes)
+                while more {
+                    if let end = try examine(cursor.key, cursor.value) { return end }
+                    more = try cursor.next()
+                }
             }
             return ScanEnd(lastKey: lastKey, isComplete: true)
         } catch let error as LMDBError { throw .environment(error) } catch { throw .corruptRecord(dataset: plan.dataset) }

@@ -16,7 +16,7 @@ package final class StateStore: Sendable {
         package var readers: Int
         /// The newest level that is applied: an older one where a test wants a node of an older release.
         package var knownLevel: Level
-        /// Whether keys of a batch are looked up together, by reading LMDB's pages.
+        /// Whether Kho reads LMDB's pages itself: to look keys up together, and to check the pages of a scan.
         package var readsPages: Bool
 
         package init(mapBytes: Int = 64 << 30, readers: Int = 512, knownLevel: Level = .newest, readsPages: Bool = true) {

@@ -71,7 +71,7 @@ import Testing
             checkpointMilliseconds: 500, snapshotBytesPerSecond: 16 << 20, connections: 50, busyPollMicroseconds: 20))
         #expect([node.tickMilliseconds, node.electionTicks, node.heartbeatTicks] == [5, 20, 4])
         #expect(node.backupKey == "b")
-        #expect(NodeConfiguration.keys.count == 28)
+        #expect(NodeConfiguration.keys.count == 29)
     }
 
     /// The example names every key that a storage node has.

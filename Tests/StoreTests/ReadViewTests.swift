@@ -8,6 +8,21 @@ import Testing
 
 /// A look at the state is of one moment, whatever comes in between.
 @Suite struct ReadViewTests {
+    @Test func scansAreTheSameWithoutThePageReader() throws {
+        let world = try Fixture()
+        try world.makeWorld()
+        _ = try world.write((100..<900).map { try world.put("units", "u\($0)", []) })
+        func scans() throws -> [[String]] {
+            let longest = Array("u5".utf8) + [UInt8](repeating: 0x7A, count: Limits.recordKeyBytes - 2)
+            return try [world.keys("units"), world.keys("units", prefix: Array("u2".utf8)), world.keys("units", from: .after(longest)), world.keys("houses")]
+        }
+        let (with, directory) = (try scans(), world.store.directory)
+        try world.store.checkpoint()
+        try world.close()
+        world.store = try StateStore(directory: directory, cluster: world.cluster, options: .init(mapBytes: 64 << 20, readsPages: false))
+        #expect(try scans() == with && with.map(\.count) == [800, 100, 300, 0])
+    }
+
     @Test func itCountsAsALook() throws {
         let world = try Fixture()
         let store = world.store

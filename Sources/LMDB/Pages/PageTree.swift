@@ -11,7 +11,7 @@ import Synchronization
     private static let recordBytes = 48, depthAt = 6, rootAt = 40
     // `MDB_page`: its number, 2 bytes, flags, where the list of its entries ends and where the entries begin; then the list: 2 bytes an entry, from the page's beginning.
     private static let flagsAt = 10, listEndAt = 12, listAt = 16
-    private static let branch: UInt16 = 1, leaf: UInt16 = 2
+    private static let branch: UInt16 = 1, leaf: UInt16 = 2, overflow: UInt16 = 4
     // `MDB_node`: four bytes of the value's size, then flags; or six of a child's number. Bytes of the key; key; value.
     private static let keyBytesAt = 6, keyAt = 8, nodeFlagsAt = 4
     private static let isElsewhere: UInt16 = 1
@@ -21,11 +21,11 @@ import Synchronization
     private static let listBytes = 320
 
     private let map: UnsafeRawPointer
-    private let pages: UInt
-    private let pageBytes: Int
+    let pages: UInt
+    let pageBytes: Int
     private let root: UInt
     /// Pages on the way to an entry: 0 where there is none.
-    private let depth: Int
+    let depth: Int
 
     /// So many pages, one behind the other.
     init(map: UnsafeRawPointer, pages: UInt, pageBytes: Int, root: UInt, depth: Int) {
@@ -62,7 +62,7 @@ import Synchronization
     @inline(__always) private func two(_ at: Int) -> UInt16 { unsafe map.loadUnaligned(fromByteOffset: at, as: UInt16.self) }
     @inline(__always) private func four(_ at: Int) -> UInt32 { unsafe map.loadUnaligned(fromByteOffset: at, as: UInt32.self) }
     @inline(__always) private func eight(_ at: Int) -> UInt64 { unsafe map.loadUnaligned(fromByteOffset: at, as: UInt64.self) }
-    @inline(__always) private func prefetch(_ at: Int, _ bytes: Int) { unsafe kho_prefetch(map + at, bytes) }
+    @inline(__always) func prefetch(_ at: Int, _ bytes: Int) { unsafe kho_prefetch(map + at, bytes) }
 
     /// Where the page begins; −1 if the file has no such page.
     @inline(__always) private func page(_ number: UInt) -> Int { number < pages ? Int(number) * pageBytes : -1 }
@@ -200,6 +200,69 @@ import Synchronization
             if first >= 0 { prefetch(first, min(Self.listAt + valueBytes, pageBytes)) }
         }
         return true
+    }
+
+    // MARK: One entry after the other
+
+    /// Where an entry's key and its value lie in the map, and their bytes.
+    struct Entry {
+        var key = 0, keyBytes = 0, value = 0, valueBytes = 0
+    }
+
+    static let damaged = LMDBError(code: MDB_CORRUPTED, operation: "read a page")
+
+    /// The page at the top; nil where there is no entry.
+    var top: Int? {
+        get throws(LMDBError) {
+            guard depth > 0 else { return nil }
+            guard depth <= Self.depthMax, page(root) >= 0 else { throw Self.damaged }
+            return page(root)
+        }
+    }
+
+    /// Entries of the page, one at the least. Throws if it is none of this kind.
+    func entries(_ page: Int, isLeaf: Bool) throws(LMDBError) -> Int {
+        let count = count(page, isLeaf: isLeaf)
+        guard count > 0 else { throw Self.damaged }
+        return count
+    }
+
+    /// The page that a branch's entry leads to.
+    func child(_ page: Int, _ entry: Int) throws(LMDBError) -> Int {
+        let node = node(page, entry)
+        let child = self.page(UInt(four(node)) | UInt(two(node &+ Self.nodeFlagsAt)) &<< 32)
+        guard child >= 0 else { throw Self.damaged }
+        return child
+    }
+
+    /// The first of these entries whose key is not below the other, or above it; the end of them if there is none.
+    func first(of page: Int, _ entries: Range<Int>, from key: borrowing RawSpan, orAfter isAfter: Bool) throws(LMDBError) -> Int {
+        var (low, high) = (entries.lowerBound, entries.upperBound)
+        while low < high {
+            let middle = (low + high) / 2, node = node(page, middle)
+            let bytes = Int(two(node &+ Self.keyBytesAt))
+            guard node &+ Self.keyAt &+ bytes <= page &+ pageBytes else { throw Self.damaged }
+            let order = unsafe RawSpan(_unsafeStart: map + node + Self.keyAt, byteCount: bytes).order(key)
+            if order < 0 || isAfter && order == 0 { low = middle + 1 } else { high = middle }
+        }
+        return low
+    }
+
+    /// The leaf's entry, with its value wherever that lies.
+    @inline(__always)
+    func entry(_ page: Int, _ entry: Int) throws(LMDBError) -> Entry {
+        let node = node(page, entry), key = node &+ Self.keyAt, keyBytes = Int(two(node &+ Self.keyBytesAt)), bytes = Int(four(node))
+        let value = key &+ keyBytes, end = page &+ pageBytes
+        if two(node &+ Self.nodeFlagsAt) == 0, value &+ bytes <= end { return Entry(key: key, keyBytes: keyBytes, value: value, valueBytes: bytes) }
+        return Entry(key: key, keyBytes: keyBytes, value: try elsewhere(node, value, bytes, end: end), valueBytes: bytes)
+    }
+
+    /// Where a value lies that has pages of its own, of which its entry names the first.
+    private func elsewhere(_ node: Int, _ value: Int, _ bytes: Int, end: Int) throws(LMDBError) -> Int {
+        guard two(node &+ Self.nodeFlagsAt) == Self.isElsewhere, value &+ 8 <= end else { throw Self.damaged }
+        let first = page(UInt(eight(value)))
+        guard first >= 0, saysItsNumber(first), two(first &+ Self.flagsAt) & Self.overflow != 0, bytes <= Int(pages) &* pageBytes &- first &- Self.listAt else { throw Self.damaged }
+        return first &+ Self.listAt
     }
 
     /// Where a place in the map that was read from it lies in memory.

@@ -32,7 +32,7 @@ package struct NodeConfiguration: Equatable, Sendable {
     package struct Bounds: Equatable, Sendable {
         /// Bytes of address space that LMDB reserves; the most that the records may grow to.
         package var mapBytes = 64 << 30
-        /// Whether keys of a batch are looked up together, by reading LMDB's pages.
+        /// Whether Kho reads LMDB's pages itself: to look keys up together, and to check the pages of a scan.
         package var readsPages = true
         /// Bytes of one log segment.
         package var segmentBytes = 64 << 20
