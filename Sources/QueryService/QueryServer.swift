@@ -128,6 +128,7 @@ package final class QueryServer: Sendable {
 
     /// Listens no longer, tells every client so, and closes when what is under way was answered, or after so many milliseconds.
     package func stop(withinMilliseconds limit: Int = Limits.stopMilliseconds) async {
+        place.withLock { $0 = nil }
         let channel = listener.withLock { $0.take() }
         try? await channel?.close()
         for task in sweeps.withLock({ $0 }) { task.cancel() }

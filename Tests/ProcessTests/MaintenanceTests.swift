@@ -60,8 +60,6 @@ extension ProcessTests {
         // The last one that serves keeps its clients.
         let (first, last) = (supervised.cluster.queryNodes[0].name, supervised.cluster.queryNodes[1].name)
         try await supervised.succeed(["node", "drain", first])
-        supervised.abandoned = [first]
-        supervised.cluster.kill(first)
         let rest = try await Load(supervised)
         let kept = try await supervised.run(["node", "drain", last])
         #expect(kept.status == 0 && kept.errors.contains("so \(last) keeps its clients"), "\(kept.errors)")

@@ -25,6 +25,10 @@ extension ClusterLook {
 
     /// Whether no other query node answers meanwhile, so that clients wait.
     func isOnlyQueryNode(_ node: Node) -> Bool {
-        node.servesClients && !nodes.contains { $0.servesClients && $0.name != node.name && $0.answer != nil }
+        func takesClients(_ other: Node) -> Bool {
+            guard other.servesClients, let answer = other.answer else { return false }
+            return answer["draining"] != .bool(true) && answer["damage"]?.string == nil
+        }
+        return node.servesClients && !nodes.contains { $0.name != node.name && takesClients($0) }
     }
 }
