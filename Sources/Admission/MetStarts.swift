@@ -69,7 +69,7 @@ package struct MetStarts: Equatable, Sendable {
 
     // MARK: The file
 
-    // magic "KHOSTART" | format u8 (2; 1 had one directory of a node) | directories u16 | each: node u32, incarnation u64, number u64, mark u64 | CRC-32C of all before u32
+    // magic "KHOSTART" | format u8 (2) | directories u16 | each: node u32, incarnation u64, number u64, mark u64 | CRC-32C of all before u32
 
     private static let magic = Array("KHOSTART".utf8)
 
@@ -90,7 +90,7 @@ package struct MetStarts: Equatable, Sendable {
 
     package init(decoding bytes: [UInt8]) throws(DecodingError) {
         all = try bytes.reading { reader throws(DecodingError) in
-            guard try reader.copiedBytes(8) == Self.magic, (1...2).contains(try reader.readUInt8()) else { throw .invalid(at: 0, "no file of starts") }
+            guard try reader.copiedBytes(8) == Self.magic, try reader.readUInt8() == 2 else { throw .invalid(at: 0, "no file of starts") }
             var all: [Met] = []
             for _ in 0..<(try reader.readUInt16()) {
                 let node = NodeID(try reader.readUInt32())
