@@ -51,20 +51,21 @@ extension LoopWorker {
         if !largeWrites.held.isEmpty { largeWrites.held.removeAll { $0.connection === connection } }
     }
 
-    /// While large writes are under way one timer samples the loop's lag, and begins those whose turn has come.
+    /// While large writes are under way one timer samples the loop's lag, and begins those whose turn has come. It goes on until the throttle has faded.
     private func setTimer() {
         guard !largeWrites.isTimerSet else { return }
         largeWrites.isTimerSet = true
         let due = MonotonicTime.now().adding(nanoseconds: WritePace.interval)
         eventLoop.assumeIsolated().scheduleTask(in: .nanoseconds(Int64(WritePace.interval))) { [self] in
             let (now, reads) = (MonotonicTime.now(), figures.leased + figures.behindBarrier)
-            largeWrites.pace.sample(lag: now.nanoseconds(since: due), hasReaders: reads > largeWrites.reads || hasArriving)
+            let isWriting = !largeWrites.held.isEmpty || occupancy.hasLargeWrites
+            largeWrites.pace.sample(lag: isWriting ? now.nanoseconds(since: due) : 0, hasReaders: reads > largeWrites.reads || hasArriving)
             (largeWrites.reads, largeWrites.isTimerSet) = (reads, false)
             while let write = largeWrites.held.first, largeWrites.admit(bytes: write.body.count, at: now) {
                 largeWrites.held.removeFirst()
                 write.connection.beginHeld(write)
             }
-            if !largeWrites.held.isEmpty || occupancy.hasLargeWrites { setTimer() }
+            if isWriting || largeWrites.pace.throttle > 0.001 { setTimer() }
         }
     }
 }
