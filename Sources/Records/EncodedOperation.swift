@@ -58,9 +58,13 @@ package struct EncodedOperation {
             }
             let length = Int32(truncatingIfNeeded: head)
             if length == RecordLayout.lengthNull { continue }
-            guard length >= 0, let kind = ValueKind(rawValue: UInt8(truncatingIfNeeded: head >> 32)),
-                Self.isValue(kind, try reader.readSpan(Int(length)), &isPlain)
-            else { throw .invalid(at: place, "a value is malformed") }
+            let kind = UInt8(truncatingIfNeeded: head >> 32)
+            let content = try reader.readSpan(Int(length))
+            if kind == ValueKind.string.rawValue {
+                if TextRules.isPlain(content) { continue }
+                isPlain = false
+            }
+            guard Self.isValue(kind, content) else { throw .invalid(at: place, "a value is malformed") }
         }
         fields = start..<reader.position
         hasPlainStrings = isPlain
@@ -75,17 +79,15 @@ package struct EncodedOperation {
         return operations
     }
 
-    @inline(__always)
-    private static func isValue(_ kind: ValueKind, _ content: RawSpan, _ isPlain: inout Bool) -> Bool {
+    @inline(never)
+    private static func isValue(_ kind: UInt8, _ content: RawSpan) -> Bool {
+        guard let kind = ValueKind(rawValue: kind) else { return false }
         switch kind {
         case .bool: return content.byteCount == 1 && content.byte(0) <= 1
         case .int64, .double, .timestamp, .decimal, .date: return content.byteCount == kind.fixedBytes
         case .bytes: return true
-        case .string where TextRules.isPlain(content): return true
-        case .string: isPlain = false
-        case .list: break
+        case .string, .list: return (try? Value(kind: kind, content: content)) != nil
         }
-        return (try? Value(kind: kind, content: content)) != nil
     }
 
     /// The field that is given behind another, or the first; nil at the end.

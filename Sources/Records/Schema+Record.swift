@@ -4,6 +4,9 @@ import Core
 struct FieldRule: Sendable {
     let id: UInt16
     let kind: ValueKind
+    let kindByte: UInt8
+    /// Its entry in a record's table, without the length.
+    let entry: UInt64
     let scale: UInt8
     let required: Bool
     let contentBytesMax: Int
@@ -11,6 +14,8 @@ struct FieldRule: Sendable {
     init(_ field: FieldDefinition) {
         id = field.id.rawValue
         kind = field.kind
+        kindByte = kind.rawValue
+        entry = UInt64(id) << 48 | UInt64(kindByte) << 40
         scale = field.scale
         required = field.required
         contentBytesMax = field.contentBytesMax
@@ -90,7 +95,7 @@ extension Schema {
     ) -> SchemaRule? {
         let rule = rules[number]
         guard !field.isNull else { return rule.required ? .required : nil }
-        guard field.kind == rule.kind.rawValue else { return .wrongKind }
+        guard field.kind == rule.kindByte else { return .wrongKind }
         let start = field.content.lowerBound
         switch rule.kind {
         case .bool, .int64: return nil
@@ -112,9 +117,13 @@ extension Schema {
     /// Turns the notes of `locate` into the table, and copies the values behind it. Returns the record's bytes.
     @inline(__always)
     private func fill(_ record: UnsafeMutableRawBufferPointer, from bytes: RawSpan, over old: RecordView?) -> Int {
+        // It has room for all of the operation and of the old record.
+        guard let start = record.baseAddress else { return 0 }
         var (entry, end) = (Self.entry(0), Self.entry(rules.count))
         @inline(__always) func add(_ content: RawSpan) {
-            content.withUnsafeBytes { UnsafeMutableRawBufferPointer(rebasing: record[end...]).copyMemory(from: $0) }
+            content.withUnsafeBytes { bytes in
+                if let from = bytes.baseAddress { (start + end).copyMemory(from: from, byteCount: bytes.count) }
+            }
             end &+= content.byteCount
         }
         for rule in rules {
@@ -123,12 +132,12 @@ extension Schema {
             if place != 0 {
                 let field = EncodedOperation.Field(at: place, in: bytes)
                 length = field.length
-                add(bytes.extracting(field.content))
+                add(bytes.extracting(unchecked: field.content))
             } else if let old, let slot = old.slot(of: FieldID(rawValue: rule.id)) {
                 length = slot.length
                 add(old.content(slot))
             }
-            let word = UInt64(rule.id) << 48 | UInt64(rule.kind.rawValue) << 40 | UInt64(UInt32(bitPattern: length))
+            let word = rule.entry | UInt64(UInt32(bitPattern: length))
             record.storeBytes(of: word.bigEndian, toByteOffset: entry, as: UInt64.self)
             entry &+= RecordLayout.entryBytes
         }

@@ -60,9 +60,12 @@ public enum TextRules {
 
     /// Whether the bytes are well-formed UTF-8 of the scalars that `isComposedLatin` takes, and so in NFC: found by one look at each byte, and at many at
     /// a time where all are ASCII. False says nothing: other text may be in NFC too.
-    package static func isPlain(_ bytes: borrowing RawSpan) -> Bool {
+    @inline(__always)
+    package static func isPlain(_ bytes: borrowing RawSpan) -> Bool { bytes.withUnsafeBytes(isASCII) || isLatin(bytes) }
+
+    @inline(never)
+    private static func isLatin(_ bytes: borrowing RawSpan) -> Bool {
         bytes.withUnsafeBytes { bytes in
-            if isASCII(bytes) { return true }
             var i = 0
             while i < bytes.count {
                 let first = bytes[i]

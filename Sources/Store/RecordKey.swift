@@ -5,6 +5,7 @@ struct RecordKey: ~Copyable {
     private var storage = InlineArray<512, UInt8>(repeating: 0)
     private let count: Int
 
+    @inline(__always)
     init(_ dataset: DatasetID, _ key: RawSpan) {
         count = 4 + key.byteCount
         invariant(count < 512, "a key of \(key.byteCount) bytes")
