@@ -172,7 +172,7 @@ struct LongCommand {
             to: "kho-bench run --target null --workload lgsp-lookup --shape open-10000 \(few)", since: records),
     ]
 
-    private static let peers = "installs redis, PostgreSQL and etcd, and builds a release"
+    private static let peers = "installs Valkey, PostgreSQL and etcd, and builds a release"
     private static let records = "a million records take minutes to load, and 64 connections a debug build seconds"
     private static let few = "--records 1000 --warm-up 0 --seconds 0.5"
     private static let engine = "kho-bench engine --records 1000 --rounds 1 --seconds 0.1"

@@ -147,9 +147,9 @@ import Testing
         let folder = try checkout()
         let first = try run(["Cluster/verify", "--long", "--only", "search"], in: folder.path)
         #expect(first.status == 0, "\(first.text)")
-        #expect(asked(folder, "--depth").count == 7)
-        #expect(try run(["Cluster/verify", "--long", "--only", "search"], in: folder.path).text.contains("7  700 states"))
-        #expect(asked(folder, "--depth").count == 7)
+        #expect(asked(folder, "--depth").count == 8)
+        #expect(try run(["Cluster/verify", "--long", "--only", "search"], in: folder.path).text.contains("8  800 states"))
+        #expect(asked(folder, "--depth").count == 8)
 
         // A share of the short form looks at fewer images of each point, and does not count for this goal.
         try run(["Cluster/verify", "--only", "crash"], in: folder.path)

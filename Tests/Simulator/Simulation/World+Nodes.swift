@@ -68,6 +68,8 @@ extension World {
             }
             let watched = WatchedLog(log, recovered: recovered, truth: node.truth, node: node.id, world: self)
             node.log = watched
+            // A core would end the process at a log that has changed.
+            guard violation == nil else { return }
             if node.isDamaged {
                 counts.harmlessFlips += 1
                 node.isDamaged = false
