@@ -45,6 +45,11 @@ extension ProcessTests {
             try lines.contain(["member heard again", "member=\(first)"], of: others)
         }
 
+        // A node looks at its replica now and then, and can only lose a leader that it has seen.
+        try await wait(for: "the leader in the log of \(first)", seconds: 30) {
+            try others.contains { try lines.contain(["elected leader", "leader=\($0)"], of: [first]) }
+        }
+
         // Without a majority nobody leads.
         let stopped = others.compactMap { world.cluster.node($0)?.process }
         defer { for process in stopped { process.signal(SIGCONT) } }
