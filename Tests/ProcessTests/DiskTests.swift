@@ -67,6 +67,8 @@ extension ProcessTests {
 
         try await restart(world, replacing: scarce, with: enough)
         for household in households[6...] { _ = try await put(household, client, dataset) }
+        let after = await world.ask("node.status").map { $0.answer["alarms"]?.array?.contains("LOW_SPACE") }
+        #expect(!after.isEmpty && after.allSatisfy { $0 == false })
         #expect(try await client.get(first, from: dataset.id).value != nil)
         #expect(try await client.get(DemoFailover.operation(households[2], dataset).key, from: dataset.id).value == nil, "what was refused is not there")
         _ = try await world.equalRecords(of: DemoCatalogue.households)

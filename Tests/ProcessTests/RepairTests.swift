@@ -66,7 +66,7 @@ extension ProcessTests {
     }
 
     private func isServing(_ name: String, _ world: World) async -> Bool {
-        await world.ask("node.status").contains { $0.node == name && $0.answer["damage"] == .null }
+        await world.ask("node.status").contains { $0.node == name && $0.answer["damage"] == .null && $0.answer["alarms"]?.array?.contains("DAMAGED") == false }
     }
 
     @Test func aQueryNodeWhoseRecordsRotIsRebuiltWhileClientsRead() async throws {

@@ -70,10 +70,10 @@ extension ProcessTests {
         let batches = Double(Self.batches)
         let reads = Double(count(loop, of: ["read", "readv", "recvfrom", "recvmsg"], on: socket)) / batches
         let writes = Double(count(loop, of: ["write", "writev", "sendto", "sendmsg"], on: socket)) / batches
-        // Looks before the loop sleeps (`BusyPolling`): a yield, and a question that waits for nothing, of two events.
+        // Looks before the loop sleeps (`BusyPolling`): a yield, and a question that waits for nothing, of one event.
         let looks = Double(count(loop, of: ["sched_yield"])) / batches
-        let looking = looks + Double(loop.count { $0.hasPrefix("epoll_wait") && $0.contains(", 2, 0)") }) / batches
-        // What the loop does by the clock, batches or not: a wait that a timer ends, a read of it, and setting it anew. For a second after an import it is much.
+        let looking = looks + Double(loop.count { $0.hasPrefix("epoll_wait") && $0.contains(", 1, 0)") }) / batches
+        // What the loop does by the clock, batches or not: a wait that a timer ends, a read of it, and setting it anew. For a while after an import it is much.
         let timing = Double(2 * count(loop, of: ["read"], on: "[timerfd]") + count(loop, of: ["timerfd_settime"])) / batches
         // Under a lease nothing that it does on other connections is for a batch: it may dial a voter that was away in an earlier test, which takes memory too.
         let elsewhere = mode == "lease" ? Double(loop.count { $0.contains("TCP:[") && !$0.contains(socket) || $0.hasPrefix("mprotect") }) / batches : 0
