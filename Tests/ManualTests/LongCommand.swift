@@ -46,6 +46,9 @@ struct LongCommand {
         .shortened(
             "swift test --scratch-path .build --filter CoreTests.ShortenedTests",
             to: "swift test --scratch-path .build --filter CoreTests.ShortenedTests --skip-build", since: built),
+        .read(
+            "KHO_SLOW_ALARMS=1 swift test --scratch-path .build --filter 'aClockThatIsBehind|anUnknownKeyIsAnAlarm'",
+            since: "waits a quarter of an hour for alarms to end"),
         .read("KHO_TESTS=CoreTests swift test --scratch-path .build", since: "links the tests anew"),
         .shortened(
             "swift test --scratch-path .build --filter ReferenceTests",
