@@ -139,13 +139,18 @@ import Testing
 
     /// Of a gigabyte, only what fits into the sockets' own buffers and two pieces leave the writer.
     @Test func aSlowReaderCostsTwoPiecesAndIsEnded() async throws {
-        let (port, number) = try await start(patience: Patience(milliseconds: 300))
+        var patience = Patience()
+        patience.stallMilliseconds = 300
+        let (port, number) = try await start(patience: patience)
         let descriptor = Self.connected(number)
         defer { close(descriptor) }
         let request = "GET /16384 HTTP/1.1\r\nHost: a\r\n\r\n"
         _ = request.withCString { send(descriptor, $0, strlen($0), 0) }
-        try await until("the reader is given up") { streams.ends.withLock { $0 } == [false] }
-        #expect(streams.taken.load(ordering: .relaxed) < 256)
+        var taken: Int { streams.taken.load(ordering: .relaxed) }
+        try await until("the reader is given up", saying: { "after \(taken) pieces" }) {
+            streams.ends.withLock { $0 } == [false]
+        }
+        #expect(taken < 256)
         await port.stop()
     }
 
