@@ -90,6 +90,16 @@ import Testing
         }
     }
 
+    /// The units of the packages hide the rest of `/proc` (`ProcSubset=pid`).
+    @Test func ofProcOnlyTheOwnProcessIsRead() throws {
+        for file in try package.swiftFiles(below: "Sources") {
+            for place in file.places(of: Array("\"/proc/".utf8)) {
+                let line = file.line(at: place)
+                #expect(file.bytes[place...].starts(with: "\"/proc/self/".utf8), "\(file.path):\(line.number): a service cannot read this: \(line.text)")
+            }
+        }
+    }
+
     @Test func pureRoomsTouchNoClockNoChanceNoFile() throws {
         let words = ["import Glibc", "WallClock", "MonotonicTime.now", "SystemRandom", "SystemRandomNumberGenerator", ".shuffled()", ".randomElement()"]
         for room in ["Raft", "Catalogue", "Access", "Records"] {

@@ -1,4 +1,5 @@
 import Configuration
+import Core
 import Glibc
 
 /// What the system says of this process. Read from `/proc/self`.
@@ -11,6 +12,11 @@ struct ProcessFigures {
     /// Since 1970.
     var startSeconds = 0.0
 
+    /// When the machine started, since 1970. By the clocks, since khod.service hides `/proc/stat`. Taken once, since
+    /// monitoring takes another start time for a restart.
+    private static let bootSeconds = Double(
+        (WallClock.now() - Int64(MonotonicTime.now().nanoseconds / 1_000_000)) / 1_000)
+
     /// Blocks for some microseconds, longer with thousands of connections.
     static func now() -> ProcessFigures {
         var figures = ProcessFigures()
@@ -22,8 +28,7 @@ struct ProcessFigures {
         figures.cpuSeconds = Double(field(14) + field(15)) / ticks
         figures.virtualBytes = field(23)
         figures.residentBytes = field(24) * page
-        let boot = (try? FileAccess.text("/proc/stat"))?.split(separator: "\n").first { $0.hasPrefix("btime ") }
-        figures.startSeconds = (boot.flatMap { Double($0.dropFirst(6)) } ?? 0) + Double(field(22)) / ticks
+        figures.startSeconds = bootSeconds + Double(field(22)) / ticks
         figures.openDescriptors = descriptors()
         var limit = rlimit()
         if getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 {
