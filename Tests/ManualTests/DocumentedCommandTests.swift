@@ -51,8 +51,9 @@ import Testing
         let apart = [root + "/Tests/ManualTests/apart", root, programs, scratch.path, text]
         let process = try ChildProcess(Namespaces.script, apart, output: output, errors: output)
         defer { process.destroy() }
-        // Other tests use this thread meanwhile.
-        while process.isRunning, MonotonicTime.now() < began.adding(milliseconds: 120_000) {
+        // Other tests use this thread meanwhile. The bound has room for several runs of kho-bench, each of which may
+        // wait 20 s for a quiet machine.
+        while process.isRunning, MonotonicTime.now() < began.adding(milliseconds: 240_000) {
             try await Task.sleep(for: .milliseconds(20))
         }
         let seconds = MonotonicTime.now().milliseconds(since: began) / 1_000

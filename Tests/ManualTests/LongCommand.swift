@@ -137,7 +137,10 @@ struct LongCommand {
             since: "\(records); redis is not on every machine"),
         .shortened(
             "kho-bench compare --target kho --before DIR --rounds 20 --seconds 1",
-            to: "kho-bench compare --target kho --before .build/debug --shapes 1x1 --rounds 2 \(few)", since: records),
+            to: "kho-bench compare --target kho --before .build/debug --shapes 1x1 --rounds 1 \(few)", since: records),
+        .shortened(
+            "kho-bench calibrate", to: "kho-bench calibrate --shapes 1x1,4x4 --rounds 1 \(few)",
+            since: "its fifteen runs take nearly two minutes"),
         .read(
             "kho-bench search --slo p99=5ms --workload mixed-95-5",
             since: "its steps take a minute or two, however few records they have"),
