@@ -1,4 +1,4 @@
-# The second part of `test`, which sources it: a cluster of the last release, installed by hand as its manual says, goes to
+# The last part of `test`, which sources it: a cluster of the last release, installed by hand as its manual says, goes to
 # the packages and back while clients write and read. Neither way may lose anything, nor fail a command.
 say "a cluster of the last release"
 machines=$scratch/older
@@ -85,10 +85,10 @@ expect on n3 systemctl stop khod
 # Beside its locks, its count of starts and what it had not finished.
 files() { find "$machines/n3/var/lib/kho/data" -type f ! -name 'lock*' ! -name 'identity*' ! -name '*.new' ! -name audit.jsonl -exec sha256sum {} + | sort; }
 files >"$scratch/before"
-on n3 systemctl start khod@n3 || true
-until_done grep -q '^khod@n3.service \(waiting\|failed\)' "$machines/n3/run/state"
+expect on n3 systemctl start khod@n3
+until_done has_logged n3 'khod@n3.service: Main process exited'
 on n3 systemctl stop khod@n3
 files | diff "$scratch/before" - || failed "the last release's khod changed these files"
-grep -v ^systemd "$machines/n3/run/journal" | tail -n 2
+journal n3 -t khod -n 2
 expect on n3 systemctl start khod
 until_done "$kho" cluster verify
