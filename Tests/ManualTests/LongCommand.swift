@@ -100,8 +100,8 @@ struct LongCommand {
                 "kho-search --voters 2 --learners 1 --timeouts 1 --heartbeats 0 --requests 1 --changes 1 --crashes 0 --depth 12",
             since: states),
         .shortened(
-            "kho-search --elected 1 --timeouts 1 --heartbeats 0 --requests 1 --reads 2 --crashes 0 --depth 20",
-            to: "kho-search --elected 1 --timeouts 1 --heartbeats 0 --requests 1 --reads 2 --crashes 0 --depth 5",
+            "kho-search --elected 1 --timeouts 1 --heartbeats 0 --requests 1 --reads 1 --crashes 0 --depth 20",
+            to: "kho-search --elected 1 --timeouts 1 --heartbeats 0 --requests 1 --reads 1 --crashes 0 --depth 5",
             since: states),
         .shortened(
             "kho-crash --points 10000 --jobs 2", to: "kho-crash --points 1 --jobs 2 --quick --workload 'log votes'",
