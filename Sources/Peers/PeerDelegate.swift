@@ -1,0 +1,23 @@
+import Admission
+import Core
+import Transport
+
+/// What the network tells its owner. Every call comes on an event loop and must not block; calls about one lane of one
+/// node come in order.
+package protocol PeerDelegate: AnyObject, Sendable {
+    /// A message arrived. Messages of one connection come in the order in which they were sent; the next connection
+    /// may begin before the last message of a broken one was delivered.
+    func received(_ bytes: [UInt8], from node: NodeID, lane: PeerLane)
+    /// This node's consensus lane to the other is open: `send` reaches it from now on.
+    func connected(_ node: NodeID)
+    /// This node's consensus lane to the other is lost, and messages under way with it.
+    func disconnected(_ node: NodeID)
+    /// What this node says of its own place, in each handshake.
+    var standing: PeerStanding { get }
+    /// Whether the other side of a handshake may go on: is it a member, with this incarnation and this certificate? The
+    /// cluster's id, the node's number and the certificate's cluster and role are checked already; binding the last
+    /// part of its URI to the number is the delegate's part. Asked again of open connections at each `setPeers`.
+    /// `begun`: when the connection began, before its handshake.
+    func admits(_ hello: PeerIdentity, standing: PeerStanding, certificate: TLSPeer, begun: MonotonicTime)
+        -> PeerVerdict
+}
