@@ -36,7 +36,7 @@ extension LoopWorker {
     /// Whether a large write that has come must wait for its turn (`hold`); otherwise it is begun now.
     func mustHoldLargeWrite(of bytes: Int) -> Bool {
         setTimer()
-        return !(largeWrites.held.isEmpty && largeWrites.admit(bytes: bytes, at: .now()))
+        return !(largeWrites.held.isEmpty && largeWrites.admit(bytes: bytes, at: settings.clock()))
     }
 
     /// `body`: of a write that is begun when it is its turn, by `ClientConnection.beginHeld`.
@@ -61,7 +61,8 @@ extension LoopWorker {
             let isWriting = !largeWrites.held.isEmpty || occupancy.hasLargeWrites
             largeWrites.pace.sample(lag: isWriting ? now.nanoseconds(since: due) : 0, hasReaders: reads > largeWrites.reads || hasArriving)
             (largeWrites.reads, largeWrites.isTimerSet) = (reads, false)
-            while let write = largeWrites.held.first, largeWrites.admit(bytes: write.body.count, at: now) {
+            let turn = settings.clock()
+            while let write = largeWrites.held.first, largeWrites.admit(bytes: write.body.count, at: turn) {
                 largeWrites.held.removeFirst()
                 write.connection.beginHeld(write)
             }

@@ -34,7 +34,7 @@ package struct QuerySettings: Sendable {
     package var handlesByTokenMax = Limits.handlesByToken
     /// Bytes after which a connection is to be replaced by another, with other keys.
     var tlsKeyBytesMax = Limits.tlsKeyBytes
-    /// The clock that patience is measured by.
+    /// The clock that patience and the gaps between large writes are measured by.
     package var clock: @Sendable () -> MonotonicTime = { MonotonicTime.now() }
     /// The clock that certificates end by, milliseconds since 1970.
     package var wallClock: @Sendable () -> Int64 = { WallClock.now() }

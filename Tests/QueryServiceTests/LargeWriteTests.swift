@@ -76,18 +76,43 @@ import Wire
         client.send(bytes + more)
     }
 
+    /// The same with a small write behind them, whose answer says that they have come. Its index.
+    @discardableResult
+    private func deliver(_ count: Int, _ client: RawClient, _ houses: DatasetID, then more: [UInt8] = []) async throws -> LogIndex {
+        let handle = try await client.greet()
+        let put = WriteOperation(kind: .put, dataset: houses, key: World.key(900), fields: [.init(FieldID(1), .string("small"))])
+        let small = Write(put, preamble: RequestPreamble(handle: handle), session: SessionID(0), sequence: 0)
+        try await send(count, client, handle, houses, then: more + RawClient.frame(small, 900))
+        return try Written(decoding: try await client.answer(900).body).index
+    }
+
     private func held(_ world: World) async -> Int { await world.server.turns().reduce(0) { $0 + $1.largeWritesHeld } }
+
+    /// A world that begins the first large write and holds the others until the clock goes on.
+    private func throttled(by clock: TestClock = TestClock()) async throws -> World {
+        try await World {
+            $0.writePace = WritePace(throttle: 1)
+            clock.set(&$0)
+        }
+    }
+
+    /// Lets time pass until none is held.
+    private func release(_ world: World, _ clock: TestClock) async throws {
+        for _ in 0..<10_000 {
+            guard await world.server.load().requestsKeptBack > 0 else { return }
+            clock.advance(milliseconds: 5)
+            try await Task.sleep(for: .milliseconds(1))
+        }
+    }
 
     /// In their order, each once; what is small passes them.
     @Test func whatIsHeldIsBegunLater() async throws {
-        let world = try await World { $0.writePace = WritePace(throttle: 1) }
+        let clock = TestClock()
+        let world = try await throttled(by: clock)
         let houses = try world.dataset("houses")
         let client = try await RawClient(world, as: "own")
-        let handle = try await client.greet()
-        let small = Write(
-            WriteOperation(kind: .put, dataset: houses, key: World.key(900), fields: [.init(FieldID(1), .string("small"))]), preamble: RequestPreamble(handle: handle),
-            session: SessionID(0), sequence: 0)
-        try await send(20, client, handle, houses, then: RawClient.frame(small, 900))
+        let passed = try await deliver(20, client, houses)
+        try await release(world, clock)
         var indexes: [LogIndex] = []
         for number in 0..<20 {
             let answer = try await client.answer(UInt32(11 + number))
@@ -95,8 +120,8 @@ import Wire
             indexes.append(try Written(decoding: answer.body).index)
         }
         #expect(indexes == indexes.sorted() && Set(indexes).count == 20)
-        #expect(try await Written(decoding: client.answer(900).body).index < indexes[19])
-        #expect(await held(world) > 0)
+        #expect(passed < indexes[1])
+        #expect(await held(world) == 19)
         let reader = try await world.client("own")
         for number in 0..<20 { #expect(try await reader.get(World.key(number), from: houses).value?[FieldID(1)] == large(number, houses).fields[0].value) }
         let load = await world.server.load()
@@ -124,28 +149,15 @@ import Wire
     }
 
     @Test func noLoopLooksOnWhileOneIsUnderWay() async throws {
-        let world = try await World { $0.writePace = WritePace(throttle: 1) }
+        let world = try await throttled()
         let houses = try world.dataset("houses")
         let reader = try await world.client("own")
         #expect(try await lookedOn(world, after: 10, of: houses, by: reader) > 0)
-        var isSeen = false
-        for _ in 0..<20 where !isSeen {
-            let client = try await RawClient(world, as: "own")
-            let handle = try await client.greet()
-            let small = WriteOperation(kind: .put, dataset: houses, key: World.key(900), fields: [.init(FieldID(1), .string("small"))])
-            // The last of them waits for more than a second. What is answered behind them says that they have come.
-            try await send(
-                100, client, handle, houses,
-                then: RawClient.frame(Write(small, preamble: RequestPreamble(handle: handle), session: SessionID(0), sequence: 0), 900))
-            _ = try await client.answer(900)
-            let looked = try await lookedOn(world, after: 10, of: houses, by: reader)
-            // On a machine that takes so long for ten reads that none waits any more they are sent again.
-            isSeen = await world.server.load().requestsKeptBack > 0
-            if isSeen { #expect(looked == 0) }
-            // With some still under way.
-            client.close()
-        }
-        #expect(isSeen)
+        let client = try await RawClient(world, as: "own")
+        try await deliver(20, client, houses)
+        #expect(try await lookedOn(world, after: 10, of: houses, by: reader) == 0)
+        #expect(await world.server.load().requestsKeptBack == 19)
+        client.close()
         // Who has gone has none under way.
         var looked = 0
         for _ in 0..<1_000 where looked == 0 { looked = try await lookedOn(world, after: 10, of: houses, by: reader) }
@@ -197,10 +209,12 @@ import Wire
     }
 
     @Test func aCancelledOneIsNotBegun() async throws {
-        let world = try await World { $0.writePace = WritePace(throttle: 1) }
+        let clock = TestClock()
+        let world = try await throttled(by: clock)
         let houses = try world.dataset("houses")
         let client = try await RawClient(world, as: "own")
-        try await send(20, client, try await client.greet(), houses, then: RawClient.frame(Cancel(), 30))
+        try await deliver(20, client, houses, then: RawClient.frame(Cancel(), 30))
+        try await release(world, clock)
         #expect(try await client.answer(30).error?.code == .cancelled)
         for number in 0..<19 { #expect(try await client.answer(UInt32(11 + number)).opcode == Opcode.written.rawValue) }
         let reader = try await world.client("own")
@@ -212,16 +226,15 @@ import Wire
 
     /// Neither what it holds, nor what it would have written.
     @Test func aConnectionThatEndsTakesThemWithIt() async throws {
-        let world = try await World { $0.writePace = WritePace(throttle: 1) }
+        let world = try await throttled()
         let houses = try world.dataset("houses")
         let client = try await RawClient(world, as: "own")
-        try await send(50, client, try await client.greet(), houses)
-        _ = try await client.answer(11)
+        try await deliver(20, client, houses)
         client.close()
         try await until("the connection is gone") { world.server.connections == 0 }
         #expect(await world.server.load() == QueryLoad())
         let reader = try await world.client("own")
-        #expect(try await reader.get(World.key(49), from: houses).value == nil)
+        #expect(try await reader.get(World.key(1), from: houses).value == nil)
         reader.close()
         await world.stop()
     }
