@@ -72,8 +72,10 @@ import Testing
         for i in 0..<7 { try cluster.apply(try cluster.put("k\(i)", at: leader), at: leader) }
         try cluster.passBarrier(at: leader)
         let last = try #require(cluster.stores[leader]).applied.position.index.rawValue
-        // The last one may wait for two more.
-        try cluster.wait("the follower to apply all but one or two") { try #require(cluster.stores[follower]).applied.position.index.rawValue + 2 >= last }
+        // The last one may wait for two more. Two nodes commit without the third, which may not have begun yet.
+        for node in cluster.voters.voters {
+            try cluster.wait("\(node) to apply all but one or two") { cluster.applied(node).rawValue + 2 >= last }
+        }
         #expect(before.rawValue + 5 <= last)
         #expect(machines.allSatisfy { (1...3).contains($0.commandsMax) }, "\(machines.map(\.commandsMax))")
         #expect(cluster.failures.texts.isEmpty, "\(cluster.failures.texts)")

@@ -101,9 +101,12 @@ import Testing
         let n4 = NodeID(4)
         let cluster = try ReplicaCluster()
         (cluster.commitPauseMilliseconds, cluster.freshnessMilliseconds) = (600_000, 600_000)
+        // At a mark of the log's time the leader would show what there is.
+        cluster.comparisonMilliseconds = 1 << 50
         try cluster.startAll()
         let leader = try cluster.leader()
         try cluster.makeWorld(at: leader)
+        try cluster.passBarrierAndRest(at: leader)
         try cluster.add(n4, incarnation: 4, at: leader)
         (cluster.commitPauseMilliseconds, cluster.freshnessMilliseconds) = (0, 200)
         try cluster.start(n4, membership: Membership.empty)
