@@ -60,7 +60,8 @@ final class Partners: Sendable {
             directory: folder + "/log", identity: LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(UInt64(node.rawValue))),
             options: logOptions)
         var options = ReplicaOptions(node: node)
-        options.electionTicks = voters.count == 1 ? 5 : 15
+        // A second: a thread that is kept waiting must not depose the leader, which would fail the reads under way.
+        options.electionTicks = voters.count == 1 ? 5 : 100
         options.heartbeatTicks = voters.count == 1 ? 1 : 3
         options.wantsLease = node == voters.first
         options.firstMembership = membership

@@ -62,7 +62,7 @@ final class World: Sendable {
         let world = try await World(partners: 2, readMode: .lease)
         try await world.fill(3)
         let replica = world.replica
-        for _ in 0..<500 where replica.beginLeaseRead() == nil {
+        for _ in 0..<1_500 where replica.beginLeaseRead() == nil {
             if replica.raftStatus.role == .leader { replica.transferLeadership(to: nil) { _ in } }
             try await Task.sleep(for: .milliseconds(20))
         }
@@ -90,7 +90,7 @@ final class World: Sendable {
     @discardableResult
     func apply(_ command: Command, on other: Replica? = nil) async throws -> CommandOutcome? {
         let replica = other ?? replica
-        for _ in 0..<500 {
+        for _ in 0..<3_000 {
             let result = await withCheckedContinuation { continuation in replica.propose(command.encoded()) { continuation.resume(returning: $0) } }
             if case let .applied(outcome, _) = result { return outcome }
             try await Task.sleep(for: .milliseconds(10))

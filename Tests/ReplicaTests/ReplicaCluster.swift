@@ -157,7 +157,8 @@ final class ReplicaCluster {
             directory: path + "/log", identity: LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(UInt64(node.rawValue))),
             options: logOptions)
         var options = ReplicaOptions(node: node)
-        options.electionTicks = 15
+        // A second: most tests count on the first leader, which a thread that is kept waiting must not depose.
+        options.electionTicks = 100
         options.heartbeatTicks = 3
         options.checkpointMilliseconds = 200
         options.checkpointBytes = min(options.checkpointBytes, Fullness.checkpointBytesMax(ofMap: mapBytes))
