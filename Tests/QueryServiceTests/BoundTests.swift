@@ -150,6 +150,8 @@ import Wire
         #expect(world.store.openReadViews == 0, "a connection that waits keeps a snapshot")
         // It reads again: everything is answered.
         try await lazy.setReading(true)
+        // In steps, each with a bound of its own: 60 MB pass a small buffer.
+        for count in stride(from: 50, through: 700, by: 50) { try await until("\(count) frames have come") { lazy.frames.count >= count } }
         _ = try await lazy.wait(for: "every answer") { frames in
             frames.filter { $0.opcode == Opcode.record.rawValue }.count == 700
                 && frames.filter { $0.opcode == Opcode.scanBatch.rawValue }.map { try? ScanBatch(decoding: $0.body).progress }

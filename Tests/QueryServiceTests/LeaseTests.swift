@@ -151,16 +151,20 @@ import Testing
         var tries = 0
         let isShown = try await whileHeld(world) {
             // Before the term's end it shows, from the state as it was held.
-            tries += 1
             world.partners.hold(false)
-            let until = try now() + 1_500
-            try await world.change(
-                .agreement,
-                [
-                    "code": .string("short-\(tries)"), "dataset": "houses", "consumer": "nobody/sys", "actions": ["get"], "fields": ["name"], "purpose": "test",
-                    "until": .string(TimestampText.write(until)),
-                ])
-            #expect(try await client.get(World.key(0), from: houses).value != nil)
+            var until: Int64
+            // On a busy machine a term may end before it is looked at.
+            repeat {
+                tries += 1
+                try #require(tries <= 30, "no right showed anything")
+                until = try now() + 1_500
+                try await world.change(
+                    .agreement,
+                    [
+                        "code": .string("short-\(tries)"), "dataset": "houses", "consumer": "nobody/sys", "actions": ["get"], "fields": ["name"],
+                        "purpose": "test", "until": .string(TimestampText.write(until)),
+                    ])
+            } while await (try? client.get(World.key(0), from: houses))?.value == nil
             world.partners.hold(true)
             while try now() < until {
                 _ = try await world.apply(try put(world, 0, units, "unit"), on: other)

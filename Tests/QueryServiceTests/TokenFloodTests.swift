@@ -90,6 +90,10 @@ import Wire
         load = await world.server.load()
         #expect(load.requestsUnderWay > 0, "twenty answers came before the forged tokens were looked at")
         for client in bad {
+            // In steps, each with a bound of its own: a debug build takes long over 8,000 signatures.
+            for some in stride(from: 100, to: Int(count), by: 100) {
+                try await until("\(some) answers have come") { client.frames.count >= some }
+            }
             try await until("every answer comes") { client.frames.count == Int(count) + 2 }
             #expect(client.frames.dropFirst(2).allSatisfy { $0.error?.code == .unauthenticated })
         }

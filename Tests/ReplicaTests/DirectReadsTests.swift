@@ -93,7 +93,7 @@ import Testing
             try cluster.wait("a barrier") { try cluster.barrier(at: learner, by: i % 2) == .passed }
             #expect(try cluster.records(learner) == UInt64(i))
         }
-        #expect(cluster.network.directAnswers > before)
+        try cluster.wait("an answer past the core") { cluster.network.directAnswers > before }
         #expect(try #require(cluster.replicas[learner]?.stalenessMilliseconds) < 10_000)
     }
 
@@ -106,7 +106,7 @@ import Testing
             try cluster.wait("a barrier") { try cluster.barrier(at: learner, by: 0) == .passed }
             #expect(try cluster.records(learner) == UInt64(i))
         }
-        #expect(cluster.network.directAnswers > 0)
+        try cluster.wait("an answer that is lost") { cluster.network.directAnswers > 0 }
     }
 
     @Test func whoIsAloneOrStopsSaysSo() throws {

@@ -11,9 +11,11 @@ import Testing
     let rotten = "rotten-text-rotten"
 
     /// Three nodes with a record that rots on demand, and the leader.
-    func filled(records: Int = 20, bytes: Int = 40, retained: Int = 64 << 20) throws -> (ReplicaCluster, leader: NodeID, follower: NodeID) {
+    func filled(
+        records: Int = 20, bytes: Int = 40, retained: Int = 64 << 20, repairMilliseconds: UInt64 = 100
+    ) throws -> (ReplicaCluster, leader: NodeID, follower: NodeID) {
         let cluster = try ReplicaCluster()
-        cluster.retainedLogBytes = retained
+        (cluster.retainedLogBytes, cluster.repairMilliseconds) = (retained, repairMilliseconds)
         // A comparison with the others would find what is to be found in other ways, if it came first.
         cluster.comparisonMilliseconds = .max
         try cluster.startAll()
@@ -178,7 +180,8 @@ import Testing
 
     /// The leader's state is rotten too, and nobody has seen it: its snapshot finds it, the next member is asked, and both are mended.
     @Test func aSnapshotOfARottenStateMendsNothingButFindsIt() throws {
-        let (cluster, leader, follower) = try filled()
+        // The next member is not asked before the leader has had its turn.
+        let (cluster, leader, follower) = try filled(repairMilliseconds: 2_000)
         #expect(try cluster.rot(rotten, at: leader) > 0)
         #expect(try #require(cluster.replicas[follower]).reportDamage("rot"))
         try cluster.wait("\(follower) to be rebuilt") { cluster.replicas[follower]?.damage == nil }

@@ -121,6 +121,7 @@ final class ReplicaCluster {
     var freshnessMilliseconds: UInt64 = 200
     var unappliedBytesMax = Limits.unappliedBytes
     var comparisonMilliseconds: Int64 = 200
+    var repairMilliseconds: UInt64 = 100
     /// What stands between a replica and its store.
     var machine: (NodeID, StateStore) -> any StateMachine = { $1 }
 
@@ -166,7 +167,7 @@ final class ReplicaCluster {
         options.unappliedBytesMax = unappliedBytesMax
         options.proposalMilliseconds = proposalMilliseconds
         options.wantsLease = !voters.contains(node)
-        options.repairMilliseconds = 100
+        options.repairMilliseconds = repairMilliseconds
         options.commitPauseMilliseconds = commitPauseMilliseconds
         (options.batchPauseMicroseconds, options.batchSiblings) = (batchPauseMicroseconds, batchSiblings)
         options.applyOperationsMax = applyOperationsMax
