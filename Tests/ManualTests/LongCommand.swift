@@ -77,6 +77,9 @@ struct LongCommand {
         .read("Cluster/verify", since: release),
         .read("Cluster/verify --only search", since: release),
         .read("Cluster/verify --long", since: "takes days"),
+        .shortened(
+            #"Tests/Delays/run '^ReplicaTests\.' 5 200"#, to: "Tests/Delays/run LaneThreadTests 2 200",
+            since: "a round of these tests takes minutes"),
         .read("Tests/Fuzz/run csv 60", since: fuzzing),
         .read("Tests/Fuzz/run all 60", since: fuzzing),
         .read("Tests/Simulator/bugs --only VOTE_FORGOTTEN", since: "builds the search with a bug"),
