@@ -60,11 +60,11 @@ let package = Package(
             dependencies: ["Imports", "Files", "Configuration", "KhoClient", "Wire", "Transport", "Records", "Core", http1] + nio,
             swiftSettings: common),
         // The records of a file, sent to a dataset.
-        .target(name: "Imports", dependencies: ["Files", "KhoClient", "Configuration", "Core"], swiftSettings: common),
+        .target(name: "Imports", dependencies: ["Files", "KhoClient", "Core"], swiftSettings: common),
         .target(
             name: "Console", dependencies: ["Files", "Configuration", "Catalogue", "Records", "Core", "CKhoPlatform", yams], swiftSettings: common),
         // Records as files of other programs.
-        .target(name: "Files", dependencies: ["Configuration", "Catalogue", "Records", "Core", "CExpat", "CZlib"], swiftSettings: common),
+        .target(name: "Files", dependencies: ["Catalogue", "Records", "Core", "CExpat", "CZlib"], swiftSettings: common),
         .executableTarget(name: "khod", dependencies: ["Node", "Configuration", "Core", arguments], swiftSettings: common),
 
         // Whole clusters of processes on one machine, for the demonstration, the tests and the benchmark; and what can go wrong with them.
@@ -90,8 +90,8 @@ let package = Package(
             ] + nio,
             swiftSettings: common),
         // A state in a sealed file.
-        .target(name: "Backup", dependencies: ["Configuration", "Cryptography", "Core", "CZlib"], swiftSettings: common),
-        .target(name: "Configuration", dependencies: ["Catalogue", "Core", "CKhoPlatform"], swiftSettings: common),
+        .target(name: "Backup", dependencies: ["Cryptography", "Core", "CZlib"], swiftSettings: common),
+        .target(name: "Configuration", dependencies: ["Core"], swiftSettings: common),
 
         // The edge: KHO/1 seen from the client and from the query node.
         .target(

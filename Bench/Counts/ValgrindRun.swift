@@ -1,4 +1,5 @@
 import CKhoCounters
+import Core
 import Glibc
 import Harness
 

@@ -1,7 +1,7 @@
 import BenchEngine
 import CKhoCounters
+import Core
 import Glibc
-import Harness
 
 // Counts allocations of the hot paths, or, in valgrind, instructions; see README.md. Exit code 1 if one has more than its bound allows.
 #if DEBUG

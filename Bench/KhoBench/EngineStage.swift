@@ -2,7 +2,6 @@ import BenchEngine
 import BenchMeasure
 import BenchReport
 import Core
-import Harness
 
 /// The access path in one process, measured beside `mdb_get` and written down: by itself (`kho-bench engine`), or as a part of a comparison.
 enum EngineStage {

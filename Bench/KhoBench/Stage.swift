@@ -1,8 +1,8 @@
 import BenchLoad
 import BenchTargets
+import Core
 import Dispatch
 import Foundation
-import Harness
 import Synchronization
 
 /// The targets that run, and what lies on the disk for a measurement: they must go when the program ends, however it ends.

@@ -1,3 +1,4 @@
+import Core
 import Glibc
 import Harness
 
@@ -22,7 +23,7 @@ import Harness
 
     private static func command(_ node: String, _ cluster: LocalCluster) throws -> ChildProcess {
         let file = cluster.folder + "/backup.kho"
-        for path in [file, file + ".err"] { Files.removeTree(path) }
+        for path in [file, file + ".err"] { FileAccess.removeTree(path) }
         return try ChildProcess(cluster.kho, ["node", "backup", node, file], environment: cluster.environment(as: "admin"), errors: file + ".err")
     }
 

@@ -1,7 +1,6 @@
 import BenchLoad
 import BenchMeasure
 import Core
-import Harness
 import LMDB
 
 /// LMDB in this process: `mdb_get` and a copy of the value, no sockets. What a store of this kind can give at the most; threads stand for connections, and

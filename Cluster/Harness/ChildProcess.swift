@@ -152,7 +152,10 @@ extension ChildProcess {
     package static func run(
         _ program: String, _ arguments: [String], environment: [String: String] = [:], timeoutMilliseconds: UInt64 = 120_000
     ) throws(HarnessError) -> CommandResult {
-        let folder = try TemporaryFolder(prefix: "kho-command")
+        let folder: TemporaryFolder
+        do throws(FileError) { folder = try TemporaryFolder(prefix: "kho-command") } catch {
+            throw .file(error.path, errno: error.code)
+        }
         let process = try ChildProcess(
             program, arguments, environment: environment, output: folder.path + "/out", errors: folder.path + "/err")
         guard let status = process.wait(atMostMilliseconds: timeoutMilliseconds) else {

@@ -1,24 +1,6 @@
 import Core
 import Glibc
 
-/// A folder below the system's temporary folder that goes with its owner.
-package final class TemporaryFolder: Sendable {
-    package let path: String
-
-    /// `folder`: another one than the system's.
-    package init(prefix: String, in folder: String? = nil) throws(HarnessError) {
-        let base = folder ?? getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
-        var template = Array("\(base)/\(prefix)-XXXXXX".utf8CString)
-        guard mkdtemp(&template) != nil else { throw .file(base, errno: errno) }
-        path = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
-    }
-
-    /// Removes the folder now; does nothing the second time.
-    package func remove() { Files.removeTree(path) }
-
-    deinit { remove() }
-}
-
 /// The few file calls that the harness needs.
 package enum Files {
     package static func text(_ path: String) throws(HarnessError) -> String { String(decoding: try bytes(path), as: UTF8.self) }
@@ -69,17 +51,5 @@ package enum Files {
             if name != "." && name != ".." { names.append(name) }
         }
         return names.sorted()
-    }
-
-    /// Removes the file or the folder with everything in it. Follows no links.
-    package static func removeTree(_ path: String) {
-        var info = stat()
-        guard lstat(path, &info) == 0 else { return }
-        if info.st_mode & S_IFMT == S_IFDIR {
-            for name in names(in: path) { removeTree(path + "/" + name) }
-            rmdir(path)
-        } else {
-            unlink(path)
-        }
     }
 }

@@ -51,7 +51,7 @@ import Scenarios
             folder = try Self.newFolder()
             let run = await Run(scenario, seconds: seconds, seed: seed, folder: folder, programs: programs) { say($0) }
             var verdict = try await run.run()
-            if keep || !verdict.holds { verdict.folder = folder } else { Files.removeTree(folder) }
+            if keep || !verdict.holds { verdict.folder = folder } else { FileAccess.removeTree(folder) }
             let notes = faults || !verdict.holds ? verdict.faults.map { "\n      " + $0 }.joined() : ""
             say(verdict.text + notes, to: 1)
             if let results { try Self.add(verdict, to: results) }

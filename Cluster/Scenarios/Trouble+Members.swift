@@ -129,7 +129,7 @@ extension Trouble {
         // A fault may have killed it before it left.
         if cluster.isRunning(name) { await stop(name) }
         cluster.kill(name)
-        if let node = cluster.node(name) { Files.removeTree(node.dataFolder) }
+        if let node = cluster.node(name) { FileAccess.removeTree(node.dataFolder) }
         stage.isSpare(name)
     }
 
@@ -156,9 +156,9 @@ extension Trouble {
         tally.lostVoters += 1
         tally.began(.loseVoter)
         kill([name])
-        for part in ["log", "state"] { Files.removeTree(node.dataFolder + "/" + part) }
+        for part in ["log", "state"] { FileAccess.removeTree(node.dataFolder + "/" + part) }
         try await refusesToStart(name)
-        Files.removeTree(node.dataFolder)
+        FileAccess.removeTree(node.dataFolder)
         try stage.start(name)
         try await isRefused(node)
         if tally.lostVoters % 2 == 1, let new = try await addStorageSpare() {

@@ -317,7 +317,7 @@ import Harness
     private func rebuild(_ node: LocalCluster.Node) async throws {
         let name = node.name
         kill([name])
-        Files.removeTree(node.dataFolder)
+        FileAccess.removeTree(node.dataFolder)
         try restart(name)
         try await stage.wait(for: "\(name) to be added again", seconds: 60) {
             (try? self.cluster.command(["member", "add", "--learner", node.adminAddress])) != nil

@@ -1,3 +1,4 @@
+import Core
 import Glibc
 
 /// Where the paths in a configuration file lead: a relative one begins at the folder of the file.

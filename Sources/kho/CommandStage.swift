@@ -2,7 +2,6 @@ import Console
 import Core
 import Dispatch
 import Glibc
-import Harness
 import Synchronization
 
 /// What must go when a command ends, however it ends: processes and a folder.
@@ -42,7 +41,7 @@ final class CommandStage: Sendable {
         for pid in pids { kill(pid, SIGKILL) }
         // A process that still writes would keep its folder from going.
         for pid in pids { waitpid(pid, nil, 0) }
-        if let folder { Files.removeTree(folder) }
+        if let folder { FileAccess.removeTree(folder) }
         exit(status)
     }
 }

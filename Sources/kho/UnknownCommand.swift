@@ -1,6 +1,6 @@
 import ArgumentParser
-import Catalogue
 import Console
+import Core
 
 /// The error of a command line that names no command, with the commands that do what was probably meant.
 enum UnknownCommand {

@@ -185,13 +185,6 @@ import Testing
         try world.change(.dataset, World.houses(fields: fields(1..<251)))
     }
 
-    /// Looking for what was meant takes time that grows with the text, on every replica.
-    @Test func aTextLongerThanAnyNameResemblesNone() {
-        let long = String(repeating: "a", count: 200)
-        #expect(NearestName.of(long, among: [long + "b"]) == long + "b")
-        #expect(NearestName.of(long + "a", among: [long + "b"]) == nil)
-    }
-
     /// Whatever rule lets it pass: what does not decode is not kept.
     @Test func whatDoesNotDecodeIsNotKept() throws {
         let world = try World()

@@ -114,10 +114,4 @@ import Testing
             #expect(throws: DecodingError.self) { try Catalogue(loading: [(key, [1])]) }
         }
     }
-
-    @Test func theNearestName() {
-        #expect(NearestName.of("distrct", among: ["name", "district"]) == "district")
-        #expect(NearestName.of("zzzzzz", among: ["name", "district"]) == nil)
-        #expect(NearestName.hint("x", among: []) == "")
-    }
 }

@@ -1,3 +1,4 @@
+import Core
 import Faults
 import Glibc
 import Harness

@@ -1,3 +1,4 @@
+import Core
 import Foundation
 import Harness
 import Testing

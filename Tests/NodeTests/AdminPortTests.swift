@@ -17,7 +17,7 @@ import Wire
     private func with(_ body: (AdminService, MultiThreadedEventLoopGroup, Int) async throws -> Void) async throws {
         let certificates = try AdministrationTests.certificates.get()
         let folder = "/tmp/kho-node-\(SystemRandom.uint64())"
-        defer { Files.removeTree(folder) }
+        defer { FileAccess.removeTree(folder) }
         let port = HeldPort.forGood(1)[0]
         let text = """
             role = "storage"

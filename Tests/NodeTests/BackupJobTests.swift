@@ -1,7 +1,6 @@
 import Backup
 import Core
 import Cryptography
-import Harness
 import Store
 import Testing
 

@@ -1,5 +1,4 @@
 import Core
-import Harness
 import NIOCore
 import NIOPosix
 import TestSupport

@@ -17,7 +17,7 @@ import Testing
     private func with(_ body: (NodeRuntime, MetricsServer, Int, any EventLoop) async throws -> Void) async throws {
         let certificates = try AdministrationTests.certificates.get()
         let folder = "/tmp/kho-node-\(SystemRandom.uint64())"
-        defer { Files.removeTree(folder) }
+        defer { FileAccess.removeTree(folder) }
         let port = HeldPort.forGood(1)[0]
         let text = """
             role = "storage"

@@ -1,4 +1,5 @@
 import Configuration
+import Core
 import Testing
 
 @testable import Node

@@ -22,7 +22,7 @@ import Testing
     @Test(arguments: [true, false]) func messagesArriveInOrder(isAbstract: Bool) async throws {
         let name = "kho-notify-\(SystemRandom.uint64())"
         let address = (isAbstract ? "@" : "/tmp/") + name
-        defer { Files.removeTree("/tmp/" + name) }
+        defer { FileAccess.removeTree("/tmp/" + name) }
         let socket = try NotifySocket(address)
         let manager = ServiceManager { $0 == "NOTIFY_SOCKET" ? address : nil }
         #expect(manager.isThere && manager.watchdog == nil)

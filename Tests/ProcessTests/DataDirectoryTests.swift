@@ -60,7 +60,7 @@ extension ProcessTests {
         let started = try await small.trial(in: "/", ["--existing"])
         #expect(started.status == 0, "\(started.errors)")
         // A configuration that is wrong makes nothing.
-        Files.removeTree(node.dataFolder)
+        FileAccess.removeTree(node.dataFolder)
         try Files.write(try Files.text(node.configuration).replacing("n1.crt", with: "n2.crt"), to: node.configuration)
         let wrong = try small.cluster.run(new)
         #expect(

@@ -64,7 +64,7 @@ extension ProcessTests {
         try cluster.start("n3")
         // The others come back with nothing; with their old data they are refused.
         let query = try #require(cluster.node("n4")), second = try #require(cluster.node("n2"))
-        for folder in [query.dataFolder, second.dataFolder] { Files.removeTree(folder) }
+        for folder in [query.dataFolder, second.dataFolder] { FileAccess.removeTree(folder) }
         for name in ["n2", "n4"] { try cluster.start(name) }
         for name in ["n2", "n4"] {
             _ = try await members.succeed(["member", "add", "--learner", members.address(name)])
@@ -99,7 +99,7 @@ extension ProcessTests {
         let recover = [cluster.kho, "node", "recover", "--config", node.configuration, "--cluster", "small"]
         var steps = 0, refusals = 0
         while true {
-            Files.removeTree(node.dataFolder)
+            FileAccess.removeTree(node.dataFolder)
             _ = try ChildProcess.run("/bin/cp", ["-a", original, node.dataFolder])
             let kill = "inject=rename,rmdir,unlink:signal=KILL:when=\(steps + 1)"
             let options = ["-f", "-qq", "-o", "/dev/null", "-e", "trace=rename,rmdir,unlink", "-e", kill]

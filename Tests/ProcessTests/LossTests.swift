@@ -161,7 +161,7 @@ extension ProcessTests {
         }
         let query = try #require(world.cluster.queryNodes.first)
         world.cluster.kill(query.name)
-        Files.removeTree(query.dataFolder)
+        FileAccess.removeTree(query.dataFolder)
         try world.start(query.name)
         _ = try await world.succeed(["member", "add", "--learner", query.adminAddress], within: 20)
         try await world.heal()

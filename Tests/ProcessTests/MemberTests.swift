@@ -132,7 +132,7 @@ extension ProcessTests {
         cluster.kill("n1")
         cluster.kill("n2")
         try await members.succeed(["cluster", "configure", "--read-mode", "lease"])
-        Files.removeTree(try #require(cluster.node("n1")).dataFolder)
+        FileAccess.removeTree(try #require(cluster.node("n1")).dataFolder)
         try await members.succeed(["member", "remove", "n1", "--yes"])
         try cluster.start("n2")
         try cluster.start("n1")

@@ -1,3 +1,4 @@
+import Core
 import Glibc
 import Harness
 import Testing
@@ -28,7 +29,7 @@ extension ProcessTests {
             }
             cluster.kill("n3")
         }
-        Files.removeTree(data)
+        FileAccess.removeTree(data)
         try #require(rename(backup, data) == 0)
         func refusals(_ node: LocalCluster.Node) -> Int {
             (((try? Files.text(node.dataFolder + "/audit.jsonl")) ?? "").split(separator: "\n")).count { $0.contains("put back to an earlier state") }
@@ -59,7 +60,7 @@ extension ProcessTests {
         let voter = try #require(cluster.node("n3")), copy = try #require(cluster.node("n4"))
         // The copy has the place of a node that waits for one.
         cluster.kill("n4")
-        Files.removeTree(copy.dataFolder)
+        FileAccess.removeTree(copy.dataFolder)
         var text = try Files.text(voter.configuration)
         for (own, other) in [(voter.peerAddress, copy.peerAddress), (voter.adminAddress, copy.adminAddress), (voter.dataFolder, copy.dataFolder)] {
             #expect(text.contains(own))

@@ -50,7 +50,7 @@ import Testing
     /// Runs khod on the configuration of `n1` from this folder until it is ready, ends it, and gives what it said.
     func trial(in folder: String, _ arguments: [String] = []) async throws -> CommandResult {
         let log = temporary.path + "/trial.log"
-        Files.removeTree(log)
+        FileAccess.removeTree(log)
         let words =
             ["-c", "cd \"$0\" && exec \"$@\"", folder, cluster.khod, "--config", try storage.configuration] + arguments
         let process = try ChildProcess("/bin/sh", words, output: log, errors: log)

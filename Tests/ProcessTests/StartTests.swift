@@ -16,7 +16,7 @@ extension ProcessTests {
         var text = try Files.text(node.configuration).replacing(node.peerAddress, with: "127.0.0.1:\(ports[0])")
             .replacing(node.adminAddress, with: "127.0.0.1:\(ports[1])").replacing(node.dataFolder, with: world.folder + "/other-data")
         for (old, new) in changes { text = text.replacing(old, with: new) }
-        Files.removeTree(world.folder + "/other-data")
+        FileAccess.removeTree(world.folder + "/other-data")
         return text
     }
 
@@ -106,7 +106,7 @@ extension ProcessTests {
         }
         // It has ended with the right code, or it goes on without having lost anything.
         if !world.cluster.isRunning(node.name) { #expect(world.cluster.node(node.name)?.process?.wait() == 74) }
-        Files.removeTree(filler)
+        FileAccess.removeTree(filler)
         try await world.heal()
         let found = try await client.multiGet(acknowledged, from: dataset.id).value
         #expect(found.allSatisfy { $0 != nil })
@@ -170,7 +170,7 @@ extension ProcessTests {
                 try Files.write(before, to: path)
                 try world.start(node.name)
             } else {
-                Files.removeTree(node.dataFolder)
+                FileAccess.removeTree(node.dataFolder)
                 try world.start(node.name)
                 _ = try await world.succeed(["member", "add", "--learner", node.adminAddress], within: 20)
             }
@@ -189,7 +189,7 @@ extension ProcessTests {
         let result = try await world.khod(try Files.text(voter.configuration))
         expect(result, 74, "holds no log, though this node has had one", "try:")
         for part in parts {
-            Files.removeTree(part)
+            FileAccess.removeTree(part)
             try #require(rename(part + ".away", part) == 0)
         }
         try world.start(voter.name)

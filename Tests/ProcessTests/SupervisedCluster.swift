@@ -86,7 +86,7 @@ import TestSupport
         _ arguments: [String], as identity: String = "admin", seconds: UInt64 = 60
     ) async throws -> CommandResult {
         let (out, errors) = (temporary.path + "/command.out", temporary.path + "/command.err")
-        for file in [out, errors] { Files.removeTree(file) }
+        for file in [out, errors] { FileAccess.removeTree(file) }
         let process = try ChildProcess(
             cluster.kho, arguments, environment: cluster.environment(as: identity), output: out, errors: errors)
         return try await RunningCommand(process: process, out: out, err: errors).end(seconds: seconds)

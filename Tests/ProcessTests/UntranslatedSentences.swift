@@ -1,3 +1,4 @@
+import Core
 import Foundation
 import Harness
 import Testing
@@ -14,7 +15,7 @@ struct UntranslatedSentences {
     /// Fails the test under way if anything was noted since the last look.
     func check() {
         guard Files.exists(path), let text = try? Files.text(path) else { return }
-        Files.removeTree(path)
+        FileAccess.removeTree(path)
         let sentences = Set(text.split(separator: "\n").map { Self.withoutFrame($0) })
         let lines = Set(sentences.map { "        \(Self.pattern(of: $0) ?? $0)\n            …" })
         Issue.record(

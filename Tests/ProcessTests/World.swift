@@ -217,8 +217,8 @@ enum Mounting {
     /// Starts `kho`, which goes on beside the test.
     func begin(_ arguments: [String], as identity: String, name: String) throws -> RunningCommand {
         let out = "\(folder)/\(name).out", err = "\(folder)/\(name).err"
-        Files.removeTree(out)
-        Files.removeTree(err)
+        FileAccess.removeTree(out)
+        FileAccess.removeTree(err)
         let environment = cluster.environment(as: identity).merging(untranslated.environment) { $1 }
         let process = try ChildProcess(cluster.kho, arguments, environment: environment, output: out, errors: err)
         return RunningCommand(process: process, out: out, err: err, untranslated: untranslated)
@@ -241,8 +241,8 @@ enum Mounting {
     /// Starts any program, which does not outlive the tests.
     func begin(program: String, _ arguments: [String], name: String) throws -> RunningCommand {
         let out = "\(folder)/\(name).out", err = "\(folder)/\(name).err"
-        Files.removeTree(out)
-        Files.removeTree(err)
+        FileAccess.removeTree(out)
+        FileAccess.removeTree(err)
         let process = try ChildProcess(program, arguments, output: out, errors: err)
         remains.withLock { $0.pids.append(process.pid) }
         return RunningCommand(process: process, out: out, err: err)

@@ -1,5 +1,4 @@
 import Catalogue
-import Configuration
 import Core
 import Files
 import Records

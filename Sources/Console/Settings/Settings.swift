@@ -1,5 +1,3 @@
-import Catalogue
-import Configuration
 import Core
 import Glibc
 

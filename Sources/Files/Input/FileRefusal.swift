@@ -1,4 +1,4 @@
-import Configuration
+import Core
 
 /// Why a file is not read, or not any further: what stands where, and what settles it. It names no value of the file.
 package struct FileRefusal: Error, Equatable, Sendable {

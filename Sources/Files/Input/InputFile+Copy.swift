@@ -1,4 +1,4 @@
-import Configuration
+import Core
 import Glibc
 
 extension InputFile {

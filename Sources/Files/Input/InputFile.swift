@@ -1,4 +1,4 @@
-import Configuration
+import Core
 import Glibc
 
 /// The bytes of a file that is read more than once, and from any place. It must not change meanwhile: each read looks.

@@ -1,4 +1,4 @@
-import Configuration
+import Core
 import Glibc
 
 /// How the text of a file is written.

@@ -1,7 +1,6 @@
 // The standard library normalises for its own comparisons, and shows how under this name.
 @_spi(_Unicode) import Swift
 
-import Catalogue
 import Core
 import Records
 

@@ -1,4 +1,4 @@
-import Configuration
+import Core
 import Glibc
 
 /// Writes the lines that were not taken to a CSV file: line, column, rule, message. No values, so that the file can be handed on. The

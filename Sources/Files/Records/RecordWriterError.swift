@@ -1,4 +1,4 @@
-import Configuration
+import Core
 import Records
 
 /// Why a record was not written to a file, or the file not ended. The file is not whole then, and cannot go on.

@@ -1,4 +1,3 @@
-import Configuration
 import Core
 
 /// Reads CSV (RFC 4180) as spreadsheets, databases and people write it: any separator, any line ends, quotation marks

@@ -1,4 +1,3 @@
-import Configuration
 import Core
 
 /// Reads objects of JSON: one a line, or one after the other, in a list or without. Holds a block and an object.

@@ -1,4 +1,3 @@
-import Configuration
 import Core
 
 /// The texts of all cells, in a part of their own: a cell has its text's number. The sheet comes before them, so they

@@ -1,4 +1,4 @@
-import Configuration
+import Core
 import Glibc
 
 /// Bytes that are read once, in their order, after all were written. Many of them wait in a temporary file without a

@@ -1,4 +1,4 @@
-import Configuration
+import Core
 import Glibc
 
 /// Bytes that are written once and then read in any order. Up to 4 MiB stay in memory; of more, the pages that were read

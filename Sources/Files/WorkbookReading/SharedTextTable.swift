@@ -1,4 +1,4 @@
-import Configuration
+import Core
 
 /// The texts that cells of all sheets have by their numbers. Programs write them in the order in which cells first have
 /// them, so reading a sheet goes through them once, and back to the frequent ones at their beginning.

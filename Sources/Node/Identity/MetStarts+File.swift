@@ -1,5 +1,4 @@
 import Admission
-import Configuration
 import Core
 
 /// The file `met` of a data directory.

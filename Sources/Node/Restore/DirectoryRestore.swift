@@ -1,5 +1,4 @@
 import Backup
-import Configuration
 import Core
 import SegmentLog
 import Store

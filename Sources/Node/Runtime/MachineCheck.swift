@@ -1,5 +1,4 @@
 import CKhoPlatform
-import Configuration
 import Core
 import Glibc
 import NIOCore

@@ -1,6 +1,5 @@
 import Admission
 import CKhoPlatform
-import Configuration
 import Core
 import Dispatch
 import Logging

@@ -1,4 +1,4 @@
-import Configuration
+import Core
 import NIOSSL
 
 /// TLS towards callers: an ordinary web server's, whose clients may have to show a certificate.

@@ -1,4 +1,4 @@
-import Configuration
+import Core
 import Files
 import Glibc
 

@@ -1,4 +1,3 @@
-import Catalogue
 import Console
 import Core
 import Files

@@ -1,6 +1,4 @@
 import ArgumentParser
-import Catalogue
-import Configuration
 import Console
 import Core
 

@@ -1,5 +1,4 @@
 import ArgumentParser
-import Configuration
 import Console
 import Core
 import Files

@@ -1,9 +1,7 @@
 import Backup
-import Configuration
 import Console
 import Core
 import Glibc
-import Harness
 import KhoClient
 import Node
 import Records
@@ -100,7 +98,7 @@ struct LocalBackup {
         do throws(KeyFileError) { key = try BackupKey(path: keyPath) } catch { throw .configuration("\(error)") }
         // Where there is room for backups there is room for one that is open.
         let scratch: TemporaryFolder
-        do throws(HarnessError) { scratch = try TemporaryFolder(prefix: BackupFolder.scratch, in: folder) } catch {
+        do throws(FileError) { scratch = try TemporaryFolder(prefix: BackupFolder.scratch, in: folder) } catch {
             throw .file("\(error)", remedy: "free disk space in \(folder)")
         }
         CommandStage().clears(folder: scratch.path)

@@ -1,9 +1,7 @@
 import ArgumentParser
 import Backup
-import Configuration
 import Console
 import Core
-import Harness
 import KhoClient
 import Node
 import Records
@@ -119,7 +117,7 @@ extension NodeCommand {
         func run() throws {
             let (file, key) = try sealed.open()
             let folder: TemporaryFolder
-            do throws(HarnessError) { folder = try TemporaryFolder(prefix: "kho-verify", in: scratch) } catch { throw CommandError.file("\(error)", remedy: "--scratch with a directory that you can write to") }
+            do throws(FileError) { folder = try TemporaryFolder(prefix: "kho-verify", in: scratch) } catch { throw CommandError.file("\(error)", remedy: "--scratch with a directory that you can write to") }
             let stage = CommandStage()
             stage.clears(folder: folder.path)
             defer { folder.remove() }

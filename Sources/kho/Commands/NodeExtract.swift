@@ -2,7 +2,6 @@ import ArgumentParser
 import Console
 import Core
 import Files
-import Harness
 import Node
 import Records
 
@@ -40,7 +39,7 @@ extension NodeCommand {
             }
             let (file, key) = try sealed.open()
             let folder: TemporaryFolder
-            do throws(HarnessError) { folder = try TemporaryFolder(prefix: "kho-extract", in: scratch) } catch {
+            do throws(FileError) { folder = try TemporaryFolder(prefix: "kho-extract", in: scratch) } catch {
                 throw CommandError.file("\(error)", remedy: "--scratch with a directory that you can write to")
             }
             let stage = CommandStage()

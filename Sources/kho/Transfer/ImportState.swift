@@ -1,4 +1,3 @@
-import Configuration
 import Console
 import Core
 import Files

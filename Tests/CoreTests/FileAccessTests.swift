@@ -1,7 +1,6 @@
+import Core
 import Glibc
 import Testing
-
-@testable import Configuration
 
 @Suite struct FileAccessTests {
     /// A folder that is gone at the end.

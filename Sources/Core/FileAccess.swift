@@ -1,5 +1,4 @@
 import CKhoPlatform
-import Core
 import Glibc
 
 /// A file call that the system refused.
