@@ -1,10 +1,11 @@
 import COpenSSL
 import Core
 
-/// Makes signatures. For tools: servers have no such key.
+/// Signs tokens. For tools: servers have no such key.
 package final class PrivateKey {
     package let kind: SignatureKind
-    private let key: OpaquePointer
+    private let pair: KeyPair
+    private var key: OpaquePointer { pair.key }
 
     package enum Failure: Error, Equatable, Sendable {
         /// No private key in PEM.
@@ -15,27 +16,14 @@ package final class PrivateKey {
     }
 
     /// From PEM: PKCS #8, or the older forms of openssl.
-    package init(pem: [UInt8]) throws(Failure) {
-        // With a password, though an empty one: else libcrypto would ask for it at the terminal.
-        var password: [CChar] = [0]
-        let parsed = pem.withUnsafeBytes { bytes -> OpaquePointer? in
-            guard let buffer = BIO_new_mem_buf(bytes.baseAddress, Int32(clamping: bytes.count)) else { return nil }
-            defer { BIO_free(buffer) }
-            return PEM_read_bio_PrivateKey(buffer, nil, nil, &password)
-        }
-        guard let parsed else {
-            ERR_clear_error()
-            throw String(decoding: pem, as: UTF8.self).contains("ENCRYPTED") ? .encrypted : .unreadable
-        }
-        guard let kind = SignatureKind(parsed) else {
-            EVP_PKEY_free(parsed)
-            throw .unsupported
-        }
-        self.kind = kind
-        key = parsed
-    }
+    package convenience init(pem: [UInt8]) throws(Failure) { try self.init(KeyPair(pem: pem)) }
 
-    deinit { EVP_PKEY_free(key) }
+    /// Throws `unsupported` for a key that is no `SignatureKind`.
+    package init(_ pair: KeyPair) throws(Failure) {
+        guard let kind = SignatureKind(pair.key) else { throw .unsupported }
+        self.kind = kind
+        self.pair = pair
+    }
 
     /// The SubjectPublicKeyInfo of the public half, in DER.
     package var subjectPublicKeyInfo: [UInt8] {

@@ -29,15 +29,12 @@ import Testing
 
     /// Module → the rooms that may import it.
     static let allowed: [String: Set<String>] = [
-        "Foundation": ["kho"],
-        "FoundationEssentials": ["kho"],
+        "Foundation": [],
+        "FoundationEssentials": [],
         "CLMDB": ["LMDB"],
         "CEpoll": ["Transport"],
         "COpenSSL": ["Cryptography"],
         "CDemoData": ["DemoData"],
-        "X509": ["kho"],
-        "Crypto": ["kho"],
-        "SwiftASN1": ["kho"],
         "Yams": ["Console"],
         "ArgumentParser": ["kho", "khod", "kho-http"],
         "NIOHTTP1": ["Web", "Node"],

@@ -46,7 +46,7 @@ struct AuthorityChange {
                         + old.joined(separator: ", "),
                     remedy: "kho cert renew, and copy the new certificates; delete those that nobody uses")
             }
-            try folder.write(onlyAuthority: try authority.certificateText())
+            try folder.write(onlyAuthority: authority.certificateText)
             tell("the new authority alone; copy this file to all nodes and clients")
         }
     }

@@ -1,8 +1,6 @@
 import Console
 import Core
-import FoundationEssentials
-import SwiftASN1
-import X509
+import Cryptography
 
 /// What a certificate says.
 package struct CertificateInfo {
@@ -26,28 +24,20 @@ package struct CertificateInfo {
 
     /// From PEM; of several certificates the first.
     package init(pem: String, file: String) throws(CommandError) {
-        do {
-            self.init(try Certificate(pemEncoded: Self.blocks(pem).first ?? pem))
-        } catch {
-            throw .certificate("\(file) is not a certificate (PEM)")
-        }
+        guard let certificate = Certificate(pem: pem) else { throw .certificate("\(file) is not a certificate (PEM)") }
+        self.init(certificate)
     }
 
     init(_ certificate: Certificate) {
         self.certificate = certificate
-        notBefore = Int64(certificate.notValidBefore.timeIntervalSince1970) * 1_000
-        notAfter = Int64(certificate.notValidAfter.timeIntervalSince1970) * 1_000
-        if case .isCertificateAuthority? = try? certificate.extensions.basicConstraints { isAuthority = true } else { isAuthority = false }
+        (notBefore, notAfter, isAuthority) = (certificate.notBefore, certificate.notAfter, certificate.isAuthority)
         var uris: [String] = []
         var hosts: [String] = []
-        if let names = try? certificate.extensions.subjectAlternativeNames {
-            for name in names {
-                switch name {
-                case let .uniformResourceIdentifier(uri): uris.append(uri)
-                case let .dnsName(name): hosts.append(name)
-                case let .ipAddress(address): hosts.append(Self.text(Array(address.bytes)))
-                default: break
-                }
+        for name in certificate.names {
+            switch name {
+            case let .uri(uri): uris.append(uri)
+            case let .dns(name): hosts.append(name)
+            case let .address(address): hosts.append(Self.text(address))
             }
         }
         self.hosts = hosts

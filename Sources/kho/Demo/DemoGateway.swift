@@ -1,6 +1,5 @@
 import Console
 import Core
-import Crypto
 import Cryptography
 import KhoClient
 import Tokens
@@ -17,9 +16,9 @@ struct DemoGateway {
     let publicKey: String
 
     init() throws(PrivateKey.Failure) {
-        let made = P256.Signing.PrivateKey()
-        key = try PrivateKey(pem: Array(made.pemRepresentation.utf8))
-        publicKey = made.publicKey.pemRepresentation
+        let pair = KeyPair()
+        key = try PrivateKey(pair)
+        publicKey = pair.publicPEM
     }
 
     /// The gateway, its issuer, and what its tokens call these systems.

@@ -311,6 +311,14 @@ extension Vietnamese {
             --days phải từ 1 đến 36500
         ca.crt is not the certificate of a cluster's authority
             ca.crt không phải là chứng thư số CA của cụm
+        ca.key is not a private key (PEM)
+            ca.key không phải là khóa riêng (PEM)
+        ca.key is encrypted
+            ca.key đã được mã hóa
+        openssl pkey -in ca.key writes it without the password
+            openssl pkey -in ca.key ghi ra khóa không có mật khẩu
+        ca.key is a kind of key that cannot sign
+            ca.key thuộc loại khóa không dùng để ký được
         ca.key is not the key of ca.crt
             ca.key không phải là khóa của ca.crt
         the authority belongs to cluster @1, not to @2
