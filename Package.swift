@@ -46,19 +46,22 @@ let package = Package(
         .executableTarget(
             name: "kho",
             dependencies: [
-                "Console", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Wire", "Catalogue", "Records", "DemoData", "Cryptography", "Core", arguments,
+                "Console", "Messages", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Wire", "Catalogue", "Records", "DemoData", "Cryptography", "Core", arguments,
             ],
-            swiftSettings: common),
+            // Commands wait for nodes and people; their loops over records are in lower rooms. Optimising them would take a tenth of a first build.
+            swiftSettings: common + [.unsafeFlags(["-Onone"], .when(configuration: .release))]),
         .executableTarget(name: "kho-http", dependencies: ["Web", "Configuration", "Core", arguments, log], swiftSettings: common),
         // The repository over HTTP: records for programs, open data for everybody.
         .target(
             name: "Web",
-            dependencies: ["Imports", "Files", "Configuration", "KhoClient", "Wire", "Transport", "Records", "Core", http1] + nio,
+            dependencies: ["Messages", "Imports", "Files", "Configuration", "KhoClient", "Wire", "Transport", "Records", "Core", http1] + nio,
             swiftSettings: common),
         // The records of a file, sent to a dataset.
         .target(name: "Imports", dependencies: ["Files", "KhoClient", "Core"], swiftSettings: common),
         .target(
-            name: "Console", dependencies: ["Files", "Configuration", "Catalogue", "Records", "Core", "CKhoPlatform", yams], swiftSettings: common),
+            name: "Console", dependencies: ["Messages", "Files", "Configuration", "Catalogue", "Records", "Core", "CKhoPlatform", yams], swiftSettings: common),
+        // What people are told, in English and Vietnamese.
+        .target(name: "Messages", dependencies: ["Core", "CTranslations"], swiftSettings: common),
         // Records as files of other programs.
         .target(name: "Files", dependencies: ["Catalogue", "Records", "Core", "CExpat", "CZlib"], swiftSettings: common),
         .executableTarget(name: "khod", dependencies: ["Node", "Configuration", "Core", arguments], swiftSettings: common),
@@ -129,6 +132,9 @@ let package = Package(
         .target(name: "Core", dependencies: ["CKhoPlatform"], swiftSettings: common),
         .target(
             name: "CDemoData", exclude: ["administrative-units.csv", "ATTRIBUTION.md"],
+            cSettings: [.enableWarning("all"), .disableWarning("c23-extensions"), .treatAllWarnings(as: .error)]),
+        .target(
+            name: "CTranslations", exclude: ["vi.po"],
             cSettings: [.enableWarning("all"), .disableWarning("c23-extensions"), .treatAllWarnings(as: .error)]),
         .target(name: "CKhoPlatform", cSettings: [.enableWarning("all"), .treatAllWarnings(as: .error)]),
         .systemLibrary(name: "CEpoll"),
@@ -223,10 +229,11 @@ let package = Package(
         .testTarget(
             name: "ConformanceTests", dependencies: ["kho", "khod", "kho-steps", "Files", "Harness", "KhoClient", "DemoData", "Core"],
             path: "Tests/ConformanceTests", exclude: ["kho-steps"], swiftSettings: common),
-        .testTarget(name: "KhoTests", dependencies: ["kho", "Console", "Files", "KhoClient", "Records", "Core", arguments], path: "Tests/KhoTests", swiftSettings: common),
+        .testTarget(name: "KhoTests", dependencies: ["kho", "Console", "Messages", "Files", "KhoClient", "Records", "Core", arguments], path: "Tests/KhoTests", swiftSettings: common),
         .testTarget(
-            name: "ConsoleTests", dependencies: ["Console", "Files", "Configuration", "Catalogue", "Records", "Core"], path: "Tests/ConsoleTests",
+            name: "ConsoleTests", dependencies: ["Console", "Messages", "Files", "Configuration", "Catalogue", "Records", "Core"], path: "Tests/ConsoleTests",
             swiftSettings: common),
+        .testTarget(name: "MessagesTests", dependencies: ["Messages", "Files", "Records", "Core"], path: "Tests/MessagesTests", swiftSettings: common),
         .testTarget(
             name: "NodeTests",
             dependencies: [
@@ -271,11 +278,24 @@ let package = Package(
 )
 
 // Each room has a design note at its head.
-for target in package.targets where target.type != .system && !target.isTest && !target.name.hasPrefix("CKho") && !target.name.hasPrefix("CDemo") {
+for target in package.targets where target.type != .system && !target.isTest && target.cSettings == nil {
     target.exclude.append("README.md")
 }
 
 // `KHO_TESTS=CoreTests,StoreTests` in the environment leaves out all other test targets, so that few are built.
 if let wanted = Context.environment["KHO_TESTS"]?.split(separator: ",").map(String.init) {
     package.targets.removeAll { $0.isTest && !wanted.contains($0.name) }
+}
+
+// `KHO_PROGRAMS=kho,khod` leaves out all that these programs do not need, so that one `swift build` makes them side by
+// side; `--product` names only one. Cluster/build sets it.
+if let programs = Context.environment["KHO_PROGRAMS"]?.split(separator: ",").map(String.init) {
+    var needed: Set<String> = []
+    var waiting = programs
+    while let name = waiting.popLast() {
+        guard needed.insert(name).inserted, let target = package.targets.first(where: { $0.name == name }) else { continue }
+        for case .byNameItem(let name, _) in target.dependencies { waiting.append(name) }
+    }
+    package.targets.removeAll { !needed.contains($0.name) }
+    package.products.removeAll { !needed.contains($0.name) }
 }

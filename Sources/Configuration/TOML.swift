@@ -13,7 +13,9 @@ package struct ConfigurationError: Error, Equatable, Sendable, CustomStringConve
         self.message = message
     }
 
-    package var description: String { line > 0 ? "\(file):\(line): \(message)" : "\(file): \(message)" }
+    /// `file:line`, or the file alone.
+    package var place: String { line > 0 ? "\(file):\(line)" : file }
+    package var description: String { "\(place): \(message)" }
 }
 
 /// A file in the part of TOML 1.0 that Kho's configurations use: comments, `[table]` headers, dotted and quoted keys, basic

@@ -1,6 +1,8 @@
+import Configuration
 import Core
 import Files
 import Glibc
+import Messages
 
 /// How a command ends. The numbers from 64 on are those of BSD's sysexits.
 package enum ExitStatus: Int32, Sendable {
@@ -25,16 +27,20 @@ package enum ExitStatus: Int32, Sendable {
 package struct CommandError: Error, Equatable, Sendable, CustomStringConvertible {
     /// The stable number; those of the nodes are the protocol's, those of the tool itself begin at 8001.
     package var number: UInt16
-    package var message: String
+    /// Where the fault is: a file, or `file:line`. Never translated.
+    package var place: String?
+    /// What the error is about, as `dataset \(code)`.
+    package var object: Message?
+    package var message: Message
     /// One a line, indented.
-    package var details: [String]
+    package var details: [Message]
     /// A command to try, or what to do.
-    package var remedy: String?
+    package var remedy: Message?
     package var status: ExitStatus
     /// The line of the file that it is about; nil if it is about none.
     package var line: Int?
 
-    package init(_ number: UInt16, _ message: String, details: [String] = [], remedy: String? = nil, status: ExitStatus = .failure) {
+    package init(_ number: UInt16, _ message: Message, details: [Message] = [], remedy: Message? = nil, status: ExitStatus = .failure) {
         self.number = number
         self.message = message
         self.details = details
@@ -42,65 +48,87 @@ package struct CommandError: Error, Equatable, Sendable, CustomStringConvertible
         self.status = status
     }
 
-    /// `kho: error KHO-2003: …` and the lines below it, without a line feed at the end. Nothing in it can act on a terminal.
-    package var description: String {
-        let digits = String(number)
-        let padded = String(repeating: "0", count: max(0, 4 - digits.utf8.count)) + digits
-        var lines = ["kho: error KHO-\(padded): \(HumanText.escaped(message))"]
-        lines += details.map { "  " + HumanText.escaped($0) }
-        if let remedy { lines.append("  try: \(HumanText.escaped(remedy))") }
-        return lines.joined(separator: "\n")
+    /// The same error at this place.
+    package func at(_ place: String) -> CommandError {
+        var error = self
+        error.place = place
+        return error
     }
+
+    /// Place, object and message.
+    package var headline: Message {
+        let about: Message = object.map { "\($0): \(message)" } ?? message
+        return place.map { "\($0): \(about)" } ?? about
+    }
+
+    /// `kho: error KHO-2003: …` and the lines below it, without a line feed at the end. Nothing in it can act on a terminal.
+    package func text(in localization: Localization) -> String {
+        var lines: [Message] = ["kho: error \(ErrorGuide.name(of: number)): \(headline)"]
+        lines += details.map { "  \($0)" }
+        if let remedy { lines.append("  \(Message("try: \(remedy)"))") }
+        return lines.map { HumanText.escaped(localization.text($0)) }.joined(separator: "\n")
+    }
+
+    /// In English.
+    package var description: String { text(in: Localization(.english)) }
 }
 
 extension CommandError {
     // The tool's own numbers, from 8001, which no node uses. They never change their meaning.
 
     /// 8001: the command line is understood, and asks for what cannot be.
-    package static func usage(_ message: String, remedy: String? = nil) -> CommandError {
+    package static func usage(_ message: Message, remedy: Message? = nil) -> CommandError {
         CommandError(8001, message, remedy: remedy, status: .usage)
     }
 
     /// 8002: a file or an environment variable that says how to reach the cluster is wrong or missing.
-    package static func configuration(_ message: String, details: [String] = [], remedy: String? = nil) -> CommandError {
+    package static func configuration(_ message: Message, details: [Message] = [], remedy: Message? = nil) -> CommandError {
         CommandError(8002, message, details: details, remedy: remedy, status: .configuration)
     }
 
     /// 8003: a file cannot be read or written.
-    package static func file(_ message: String, remedy: String? = nil) -> CommandError {
+    package static func file(_ message: Message, remedy: Message? = nil) -> CommandError {
         CommandError(8003, message, remedy: remedy, status: .failure)
     }
 
     /// 8003, with what can be done about it.
-    package static func file(_ error: FileError, remedy: String? = nil) -> CommandError {
-        .file(error.description, remedy: remedy ?? error.remedy)
+    package static func file(_ error: FileError, remedy: Message? = nil) -> CommandError {
+        .file(error.sentence, remedy: remedy ?? error.remedy)
     }
 
     /// 8004: what a file holds is not right.
-    package static func badData(_ message: String, details: [String] = [], remedy: String? = nil) -> CommandError {
+    package static func badData(_ message: Message, details: [Message] = [], remedy: Message? = nil) -> CommandError {
         CommandError(8004, message, details: details, remedy: remedy, status: .badData)
     }
 
     /// 8005: a check was made, and its answer is no.
-    package static func checkFailed(_ message: String, details: [String] = [], remedy: String? = nil) -> CommandError {
+    package static func checkFailed(_ message: Message, details: [Message] = [], remedy: Message? = nil) -> CommandError {
         CommandError(8005, message, details: details, remedy: remedy, status: .checkFailed)
     }
 
     /// 8006: a certificate or a key could not be made or read.
-    package static func certificate(_ message: String, remedy: String? = nil) -> CommandError {
+    package static func certificate(_ message: Message, remedy: Message? = nil) -> CommandError {
         CommandError(8006, message, remedy: remedy, status: .failure)
     }
 
     /// 8099: a fault in Kho.
-    package static func bug(_ message: String) -> CommandError {
+    package static func bug(_ message: Message) -> CommandError {
         CommandError(8099, message, remedy: "report this with the command line and the output of kho version", status: .bug)
     }
 }
 
-extension InputError {
+extension ConfigurationError: MessageError {
+    package var sentence: Message { "\(place): \(Message.relayed(message))" }
+}
+
+extension InputError: MessageError {
+    package var sentence: Message { commandError.headline }
+
+    private var place: String { line == 0 ? file : column == 0 ? "\(file):\(line)" : "\(file):\(line):\(column)" }
+
     /// As the end of a command.
     package var commandError: CommandError {
-        var error = CommandError.badData(description)
+        var error = CommandError.badData(.relayed(message)).at(place)
         if line > 0 { error.line = line }
         return error
     }
@@ -108,7 +136,7 @@ extension InputError {
 
 extension FileError {
     /// What a person can do about it.
-    fileprivate var remedy: String {
+    fileprivate var remedy: Message {
         switch code {
         case ENOENT: "ls -l \(folder), then use the right path"
         case EACCES, EPERM, EROFS: "ls -ld \(path); this user has no permission to \(operation) it"

@@ -2,33 +2,34 @@ import ArgumentParser
 import Console
 import Files
 import Glibc
+import Messages
 
 /// How the process ends after an error, with the words and the status of `CommandError`.
 enum Ending {
     static func end(with error: any Error) -> Never {
         let (output, errors, status) = ending(of: error)
         if !output.isEmpty { StandardStreams.write(output + "\n") }
-        if !errors.isEmpty { StandardStreams.writeError(errors + "\n") }
+        if !errors.isEmpty { StandardStreams.writeError(asItIs: errors + "\n") }
         exit(status)
     }
 
     /// What is printed to the standard output and to the standard error, and the status. `words`: the command line that the error is of.
-    static func ending(of error: any Error, words: [String] = Kho.words) -> (output: String, errors: String, status: Int32) {
-        if let error = error as? CommandError { return ("", error.description, error.status.rawValue) }
-        if let error = error as? InputError { return ("", error.commandError.description, ExitStatus.badData.rawValue) }
+    static func ending(of error: any Error, words: [String] = Kho.words, in localization: Localization = .current) -> (output: String, errors: String, status: Int32) {
+        func failure(_ error: CommandError) -> (String, String, Int32) { ("", error.text(in: localization), error.status.rawValue) }
+        if let error = error as? CommandError { return failure(error) }
+        if let error = error as? InputError { return failure(error.commandError) }
         if let code = error as? ExitCode { return ("", "", code.rawValue) }
         let code = Kho.exitCode(for: error)
         // Help, completion scripts and the like come as errors too, and succeed.
-        if code == .success { return (page(error), "", 0) }
-        guard code == .validationFailure else { return ("", CommandError.bug("\(error)").description, ExitStatus.bug.rawValue) }
-        if let unknown = UnknownCommand.error(in: words) { return ("", unknown.description, unknown.status.rawValue) }
-        let usage = CommandError.usage(Kho.message(for: error).split(separator: "\n").joined(separator: " "), remedy: help(Kho.fullMessage(for: error)))
-        return ("", usage.description, ExitStatus.usage.rawValue)
+        if code == .success { return (page(error, localization), "", 0) }
+        guard code == .validationFailure else { return failure(.bug("\(error)")) }
+        if let unknown = UnknownCommand.error(in: words) { return failure(unknown) }
+        let message = Kho.message(for: error).split(separator: "\n").joined(separator: " ")
+        return failure(.usage(.relayed(message), remedy: .verbatim(help(Kho.fullMessage(for: error)))))
     }
 
     /// Help in the reader's language.
-    private static func page(_ error: any Error) -> String {
-        let localization = Localization.current
+    private static func page(_ error: any Error, _ localization: Localization) -> String {
         guard localization.language != .english else { return Kho.fullMessage(for: error) }
         let page = Kho.fullMessage(for: error, columns: HelpPage.unwrapped)
         return HelpPage.isPage(page) ? HelpPage(localization, columns: Terminal.current().columns).translated(page) : page

@@ -1,4 +1,5 @@
 import Console
+import Messages
 
 /// `kho help KHO-2003` and `kho help errors`. All other words behind `kho help` name commands, which the argument
 /// parser explains.

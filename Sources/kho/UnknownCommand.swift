@@ -68,7 +68,7 @@ enum UnknownCommand {
                 let group = (["kho"] + path).joined(separator: " ")
                 return .usage(
                     "\(group) has no command \"\(word)\"",
-                    remedy: remedy(word, path, commands.map(\.name)) ?? "\(group) --help")
+                    remedy: remedy(word, path, commands.map(\.name)).map(Message.relayed) ?? "\(group) --help")
             }
             path.append(next.name)
             commands = subcommands(of: next.command)

@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import Messages
 import Testing
 
 @testable import Console
@@ -51,7 +52,7 @@ import Testing
 
     @Test func certificateAndKeyComeFromTheSamePlace() throws {
         let message = "KHO_CERT is given without KHO_KEY: a certificate and its key belong together"
-        #expect(throws: CommandError.configuration(message)) { try resolve(Reach(), ["KHO_CERT": "/x.crt"]) }
+        #expect(throws: CommandError.configuration(.verbatim(message))) { try resolve(Reach(), ["KHO_CERT": "/x.crt"]) }
         let settings = try resolve(Reach(certificate: "a", key: "b"), ["KHO_CERT": "/x.crt"])
         #expect(settings.certificate?.value == "a")
         #expect(settings.key?.source == "--key")
@@ -59,10 +60,10 @@ import Testing
 
     /// Who has a context is told what to add to it, and nothing else.
     @Test func theRemedyNamesWhatIsMissing() throws {
-        func remedy(_ settings: Settings) -> String? { settings.missing("query nodes", flag: "--endpoints", variable: "KHO_ENDPOINTS").remedy }
+        func remedy(_ settings: Settings) -> Message? { settings.missing("query nodes", flag: "--endpoints", variable: "KHO_ENDPOINTS").remedy }
         #expect(remedy(try resolve(context: "other-1")) == "kho context add other-1 --endpoints HOST:7400")
         var settings = Settings()
-        #expect(remedy(settings)?.hasPrefix("kho context add NAME --admin-endpoints") == true)
+        #expect(remedy(settings)?.description.hasPrefix("kho context add NAME --admin-endpoints") == true)
         settings.ca = .init(value: "/ca.crt", source: "KHO_CA")
         #expect(remedy(settings) == "--endpoints HOST:7400")
     }

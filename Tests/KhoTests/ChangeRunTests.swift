@@ -94,7 +94,7 @@ import Testing
         let node = FakeNode(differing: [], refused: "a2000")
         let outcome = await node.run.apply(ObjectChangeTests.agencies(2_500))
         #expect(node.requests.withLock { $0 } == ["dry run 1000", "dry run 1000", "dry run 500"])
-        #expect(outcome.failure?.message == "f.yaml:2001: agency a2000: name: no")
+        #expect(outcome.failure?.headline == "f.yaml:2001: agency a2000: name: no")
         #expect(outcome.failure?.details == ["nothing was applied"])
     }
 
@@ -104,7 +104,7 @@ import Testing
         #expect(node.requests.withLock { $0 } == ["catalogue.apply", "catalogue.apply", "catalogue.apply"])
         #expect(outcome.objects.map { $0["index"] } == [7, 7])
         #expect(outcome.objects.map { $0["place"] } == ["f.yaml:1", "f.yaml:2"])
-        #expect(outcome.failure?.message == "f.yaml:3: agency a2: code: no")
+        #expect(outcome.failure?.headline == "f.yaml:3: agency a2: code: no")
         #expect(outcome.failure?.details == ["the 2 objects before it are applied"])
         #expect(outcome.failure?.status == .badData)
         await #expect(throws: CommandError.self) { try await node.run.preview(ObjectChangeTests.agencies(1)) }

@@ -81,7 +81,7 @@ import Testing
     func anUnknownCommandIsAnsweredWithTheRightOne(_ line: String, _ remedy: String) {
         let words = CommonOptions.moved(line.split(separator: " ").map(String.init))
         let error = UnknownCommand.error(in: words)
-        #expect(error?.remedy == remedy)
+        #expect(error?.remedy?.description == remedy)
         #expect(error?.status == .usage)
         let ending = ending(words.joined(separator: " "))
         #expect(ending.status == 64 && ending.errors == error?.description)

@@ -3,6 +3,7 @@ import KhoClient
 import Testing
 
 @testable import Console
+@testable import Messages
 @testable import kho
 
 /// `kho help KHO-2003`, and docs/errors.md, which is made of the same table.
@@ -42,7 +43,7 @@ import Testing
         found.subtract(others)
         #expect(found.count > 20)
         for number in found.sorted() {
-            #expect(ErrorGuide.entry(number) != nil, "KHO-\(number) is missing in Sources/Console/Errors")
+            #expect(ErrorGuide.entry(number) != nil, "KHO-\(number) is missing in Sources/Messages/Errors")
         }
     }
 
@@ -66,8 +67,8 @@ import Testing
     @Test func everyPageHasItsTranslation() throws {
         let vietnamese = Localization(.vietnamese)
         for group in ErrorGuide.groups {
-            for text in [group.title] + group.entries.flatMap({ [$0.meaning] + $0.causes + $0.remedies }) {
-                #expect(vietnamese.sentence(text) != text, "no Vietnamese in Sources/Console/Language: \(text)")
+            for text in [group.title] + group.entries.flatMap({ [$0.meaning, $0.overHTTP] + $0.causes + $0.remedies }) {
+                #expect(vietnamese.sentence(text) != text, "no Vietnamese in vi.po: \(text)")
             }
         }
     }
@@ -79,7 +80,7 @@ import Testing
         }
         #expect(
             try String(contentsOf: path, encoding: .utf8) == Self.page,
-            "docs/errors.md differs from Sources/Console/Errors: KHO_REWRITE=1 swift test --filter ErrorGuideTests")
+            "docs/errors.md differs from Sources/Messages/Errors: KHO_REWRITE=1 swift test --filter ErrorGuideTests")
     }
 
     private static var page: String {

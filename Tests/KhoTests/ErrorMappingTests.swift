@@ -38,7 +38,7 @@ import Testing
         let error = CommandError(
             .node(WireError(.refused, path: "fields[2].kind", detail: "expected one of bool, int64; did you mean \"int64\"?")), target: "d.yaml:14")
         #expect(error.status == .badData)
-        #expect(error.message == "d.yaml:14: fields[2].kind: expected one of bool, int64; did you mean \"int64\"?")
+        #expect(error.headline == "d.yaml:14: fields[2].kind: expected one of bool, int64; did you mean \"int64\"?")
         #expect(error.after(2, of: 5).details == ["the 2 objects before it are applied"])
         #expect(error.after(0, of: 1).details == [])
         #expect(error.after(0, of: 5).details == ["nothing was applied"])
@@ -56,7 +56,7 @@ import Testing
         let dataset = RecordRowsTests.dataset
         let cause = KhoError.node(WireError(.schemaViolation, operation: 0, field: FieldID(2), rule: .notInCodeList))
         let error = WritingOptions.told(cause, "record k", dataset)
-        #expect(error.message == "record k: a value breaks a rule of the dataset's schema")
+        #expect(error.headline == "record k: a value breaks a rule of the dataset's schema")
         #expect(error.details == ["capital: the value is not a code of the field's code list"])
     }
 

@@ -47,12 +47,12 @@ import Testing
         #expect(refusal([try node("a", role: "query")])?.message == "a at a:7402 is a query node; --nodes takes storage nodes")
         #expect(refusal([try node("a"), try node("a"), try node("c")])?.message == "the nodes at a:7402 and a:7402 are both called a")
         let begun: [Document] = [["node": 1, "name": "a", "voter": true, "incarnation": "inc-a"]]
-        #expect(refusal([try node("a", place: ("old", 1)), try node("b"), try node("c")], begun: begun)?.message.contains("whose voters are a") == true)
-        #expect(refusal([try node("a", place: ("old", 1)), try node("b", place: ("other", 2)), try node("c")], begun: begun)?.message.contains("different clusters") == true)
+        #expect(refusal([try node("a", place: ("old", 1)), try node("b"), try node("c")], begun: begun)?.message.description.contains("whose voters are a") == true)
+        #expect(refusal([try node("a", place: ("old", 1)), try node("b", place: ("other", 2)), try node("c")], begun: begun)?.message.description.contains("different clusters") == true)
         let lost: [Document] = [
             ["node": 1, "name": "a", "voter": true, "incarnation": "inc-a"], ["node": 2, "name": "b", "voter": true, "incarnation": "inc-b"],
             ["node": 3, "name": "c", "voter": true, "incarnation": "inc-c"],
         ]
-        #expect(refusal([try node("a", place: ("old", 1)), try node("b", incarnation: "new"), try node("c")], begun: lost)?.message.contains("lost the data directory") == true)
+        #expect(refusal([try node("a", place: ("old", 1)), try node("b", incarnation: "new"), try node("c")], begun: lost)?.message.description.contains("lost the data directory") == true)
     }
 }

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Foundation
+import Messages
 import Testing
 
 @testable import Console
@@ -25,9 +26,8 @@ import Testing
         #expect(
             missing.isEmpty,
             """
-            These sentences have no Vietnamese. Add each with its translation indented below it to a file of \
-            Sources/Console/Language/Vietnamese:
-            \(missing.map { "        \($0)\n            …" }.joined(separator: "\n"))
+            These sentences have no Vietnamese. Add them to Sources/CTranslations/vi.po:
+            \(missing.map { "msgid \($0.debugDescription)\nmsgstr \"\"" }.joined(separator: "\n"))
             """)
     }
 

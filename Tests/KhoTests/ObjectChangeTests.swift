@@ -54,7 +54,7 @@ import Testing
     ])
     func aRefusalNamesFileLineAndObject(_ path: String, _ message: String) {
         let error = Self.agencies(2).told(WireError(.refused, path: path, detail: "wrong"))
-        #expect(error.message == message)
+        #expect(error.headline.description == message)
         #expect(error.status == .badData)
     }
 
@@ -62,7 +62,7 @@ import Testing
         let change = try ObjectChange.named("a/s", .principal, .delete)
         #expect(change.request == ["kind": "principal", "verb": "delete", "document": ["agency": "a", "code": "s"]])
         let error = [change].told(WireError(.refused, path: "changes[0].code", detail: "agreement g is approved"))
-        #expect(error.message == "principal a/s: agreement g is approved")
+        #expect(error.headline == "principal a/s: agreement g is approved")
         #expect(error.status == .failure)
         for wrong in ["s", "a/", "/s", "a/b/c"] {
             #expect(throws: CommandError.self) { try ObjectChange.named(wrong, .principal, .activate) }

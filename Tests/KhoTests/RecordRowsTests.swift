@@ -68,7 +68,7 @@ import Testing
             _ = try Self.dataset.fields(named: "capitol")
             Issue.record("taken")
         } catch {
-            #expect(error.message == "dataset ho-kinh-doanh has no field \"capitol\"; did you mean \"capital\"?")
+            #expect(error.headline == "dataset ho-kinh-doanh has no field \"capitol\"; did you mean \"capital\"?")
             #expect(error.status == .badData)
         }
     }
@@ -97,7 +97,7 @@ import Testing
             do {
                 _ = try values(arguments, complete: complete)
                 return ["taken"]
-            } catch { return [error.message] + error.details }
+            } catch { return ([error.message] + error.details).map(\.description) }
         }
         #expect(details(FieldArguments(words: ["capital=x", "rate=1.234"])) == [
             "2 values are invalid", "capital: expected a whole number of 64 bits", "rate: expected a decimal number with at most 2 places",

@@ -17,11 +17,10 @@ struct UntranslatedSentences {
         guard Files.exists(path), let text = try? Files.text(path) else { return }
         FileAccess.removeTree(path)
         let sentences = Set(text.split(separator: "\n").map { Self.withoutFrame($0) })
-        let lines = Set(sentences.map { "        \(Self.pattern(of: $0) ?? $0)\n            …" })
+        let lines = Set(sentences.map { "msgid \((Self.pattern(of: $0) ?? $0).debugDescription)\nmsgstr \"\"" })
         Issue.record(
             """
-            These sentences have no Vietnamese. Add each with its translation indented below it to a file of \
-            Sources/Console/Language/Vietnamese:
+            These sentences have no Vietnamese. Add them to Sources/CTranslations/vi.po:
             \(lines.sorted().joined(separator: "\n"))
             """)
     }
@@ -54,7 +53,7 @@ struct UntranslatedSentences {
         let sources = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
             .deletingLastPathComponent().appending(path: "Sources")
         let paths = (try? FileManager.default.subpathsOfDirectory(atPath: sources.path)) ?? []
-        return paths.filter { $0.hasSuffix(".swift") && !$0.contains("/Language/") }.flatMap { path in
+        return paths.filter { $0.hasSuffix(".swift") }.flatMap { path in
             let text = (try? String(contentsOf: sources.appending(path: path), encoding: .utf8)) ?? ""
             return text.split(separator: "\n").flatMap { literals(in: Array($0.utf8)) }
         }

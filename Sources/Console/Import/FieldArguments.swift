@@ -1,5 +1,6 @@
 import Core
 import Files
+import Messages
 import Records
 
 /// Fields of one record as somebody types them: `name=value` words, a JSON object, names that are to be null.
@@ -21,12 +22,12 @@ package struct FieldArguments: Sendable, Equatable {
     /// nearest of the schema; every value that breaks a rule is said, and no value is repeated.
     package func values(_ schema: Schema, keyName: String, complete: Bool) throws(CommandError) -> [(FieldID, Value)] {
         var values: [(FieldID, Value)] = []
-        var mistakes: [String] = []
+        var mistakes: [Message] = []
         var seen: [String] = []
         func field(_ name: String) throws(CommandError) -> FieldDefinition {
             guard let field = schema.field(named: name) else {
                 throw .badData(
-                    "unknown field \"\(name)\"\(NearestName.hint(name, among: schema.fields.map(\.name)))",
+                    Message("unknown field \"\(name)\"").suggesting(name, among: schema.fields.map(\.name)),
                     details: ["fields: \(schema.fields.map(\.name).joined(separator: ", "))"])
             }
             guard !seen.contains(field.name) else { throw .badData("field \(field.name) is given twice") }
@@ -37,21 +38,21 @@ package struct FieldArguments: Sendable, Equatable {
             do throws(SchemaViolation) {
                 try schema.check([(field.id, value)], complete: false)
                 values.append((field.id, value))
-            } catch { mistakes.append("\(field.name): \(error.rule.text)") }
+            } catch { mistakes.append("\(field.name): \(Message.relayed(error.rule.text))") }
         }
         if let json {
             do {
                 for (field, value) in try TypedValues.object(json, field: field) {
                     switch value {
                     case let .success(value): take(value, field)
-                    case let .failure(failure): mistakes.append("\(field.name): \(failure.message)")
+                    case let .failure(failure): mistakes.append("\(field.name): \(Message.relayed(failure.message))")
                     }
                 }
             } catch let error as CommandError {
                 throw error
             } catch let error as FileRefusal {
                 let isObject = error.message != "expected an object with members"
-                throw .badData(isObject ? "--json: \(error.message)" : "--json must be an object such as {\"name\":\"An\"}")
+                throw .badData(isObject ? "--json: \(Message.relayed(error.message))" : "--json must be an object such as {\"name\":\"An\"}")
             } catch { throw .bug("\(error)") }
         }
         for word in words {
@@ -61,12 +62,12 @@ package struct FieldArguments: Sendable, Equatable {
             let field = try field(String(word[..<sign]))
             do throws(TypedValues.Failure) {
                 take(try TypedValues.value(String(word.unicodeScalars[sign...].dropFirst()), for: field), field)
-            } catch { mistakes.append("\(field.name): \(error.message)") }
+            } catch { mistakes.append("\(field.name): \(Message.relayed(error.message))") }
         }
         for name in nulls { take(.null, try field(name)) }
         if complete {
             for field in schema.fields where field.required && !seen.contains(field.name) {
-                mistakes.append("\(field.name): \(SchemaRule.required.text)")
+                mistakes.append("\(field.name): \(Message.relayed(SchemaRule.required.text))")
             }
         }
         guard mistakes.isEmpty else {

@@ -31,7 +31,7 @@ package enum ObjectFile {
             name = source.name
             bytes = try source.readAll()
         } catch {
-            throw .file(error.description)
+            throw .file(error)
         }
         do throws(InputError) {
             return try parse(bytes, file: name)

@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import Messages
 
 /// How far a long work has come, as one line.
 package struct ProgressState: Sendable, Equatable {
@@ -90,47 +91,5 @@ package struct Progress: Sendable {
         let line = state.line(
             elapsedMilliseconds: now.nanoseconds(since: start) / 1_000_000, columns: terminal.columns, bar: terminal.errorsAreTerminal)
         write(terminal.errorsAreTerminal ? "\r\u{1B}[K" + line : line + "\n")
-    }
-}
-
-/// Data goes to the standard output, everything else to the standard error.
-package enum StandardStreams {
-    /// Writes everything, unbuffered. A reader that went away (`kho … | head`) is no error: the process ends quietly. Any other failure ends it
-    /// with KHO-8003 on the standard error.
-    package static func write(_ text: String) { write(text, to: STDOUT_FILENO) }
-    /// What a person reads, in the reader's language.
-    package static func writeError(_ text: String) { write(Localization.current.lines(text), to: STDERR_FILENO) }
-    /// Data for a person's eyes, or what is in the reader's language already.
-    package static func writeError(asItIs text: String) { write(text, to: STDERR_FILENO) }
-    /// Sentences to the standard output, where most is data.
-    package static func say(_ text: String) { write(Localization.current.lines(text), to: STDOUT_FILENO) }
-    /// The same of a file's bytes, whatever they are.
-    package static func write(_ bytes: [UInt8]) { bytes.withUnsafeBufferPointer { write($0, to: STDOUT_FILENO) } }
-
-    private static func write(_ text: String, to descriptor: Int32) {
-        var text = text
-        text.withUTF8 { write($0, to: descriptor) }
-    }
-
-    private static func write(_ bytes: UnsafeBufferPointer<UInt8>, to descriptor: Int32) {
-        var done = 0
-        while done < bytes.count {
-            let count = Glibc.write(descriptor, bytes.baseAddress.map { $0 + done }, bytes.count - done)
-            if count < 0 && errno == EINTR { continue }
-            if count <= 0 { end(descriptor, count == 0 ? EIO : errno) }
-            done += count
-        }
-    }
-
-    private static func end(_ descriptor: Int32, _ code: Int32) -> Never {
-        if code == EPIPE { exit(ExitStatus.success.rawValue) }
-        // Nothing can be said where errors go nowhere either.
-        if descriptor != STDERR_FILENO {
-            let error = CommandError.file(
-                FileError(operation: "write", path: "the standard output", code: code),
-                remedy: code == ENOSPC ? "free space where the output goes, or send it elsewhere" : "send the output elsewhere")
-            writeError(error.description + "\n")
-        }
-        exit(ExitStatus.failure.rawValue)
     }
 }

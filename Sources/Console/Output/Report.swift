@@ -1,5 +1,6 @@
 import Core
 import Files
+import Messages
 
 /// `-o`.
 package enum OutputFormat: String, Sendable, CaseIterable {

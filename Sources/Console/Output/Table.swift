@@ -1,5 +1,6 @@
 import Core
 import Files
+import Messages
 import Records
 
 /// Rows in aligned columns, as a person reads them.

@@ -118,12 +118,12 @@ package struct ContextFile: Equatable, Sendable {
         do throws(FileError) {
             text = try FileAccess.text(path)
         } catch {
-            throw .configuration(error.description)
+            throw .configuration("\(error)")
         }
         do throws(ConfigurationError) {
             return try ContextFile(parsing: text, path: path)
         } catch {
-            throw .configuration(error.description, remedy: "correct \(path)")
+            throw .configuration("\(error)", remedy: "correct \(path)")
         }
     }
 
@@ -180,7 +180,7 @@ package struct ContextFile: Equatable, Sendable {
                 try writeInPlace()
             }
         } catch {
-            throw .file(error.description)
+            throw .file(error)
         }
     }
 

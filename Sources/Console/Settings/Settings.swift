@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import Messages
 
 /// How this command reaches its cluster, and where each part of that was said: flags before `KHO_*` variables before the context
 /// before `/etc/kho/kho.toml`.
@@ -44,9 +45,9 @@ package struct Settings: Equatable, Sendable {
             certificate: variable("KHO_CERT"), key: variable("KHO_KEY"), ca: variable("KHO_CA"))))
         if let name {
             guard let context = contexts[name] else {
-                if let obstacle = FileAccess.obstacle(toReading: contexts.path), obstacle.code != ENOENT { throw .configuration(obstacle.description) }
-                let hint = NearestName.hint(name, among: contexts.contexts.map(\.name))
-                throw .configuration("there is no context \"\(name)\" in \(contexts.path)\(hint)", remedy: "kho context list")
+                if let obstacle = FileAccess.obstacle(toReading: contexts.path), obstacle.code != ENOENT { throw .configuration(obstacle.sentence) }
+                let message: Message = "there is no context \"\(name)\" in \(contexts.path)"
+                throw .configuration(message.suggesting(name, among: contexts.contexts.map(\.name)), remedy: "kho context list")
             }
             layers.append(({ _ in "context \(name)" }, context.reach.located(in: contexts.path)))
         }
@@ -100,14 +101,14 @@ package struct Settings: Equatable, Sendable {
         let examples = [
             "--endpoints": "--endpoints HOST:7400", "--admin-endpoints": "--admin-endpoints HOST:7402", "--cert and --key": "--cert FILE --key FILE", "--ca": "--ca FILE",
         ]
-        if let example = examples[flag] { error.remedy = context.map { "kho context add \($0) \(example)" } ?? example }
+        if let example = examples[flag] { error.remedy = context.map { "kho context add \($0) \(example)" } ?? .verbatim(example) }
         return error
     }
 
     /// The error where nothing is configured yet: `what` names the setting, as `query nodes`.
     package static func missing(_ what: String, flag: String, variable: String) -> CommandError {
         .configuration(
-            "no \(what) configured", details: ["set \(flag), \(variable), a context or \(systemFile)"],
+            "no \(words: what) configured", details: ["set \(flag), \(variable), a context or \(systemFile)"],
             remedy: "kho context add NAME --admin-endpoints HOST:7402 --endpoints HOST:7400 --cert FILE --key FILE --ca FILE")
     }
 

@@ -1,5 +1,6 @@
 import Console
 import KhoClient
+import Messages
 
 /// How changes of the catalogue are shown.
 extension ChangeOutcome {
@@ -117,7 +118,8 @@ extension ChangeOutcome {
     func tellUncompared() {
         guard uncompared > 0 else { return }
         let count = ClusterLook.counted(uncompared, "object")
-        ObjectWarnings.tell("\(count) not compared, because too many before them differ; apply some of the files first")
+        StandardStreams.warn(
+            "\(count) not compared, because too many before them differ; apply some of the files first")
     }
 }
 
@@ -130,7 +132,7 @@ extension Report {
 extension OutputOptions {
     /// Prints what changes did, or would do. Lines hold every warning of a dry run already.
     func print(_ outcome: ChangeOutcome, isDryRun: Bool = false) {
-        if !isDryRun { for text in outcome.warnings { ObjectWarnings.tell(text) } }
+        if !isDryRun { for text in outcome.warnings { StandardStreams.warn(.relayed(text)) } }
         outcome.tellUncompared()
         guard output == .table else { return print(isDryRun ? outcome.planned : outcome.applied) }
         let colours = Terminal.current().coloursOutput

@@ -153,7 +153,7 @@ extension CommandError {
     /// 1010: the nodes are older than this program.
     static func olderNodes(_ what: String) -> CommandError {
         CommandError(
-            ErrorCode.unsupported.rawValue, "the nodes run a release that cannot \(what)",
+            ErrorCode.unsupported.rawValue, "the nodes run a release that cannot \(words: what)",
             remedy: "kho cluster status shows their versions; upgrade them first")
     }
 
@@ -161,7 +161,8 @@ extension CommandError {
     func after(_ applied: Int, of count: Int) -> CommandError {
         guard count > 1, number != ErrorCode.outcomeUnknown.rawValue else { return self }
         var error = self
-        let before = "the \(ClusterLook.counted(applied, "object")) before it \(applied == 1 ? "is" : "are") applied"
+        let before: Message =
+            "the \(ClusterLook.counted(applied, "object")) before it \(words: applied == 1 ? "is" : "are") applied"
         error.details.append(applied == 0 ? "nothing was applied" : before)
         return error
     }

@@ -88,10 +88,10 @@ extension [ObjectChange] {
         let found = Self.place(in: error.path) ?? (count == 1 ? (0, error.path) : nil)
         guard let (place, rest) = found, indices.contains(place) else { return CommandError(error) }
         let change = self[place]
-        let object = "\(change.kind.name) \(change.code)"
         var error = error
         error.path = change.place == nil ? "" : rest
-        var told = CommandError(error, target: change.place.map { "\($0): \(object)" } ?? object)
+        var told = CommandError(error, target: "\(words: change.kind.name) \(change.code)")
+        told.place = change.place
         // What a node refuses in a file is the file's fault.
         if change.place != nil, error.code == .refused || error.code == .invalidRequest { told.status = .badData }
         return told

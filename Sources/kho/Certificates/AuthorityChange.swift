@@ -42,8 +42,7 @@ struct AuthorityChange {
                 .filter { !authority.signed($0.info) }.map(\.name)
             guard old.isEmpty else {
                 throw .usage(
-                    "these certificates are still the old authority's, and would be worth nothing: "
-                        + old.joined(separator: ", "),
+                    "these certificates are still the old authority's, and would be worth nothing: \(old.joined(separator: ", "))",
                     remedy: "kho cert renew, and copy the new certificates; delete those that nobody uses")
             }
             try folder.write(onlyAuthority: authority.certificateText)
@@ -51,5 +50,5 @@ struct AuthorityChange {
         }
     }
 
-    private func tell(_ text: String) { StandardStreams.writeError("\(folder.certificate("ca")): \(text)\n") }
+    private func tell(_ text: Message) { StandardStreams.tell("\(folder.certificate("ca")): \(text)") }
 }

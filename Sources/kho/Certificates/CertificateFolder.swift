@@ -29,7 +29,7 @@ package struct CertificateFolder {
                 try FileAccess.syncFolder(of: key(name))
             }
         } catch {
-            throw .file(error.description)
+            throw .file(error)
         }
     }
 
@@ -39,13 +39,13 @@ package struct CertificateFolder {
         do throws(FileError) {
             try FileAccess.replace(certificate("ca"), Array(([issued.certificate] + kept).joined().utf8), mode: 0o644)
             try FileAccess.replace(key("ca"), Array(issued.key.utf8), mode: 0o600)
-        } catch { throw .file(error.description) }
+        } catch { throw .file(error) }
     }
 
     /// Leaves one authority's certificate in `ca.crt`.
     package func write(onlyAuthority certificate: String) throws(CommandError) {
         do throws(FileError) { try FileAccess.replace(self.certificate("ca"), Array(certificate.utf8), mode: 0o644) } catch {
-            throw .file(error.description)
+            throw .file(error)
         }
     }
 

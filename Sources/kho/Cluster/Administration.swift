@@ -15,7 +15,7 @@ struct Administration: Sendable {
     /// Calls a method at whichever node can answer, until the deadline. `changes`: it must not be carried out twice. When no node with a quorum
     /// answered, the error says what each node said. `patience`: the deadline is not nearer than that. `told`: says a node's error in the caller's words.
     func call(
-        _ method: String, _ body: Document = .null, changes: Bool = false, target: String? = nil, atLeast patience: Duration = .zero,
+        _ method: String, _ body: Document = .null, changes: Bool = false, target: Message? = nil, atLeast patience: Duration = .zero,
         told: (WireError) -> CommandError? = { _ in nil }
     ) async throws(CommandError) -> Document {
         let failure: KhoError

@@ -37,7 +37,7 @@ struct BackupDownload: ~Copyable {
         do throws(KhoError) {
             _ = try await client.node()
             begun = try await client.call("node.backup", changes: true)
-        } catch { throw CommandError(error, target: node) }
+        } catch { throw CommandError(error, target: .verbatim(node)) }
         guard let backup = begun["backup"] else { throw .bug("node.backup does not say its number") }
         let total = begun["entries"]?.int.map { Int($0) }
         let whole = try await pieces(of: backup, from: client) { progress($0, total) }

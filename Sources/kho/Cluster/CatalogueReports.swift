@@ -51,15 +51,7 @@ enum CatalogueReports {
 
 /// What a node warns of, though it did what was asked: a line each on the standard error. The command succeeds.
 enum ObjectWarnings {
-    static func lines(_ answer: Document) -> [String] {
-        (answer["warnings"]?.array ?? []).compactMap(\.string).map(line)
-    }
-
-    static func tell(_ warning: String) { StandardStreams.writeError(line(warning) + "\n") }
-
-    private static func line(_ warning: String) -> String { "kho: warning: \(HumanText.escaped(warning))" }
-
     static func tell(_ answer: Document) {
-        for line in lines(answer) { StandardStreams.writeError(line + "\n") }
+        for warning in (answer["warnings"]?.array ?? []).compactMap(\.string) { StandardStreams.warn(.relayed(warning)) }
     }
 }

@@ -28,7 +28,7 @@ struct ClusterLook: Sendable {
                 return reason.hasPrefix(admin) ? String(reason.dropFirst(admin.count)) : reason
             } ?? "unreachable"
             case .timedOut: return "no answer"
-            default: return CommandError(error).message
+            default: return CommandError(error).headline.description
             }
         }
     }
@@ -89,12 +89,12 @@ struct ClusterLook: Sendable {
             case let .failure(.node(error)) where error.errorClass == .denied || error.errorClass == .unauthenticated: return CommandError(error)
             case let .failure(.identity(text)): return CommandError(.identity(text))
             case let .failure(.unreachable(texts)): reasons += texts
-            case let .failure(error): reasons.append("\(endpoint): \(CommandError(error).message)")
+            case let .failure(error): reasons.append("\(endpoint): \(CommandError(error).headline)")
             }
         }
         let waiting = answers.contains { (try? $0.get()) != nil }
         return .unreachable(
-            waiting ? "these nodes have not formed a cluster yet" : "no node answers", details: reasons,
+            waiting ? "these nodes have not formed a cluster yet" : "no node answers", details: reasons.map(Message.relayed),
             remedy: waiting ? "mount their disks and restart khod if they have had data; kho init forms a new, empty cluster" : "kho context show for the addresses in use, and systemctl status khod on the nodes")
     }
 
@@ -137,11 +137,11 @@ struct ClusterLook: Sendable {
     func explanation(of error: CommandError) -> CommandError {
         guard !hasQuorum || leader == nil else { return error }
         let silent = nodes.compactMap { node in node.trouble.map { "\(node.name)  \(node.member["admin"]?.string ?? "")  \($0)" } }
-        let message = hasQuorum
+        let message: Message = hasQuorum
             ? "no leader: \(answeringVoters) of \(voters.count) voters answer, but none of them is the leader"
             : "no quorum: \(answering)"
         return CommandError(
-            5001, message, details: silent, remedy: hasQuorum ? "repeat the command in a few seconds" : "start khod on these nodes, then kho cluster status",
+            5001, message, details: silent.map(Message.relayed), remedy: hasQuorum ? "repeat the command in a few seconds" : "start khod on these nodes, then kho cluster status",
             status: .unreachable)
     }
 }

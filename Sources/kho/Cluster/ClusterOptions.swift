@@ -65,7 +65,7 @@ extension Settings {
         guard let certificate, let key else { throw missing("client certificate", flag: "--cert and --key", variable: "KHO_CERT and KHO_KEY") }
         guard let ca else { throw missing("authority certificate", flag: "--ca", variable: "KHO_CA") }
         let tls = KhoTLS(certificate: certificate.value, key: key.value, authority: ca.value)
-        for warning in tls.warnings { StandardStreams.writeError("kho: warning: \(HumanText.escaped(warning))\n") }
+        for warning in tls.warnings { StandardStreams.warn(.relayed(warning)) }
         return tls
     }
 }

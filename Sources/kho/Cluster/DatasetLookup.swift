@@ -7,19 +7,14 @@ extension KhoClient {
     /// The dataset of this code as the caller sees it. One that there is not and one of which the caller sees nothing give the same error, which
     /// names the nearest code that the caller does see.
     func dataset(named code: String) async throws(CommandError) -> DatasetDescription {
-        let target = "dataset \(code)"
-        var codes: [String] = []
+        let codes: [String]
         do throws(KhoError) {
             if let dataset = try await describe(code: code) { return dataset }
             codes = try await describe().map(\.code)
-            throw KhoError.node(WireError(.notFound, detail: "there is no \(target) that you may see\(NearestName.hint(code, among: codes))"))
-        } catch {
-            var told = CommandError(error)
-            if told.number == ErrorCode.notFound.rawValue {
-                told.remedy = NearestName.of(code, among: codes).map { "repeat the command with dataset \($0)" } ?? "ask the owner of the dataset for an agreement"
-            }
-            throw told
-        }
+        } catch { throw CommandError(error) }
+        throw CommandError(
+            ErrorCode.notFound.rawValue, Message("there is no dataset \(code) that you may see").suggesting(code, among: codes),
+            remedy: NearestName.of(code, among: codes).map { "repeat the command with dataset \($0)" } ?? "ask the owner of the dataset for an agreement")
     }
 }
 
@@ -28,7 +23,7 @@ extension DatasetDescription {
     func field(named name: String) throws(CommandError) -> FieldDefinition {
         guard let field = schema.field(named: name) else {
             throw .badData(
-                "dataset \(code) has no field \"\(name)\"\(NearestName.hint(name, among: schema.fields.map(\.name)))",
+                Message("dataset \(code) has no field \"\(name)\"").suggesting(name, among: schema.fields.map(\.name)),
                 details: ["its fields: \(schema.fields.map(\.name).joined(separator: ", "))"],
                 remedy: NearestName.of(name, among: schema.fields.map(\.name)).map { "repeat the command with field \($0)" } ?? "repeat the command with one of these fields")
         }
@@ -61,8 +56,8 @@ extension DatasetDescription {
         } catch {
             let before = String(decoding: text.utf8.prefix(error.position), as: UTF8.self)
             throw .badData(
-                "invalid filter: \(error.message)",
-                details: [HumanText.escaped(text), String(repeating: " ", count: HumanText.width(HumanText.escaped(before))) + "^"],
+                "invalid filter: \(Message.relayed(error.message))",
+                details: [.verbatim(text), .verbatim(String(repeating: " ", count: HumanText.width(HumanText.escaped(before))) + "^")],
                 remedy: "correct the filter at the mark; the fields are \(schema.fields.map(\.name).joined(separator: ", "))")
         }
     }

@@ -9,7 +9,7 @@ struct Formation {
     /// Shows a step.
     let tell: @Sendable (String) -> Void
 
-    init(_ administration: Administration, tell: @escaping @Sendable (String) -> Void = { StandardStreams.writeError(HumanText.escaped($0) + "\n") }) {
+    init(_ administration: Administration, tell: @escaping @Sendable (String) -> Void = { StandardStreams.tell(.relayed($0)) }) {
         self.administration = administration
         self.tell = tell
     }
@@ -71,7 +71,7 @@ struct Formation {
             [
                 "name": .string(node.name), "peer": .string(node.peer), "admin": .string(node.admin), "client": .string(node.client),
                 "incarnation": .string(node.incarnation), "level": .int(node.knownLevel),
-            ], target: node.name)
+            ], target: .verbatim(node.name))
         guard let clusterID = answer["clusterID"]?.string, let number = answer["node"]?.int, let members = answer["members"],
             let endpoint = Endpoint(node.endpoint)
         else { throw .bug("the answer to member.add has no node number") }
@@ -108,7 +108,7 @@ struct Formation {
         _ node: IdentifiedNode, _ number: Int64, _ clusterID: String, _ members: Document, at endpoint: Endpoint
     ) async throws(CommandError) {
         _ = try await only(endpoint).call(
-            "cluster.form", ["clusterID": .string(clusterID), "node": .int(number), "members": members], target: node.name,
+            "cluster.form", ["clusterID": .string(clusterID), "node": .int(number), "members": members], target: .verbatim(node.name),
             atLeast: Self.formingPatience)
         tell("\(node.name)  is node n\(number) of cluster \(clusterID)")
     }

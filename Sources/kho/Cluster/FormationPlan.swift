@@ -108,7 +108,7 @@ struct FormationPlan: Equatable, Sendable {
         }
         for (place, node) in voters.enumerated() {
             guard node.role == "storage" else {
-                throw refused("\(node.name) at \(node.endpoint) is a \(node.role) node; --nodes takes storage nodes", remedy: "--query \(node.endpoint) instead")
+                throw refused("\(node.name) at \(node.endpoint) is a \(words: node.role) node; --nodes takes storage nodes", remedy: "--query \(node.endpoint) instead")
             }
             for other in voters[..<place] {
                 guard other.name != node.name else { throw refused("the nodes at \(other.endpoint) and \(node.endpoint) are both called \(node.name)") }
@@ -120,7 +120,7 @@ struct FormationPlan: Equatable, Sendable {
         }
     }
 
-    private static func refused(_ message: String, remedy: String? = nil) -> CommandError {
+    private static func refused(_ message: Message, remedy: Message? = nil) -> CommandError {
         CommandError(ErrorCode.refused.rawValue, message, remedy: remedy)
     }
 }

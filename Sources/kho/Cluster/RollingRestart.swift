@@ -49,7 +49,8 @@ struct RollingRestart {
             if missing.isEmpty { return look }
             guard MonotonicTime.now().milliseconds(since: begin) < Double(limit) else {
                 throw CommandError.checkFailed(
-                    "not every voter follows, so no node may stop", details: missing, remedy: "kho cluster health")
+                    "not every voter follows, so no node may stop", details: missing.map(Message.relayed),
+                    remedy: "kho cluster health")
             }
             try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
         }
@@ -74,11 +75,11 @@ struct RollingRestart {
                 }
                 if !wire.detail.isEmpty { return "\(node.name): \(wire.detail)" }
             }
-            return "\(node.name): \(node.trouble ?? CommandError(error).message)"
+            return "\(node.name): \(node.trouble ?? CommandError(error).headline.description)"
         }
         guard refusals.isEmpty else {
             throw CommandError.checkFailed(
-                "not every node can be restarted", details: refusals,
+                "not every node can be restarted", details: refusals.map(Message.relayed),
                 remedy:
                     "systemctl restart khod on these nodes, one after the other, or name the others: kho cluster restart NODE…"
             )
@@ -99,7 +100,7 @@ struct RollingRestart {
             if let reason = await missing(node, endpoint, since: node.number("starts")) { last = reason } else { break }
             guard MonotonicTime.now().milliseconds(since: begin) < Double(patience) else {
                 throw CommandError.checkFailed(
-                    "\(node.name) is not back after \(TimeSpan(milliseconds: patience))", details: [last],
+                    "\(node.name) is not back after \(TimeSpan(milliseconds: patience))", details: [.relayed(last)],
                     remedy: "journalctl -u khod on \(node.name)")
             }
             try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
@@ -118,7 +119,7 @@ struct RollingRestart {
     /// Has the node end. One that ended before its answer was there did what it was told.
     private func order(_ node: ClusterLook.Node, _ only: Administration) async throws {
         do throws(CommandError) {
-            _ = try await only.call("node.restart", changes: true, target: node.name)
+            _ = try await only.call("node.restart", changes: true, target: .verbatim(node.name))
         } catch {
             guard error.number == WireError(.outcomeUnknown).number else { throw error }
         }
@@ -127,7 +128,7 @@ struct RollingRestart {
     /// Why the node is not back yet; nil if it answers in another process than before, and every voter follows.
     private func missing(_ node: ClusterLook.Node, _ endpoint: Endpoint, since before: Int64) async -> String? {
         switch await administration.ask(endpoint, "node.restart", ["dryRun": true]) {
-        case let .failure(error): return CommandError(error).message
+        case let .failure(error): return CommandError(error).headline.description
         case let .success(answer) where answer["starts"]?.int == before: return "it has not ended yet"
         case .success: break
         }
@@ -138,13 +139,13 @@ struct RollingRestart {
     /// Has the leader drain, and waits until another voter leads.
     private func handOver(_ node: ClusterLook.Node, _ only: Administration) async throws {
         tell("\(node.name) hands leadership over")
-        _ = try await only.call("node.drain", ["on": true], changes: true, target: node.name)
+        _ = try await only.call("node.drain", ["on": true], changes: true, target: .verbatim(node.name))
         let begin = MonotonicTime.now()
         while true {
             let look = try await ClusterLook.take(administration)
             if let leader = look.leader, leader.name != node.name { return }
             guard MonotonicTime.now().milliseconds(since: begin) < Double(min(patience, 20_000)) else {
-                _ = try await only.call("node.drain", ["on": false], changes: true, target: node.name)
+                _ = try await only.call("node.drain", ["on": false], changes: true, target: .verbatim(node.name))
                 throw CommandError.checkFailed(
                     "\(node.name) is still the leader: no other voter takes over", remedy: "kho cluster health")
             }

@@ -47,7 +47,7 @@ struct AccessCommand: ParsableCommand {
                 answer = try await access.administration().call("access.explain", .object(members))
             } catch {
                 var error = error
-                if error.number == ErrorCode.notFound.rawValue { error.remedy = error.message.hasPrefix("dataset") ? "kho dataset list" : "kho principal list" }
+                if error.number == ErrorCode.notFound.rawValue { error.remedy = error.message.description.hasPrefix("dataset") ? "kho dataset list" : "kho principal list" }
                 throw error
             }
             // A node of release 0.1.0 answers as if no action had been named.

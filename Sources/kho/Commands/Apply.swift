@@ -39,7 +39,7 @@ struct ObjectFileOptions: ParsableArguments {
     private static func check(_ objects: [WrittenObject], are kind: ObjectKind) throws(CommandError) {
         for object in objects where object.kind != kind {
             throw .badData(
-                "\(object.place): expected kind \(kind.name), found \(object.kind.name)", remedy: "kho apply -f \(object.file), which takes objects of every kind")
+                "\(object.place): \(Message("expected kind \(kind.name), found \(object.kind.name)"))", remedy: "kho apply -f \(object.file), which takes objects of every kind")
         }
     }
 }
@@ -66,16 +66,16 @@ struct ApplyOptions: ParsableArguments {
             outcome = try await ChangeRun(try cluster.administration()).preview(changes)
         } catch {
             guard let reason = Self.reason(error) else { throw error }
-            ObjectWarnings.tell("only the syntax of the files was checked: \(reason)")
+            StandardStreams.warn("only the syntax of the files was checked: \(reason)")
             return output.print(Self.unapplied(changes))
         }
         output.print(outcome, isDryRun: true)
     }
 
     /// Why no node compares the files; nil if one has, and refuses them.
-    private static func reason(_ error: CommandError) -> String? {
+    private static func reason(_ error: CommandError) -> Message? {
         if error.number == ErrorCode.unsupported.rawValue { return CommandError.olderNodes("compare files with their catalogue").message }
-        return error.status == .unreachable || error.status == .configuration ? error.message : nil
+        return error.status == .unreachable || error.status == .configuration ? error.headline : nil
     }
 
     private static func unapplied(_ changes: [ObjectChange]) -> Report {

@@ -38,7 +38,7 @@ struct CertCommand: ParsableCommand {
         }
         let issued = try authority.issue(name, hosts: hosts, days: issue.days)
         try folder.write(issued, name: file, force: issue.force)
-        StandardStreams.writeError("\(folder.certificate(file)): \(name), expires \(TimestampText.write(issued.notAfter))\n")
+        StandardStreams.tell("\(folder.certificate(file)): \(name), expires \(TimestampText.write(issued.notAfter))")
     }
 
     static func name(cluster: String, role: String, agency: String, system: String) throws(CommandError) -> CertificateName {
@@ -78,7 +78,7 @@ struct CertCommand: ParsableCommand {
             guard let cluster else { return }
             let issued = try CertificateAuthority.make(cluster: cluster, days: days)
             try folder.folder.write(issued, name: "ca", force: force)
-            StandardStreams.writeError("\(folder.folder.certificate("ca")): authority of \(cluster), expires \(TimestampText.write(issued.notAfter))\n")
+            StandardStreams.tell("\(folder.folder.certificate("ca")): authority of \(cluster), expires \(TimestampText.write(issued.notAfter))")
         }
     }
 
@@ -147,7 +147,7 @@ struct CertCommand: ParsableCommand {
             let due = (report.body["certificates"]?.array ?? []).filter { ($0["days_left"]?.int ?? 0) < Int64(within) }
             guard due.isEmpty else {
                 throw CommandError.checkFailed(
-                    "\(due.count == 1 ? "one certificate expires" : "\(due.count) certificates expire") within \(within) days",
+                    due.count == 1 ? "one certificate expires within \(within) days" : "\(due.count) certificates expire within \(within) days",
                     details: due.map { "\($0["name"]?.string ?? "")  \($0["days_left"]?.int ?? 0) days left" },
                     remedy: "kho cert renew, then install the new files")
             }

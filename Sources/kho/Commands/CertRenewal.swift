@@ -38,8 +38,9 @@ extension CertCommand {
                     : names.contains { $0.utf8.elementsEqual(entry.name.utf8) }
             }
             if chosen.isEmpty {
-                let text = "no certificate expires within \(Self.dueDays) days or belongs to an older authority"
-                StandardStreams.writeError("\(folder.path): \(text)\n")
+                let text: Message =
+                    "no certificate expires within \(Self.dueDays) days or belongs to an older authority"
+                StandardStreams.tell("\(folder.path): \(text)")
             }
             for (file, info) in chosen {
                 guard let name = info.name else {

@@ -47,10 +47,9 @@ extension CertCommand {
             ]
             let answer = try await administration.call("catalogue.apply", change, changes: true) { error in
                 // The node's words say what to do.
-                error.code == .refused ? CommandError(error.number, error.detail) : nil
+                error.code == .refused ? CommandError(error.number, .relayed(error.detail)) : nil
             }
-            StandardStreams.writeError(
-                "kho: certificates of \(name) issued before \(time) are revoked; \(olderThan) stays valid\n")
+            StandardStreams.note("certificates of \(name) issued before \(time) are revoked; \(olderThan) stays valid")
             await waitForAll(answer["index"]?.int ?? 0, administration)
             output.print(
                 Report(
@@ -75,7 +74,7 @@ extension CertCommand {
                 }
                 try? await Task.sleep(for: .milliseconds(100))
             } while ContinuousClock.now < end
-            ObjectWarnings.tell(
+            StandardStreams.warn(
                 "\(behind.joined(separator: ", ")) did not confirm the revocation yet; it holds there as soon as the node has caught up"
             )
         }

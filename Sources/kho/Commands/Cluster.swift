@@ -53,7 +53,7 @@ struct ClusterCommand: ParsableCommand {
             let failed = look.checks.filter { !$0.holds }
             guard failed.isEmpty else {
                 throw CommandError.checkFailed(
-                    "the cluster is not healthy", details: failed.map { "\($0.name): \($0.finding)" }, remedy: "kho cluster status")
+                    "the cluster is not healthy", details: failed.map { .relayed("\($0.name): \($0.finding)") }, remedy: "kho cluster status")
             }
         }
     }

@@ -26,7 +26,7 @@ extension ClusterCommand {
             let restart = RollingRestart(
                 administration: try cluster.administration(), settling: cluster.timeout.milliseconds,
                 patience: patience.milliseconds
-            ) { StandardStreams.writeError("kho: \(HumanText.escaped($0))\n") }
+            ) { StandardStreams.note(.relayed($0)) }
             output.print(
                 Report(
                     schema: "kho.cluster.restart/1", body: ["nodes": .array(try await restart.run(nodes))],

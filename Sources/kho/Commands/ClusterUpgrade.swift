@@ -31,7 +31,7 @@ extension ClusterCommand {
             let look = try await ClusterLook.take(administration)
             let level = look.level
             guard let next = try look.nextLevel(without: without) else {
-                StandardStreams.writeError("kho: the nodes know no level above \(level), which the cluster has\n")
+                StandardStreams.note("the nodes know no level above \(level), which the cluster has")
                 return output.print(Self.report(["from": .int(level), "level": .int(level)]))
             }
             if !yes { try Self.confirm(look.clusterName, from: level, to: next) }
@@ -50,9 +50,9 @@ extension ClusterCommand {
         private static func confirm(_ cluster: String, from level: Int64, to next: Int64) throws(CommandError) {
             if Confirmation.isPossible {
                 // This program may be older than the nodes.
-                let release =
+                let release: Message =
                     Level(rawValue: UInt16(clamping: next)).release.map { "khod before \($0)" } ?? "an older khod"
-                ObjectWarnings.tell("this cannot be undone: \(release) does not run this cluster's nodes any more")
+                StandardStreams.warn("this cannot be undone: \(release) does not run this cluster's nodes any more")
             }
             try Confirmation.ask(
                 "raise cluster \(cluster) from level \(level) to \(next)",
@@ -64,7 +64,8 @@ extension ClusterCommand {
         /// A member that does not answer is named, which says more than that the cluster cannot be reached as a whole.
         private static func told(_ error: WireError) -> CommandError? {
             guard error.code == .unavailable, !error.detail.isEmpty else { return nil }
-            return CommandError(error.number, error.detail, remedy: "kho cluster status", status: .unreachable)
+            return CommandError(
+                error.number, .relayed(error.detail), remedy: "kho cluster status", status: .unreachable)
         }
 
         static func report(_ answer: Document) -> Report { Report(schema: "kho.cluster.upgrade/1", body: answer) }

@@ -27,7 +27,7 @@ extension ClusterCommand {
             var result = VerifyReport(comparison: try await compared(look.nodes.map(\.name), addresses, administration, until: end))
             if !quick { result.rescans = await rescanned(look.nodes.map(\.name), addresses, administration) }
             output.print(result.report)
-            guard result.findings.isEmpty else { throw CommandError.checkFailed(result.verdict, details: result.findings, remedy: result.remedy) }
+            guard result.findings.isEmpty else { throw CommandError.checkFailed(.relayed(result.verdict), details: result.findings.map(Message.relayed), remedy: .relayed(result.remedy)) }
         }
 
         /// A look at a cluster of which every member answers; a node that is starting gets its time.
@@ -40,7 +40,7 @@ extension ClusterCommand {
             let silent = look.nodes.filter { $0.answer == nil }
             guard silent.isEmpty else {
                 throw CommandError.checkFailed(
-                    "not every node answers", details: silent.map { "\($0.name)  \($0.member["admin"]?.string ?? "")  \($0.trouble ?? "")" },
+                    "not every node answers", details: silent.map { "\($0.name)  \($0.member["admin"]?.string ?? "")  \(Message.relayed($0.trouble ?? ""))" },
                     remedy: "kho cluster status")
             }
             return look

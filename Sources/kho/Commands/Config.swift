@@ -30,22 +30,22 @@ struct ConfigCommand: ParsableCommand {
             }
             if let path = configuration.backupKey { try look(at: path, ifMissing: "kho node backup-key \(path), or copy the key of the other nodes") }
             do throws(NodeError) {
-                for warning in try NodeCertificate.check(configuration) { StandardStreams.writeError("kho: warning: \(HumanText.escaped(warning))\n") }
+                for warning in try NodeCertificate.check(configuration) { StandardStreams.warn(.relayed(warning)) }
             } catch {
-                throw CommandError.configuration("\(file): \(error)", remedy: error.remedy)
+                throw CommandError.configuration(Message(error), remedy: .relayed(error.remedy)).at(file)
             }
             let machine = MachineCheck(configuration)
-            for warning in machine.warnings { StandardStreams.writeError("kho: warning: \(HumanText.escaped(warning))\n") }
-            StandardStreams.say("\(HumanText.escaped(file)): \(configuration.role.rawValue) node \(configuration.name), no errors\n")
+            for warning in machine.warnings { StandardStreams.warn(.relayed(warning)) }
+            StandardStreams.say("\(file): \(words: configuration.role.rawValue) node \(configuration.name), no errors")
             if let time = machine.syncMicroseconds99, let disk = machine.disk {
-                StandardStreams.say("disk: \(ByteSize.text(disk.freeBytes)) free, 99 of 100 syncs within \(time / 1_000).\(time % 1_000 / 100) ms\n")
+                StandardStreams.say("disk: \(ByteSize.text(disk.freeBytes)) free, 99 of 100 syncs within \(time / 1_000).\(time % 1_000 / 100) ms")
             }
         }
 
-        private func look(at path: String, ifMissing remedy: String) throws(CommandError) {
+        private func look(at path: String, ifMissing remedy: Message) throws(CommandError) {
             guard let obstacle = FileAccess.obstacle(toReading: path) else { return }
-            guard obstacle.code != ENOENT else { throw .configuration("\(file): \(path) does not exist", remedy: remedy) }
-            throw .configuration("\(file): \(path) cannot be read: \(obstacle.reason)", remedy: "repeat the command as the user that runs khod; if it fails too, ls -l \(path)")
+            guard obstacle.code != ENOENT else { throw .configuration("\(path) does not exist", remedy: remedy).at(file) }
+            throw .configuration("\(path) cannot be read: \(Message.relayed(obstacle.reason))", remedy: "repeat the command as the user that runs khod; if it fails too, ls -l \(path)").at(file)
         }
     }
 
@@ -70,13 +70,13 @@ struct ConfigCommand: ParsableCommand {
     static func load(_ path: String) throws(CommandError) -> NodeConfiguration {
         do throws(ConfigurationError) {
             let configuration = try NodeConfiguration.load(path)
-            for warning in configuration.warnings { StandardStreams.writeError("kho: warning: \(HumanText.escaped(warning))\n") }
+            for warning in configuration.warnings { StandardStreams.warn(.relayed(warning)) }
             return configuration
         } catch {
             if let obstacle = FileAccess.obstacle(toReading: path), obstacle.code != ENOENT {
-                throw .configuration(error.description, remedy: "repeat the command as the user that runs khod; if it fails too, ls -l \(path)")
+                throw .configuration("\(error)", remedy: "repeat the command as the user that runs khod; if it fails too, ls -l \(path)")
             }
-            throw .configuration(error.description, remedy: FileAccess.exists(path) ? "correct \(path), then run kho config check \(path)" : "kho config check FILE, with the path of khod's configuration")
+            throw .configuration("\(error)", remedy: FileAccess.exists(path) ? "correct \(path), then run kho config check \(path)" : "kho config check FILE, with the path of khod's configuration")
         }
     }
 }

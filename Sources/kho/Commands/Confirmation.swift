@@ -13,11 +13,11 @@ enum Confirmation {
     ///   - act: the same as a noun, as `deleting a dataset`.
     ///   - remedy: the flags that do without the question.
     ///   - refusal: what is so after a no, as `nothing was deleted`.
-    static func ask(_ question: String, act: String, remedy: String, refusal: String) throws(CommandError) {
+    static func ask(_ question: Message, act: Message, remedy: Message, refusal: Message) throws(CommandError) {
         guard isPossible else {
             throw .usage("\(act) needs a confirmation, and there is no terminal to ask on", remedy: remedy)
         }
-        StandardStreams.writeError("kho: \(HumanText.escaped(question))? [y/N] ")
+        StandardStreams.prompt("\(question)? [y/N]")
         let answer = readLine()?.lowercased() ?? ""
         guard answer == "y" || answer == "yes" else { throw CommandError(8009, refusal) }
     }

@@ -21,8 +21,8 @@ struct ContextCommand: ParsableCommand {
     }
 
     static func unknown(_ name: String, in file: ContextFile) -> CommandError {
-        let hint = NearestName.hint(name, among: file.contexts.map(\.name))
-        return .usage("there is no context \"\(name)\"\(hint)", remedy: "kho context list")
+        let message: Message = "there is no context \"\(name)\""
+        return .usage(message.suggesting(name, among: file.contexts.map(\.name)), remedy: "kho context list")
     }
 
     /// `kho context add`
@@ -34,7 +34,7 @@ struct ContextCommand: ParsableCommand {
         @OptionGroup var reach: ReachOptions
 
         func run() throws {
-            guard ContextFile.isName(name) else { throw CommandError.usage("a context name may contain only \(ContextFile.nameRule)") }
+            guard ContextFile.isName(name) else { throw CommandError.usage("a context name may contain only \(words: ContextFile.nameRule)") }
             var file = try ContextCommand.load()
             let old = file[name]
             var new = old?.reach ?? Reach()
@@ -50,7 +50,7 @@ struct ContextCommand: ParsableCommand {
             file.contexts.append(.init(name: name, reach: new))
             if file.current == nil { file.current = name }
             try file.save()
-            StandardStreams.writeError("context \(name) \(old == nil ? "added" : "changed") in \(HumanText.escaped(file.path))\n")
+            StandardStreams.tell("context \(name) \(words: old == nil ? "added" : "changed") in \(file.path)")
         }
 
         private func addresses(_ texts: [String]?, port: Int, _ flag: String) throws(CommandError) -> [String]? {

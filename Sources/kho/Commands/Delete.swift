@@ -85,7 +85,7 @@ struct DeleteCommand: AsyncParsableCommand {
         let (deleted, failure) = await clearing.run { progress.update($0) }
         if records > 0 { progress.finish(deleted) }
         if var failure {
-            let done = "\(HumanText.grouped(deleted)) record\(deleted == 1 ? " is" : "s are") deleted"
+            let done: Message = "\(HumanText.grouped(deleted)) record\(words: deleted == 1 ? " is" : "s are") deleted"
             failure.details.append("\(done); repeat the command to delete the rest")
             throw failure
         }
@@ -93,7 +93,7 @@ struct DeleteCommand: AsyncParsableCommand {
     }
 
     private func confirm(records: Int?) throws(CommandError) {
-        let count = records.map { "all \(HumanText.grouped($0)) records" } ?? "all records"
+        let count: Message = records.map { "all \(HumanText.grouped($0)) records" } ?? "all records"
         try Confirmation.ask(
             "delete \(count) of \(dataset)", act: "deleting all records",
             remedy: "--yes to delete them, or --dry-run to count them", refusal: "nothing was deleted")

@@ -6,6 +6,7 @@ import Files
 import Harness
 import Imports
 import KhoClient
+import Messages
 
 /// `kho demo`
 struct DemoCommand: AsyncParsableCommand {

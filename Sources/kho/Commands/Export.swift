@@ -106,9 +106,10 @@ struct ExportCommand: AsyncParsableCommand {
         progress.finish(output.records - old)
         let seconds = MonotonicTime.now().milliseconds(since: begun) / 1_000
         let rate = seconds > 0 ? Int(Double(output.records - old) / seconds) : 0
-        StandardStreams.writeError("kho: \(HumanText.grouped(output.records)) records\(file.map { " in \($0)" } ?? ""), \(HumanText.grouped(rate))/s\n")
+        let count = HumanText.grouped(output.records), speed = HumanText.grouped(rate)
+        StandardStreams.note(file.map { "\(count) records in \($0), \(speed)/s" } ?? "\(count) records, \(speed)/s")
         if format == .csv, file != nil, Terminal.current().errorsAreTerminal {
-            StandardStreams.writeError("kho: Excel takes the zeros away from codes in CSV; for Excel: kho export \(dataset.code) -f \(dataset.code).xlsx\n")
+            StandardStreams.note("Excel takes the zeros away from codes in CSV; for Excel: kho export \(dataset.code) -f \(dataset.code).xlsx")
         }
     }
 

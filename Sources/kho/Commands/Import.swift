@@ -103,15 +103,15 @@ struct ImportCommand: AsyncParsableCommand {
             guard given == ReadingHints() || given == state.options, !isWhole || state.isWhole else {
                 throw .usage("the interrupted import read the file with other options", remedy: "repeat the command with --resume alone, or without it")
             }
-            StandardStreams.writeError("kho: continuing behind line \(HumanText.grouped(state.progress.line))\n")
+            StandardStreams.note("continuing behind line \(HumanText.grouped(state.progress.line))")
             return existing
         }
         if existing != nil {
-            StandardStreams.writeError("kho: an earlier import of this file was interrupted; starting again from line 1 (--resume continues it)\n")
+            StandardStreams.note("an earlier import of this file was interrupted; starting again from line 1 (--resume continues it)")
         }
         let (path, obstacle) = ImportStatePlace.path(for: file)
         if let obstacle {
-            StandardStreams.writeError("kho: warning: this import cannot be resumed if it is interrupted: \(HumanText.escaped(obstacle.description))\n")
+            StandardStreams.warn("this import cannot be resumed if it is interrupted: \(obstacle)")
         }
         return path
     }
@@ -126,7 +126,8 @@ struct ImportCommand: AsyncParsableCommand {
             // The mended file is another one, so there is nothing to go on with.
             if let statePath { unlink(statePath) }
             error.details.append("the lines before it are done; the lines after it were not read")
-            error.remedy = "correct line \(refusal.line) of \(file == "-" ? "the input" : file), then repeat the command" + (resume ? " without --resume" : "")
+            let again = "then repeat the command" + (resume ? " without --resume" : "")
+            error.remedy = file == "-" ? "correct line \(refusal.line) of the input, \(words: again)" : "correct line \(refusal.line) of \(file), \(words: again)"
             return error
         case let .client(failure):
             error = CommandError(failure)
@@ -138,7 +139,7 @@ struct ImportCommand: AsyncParsableCommand {
             return error
         }
         error.details.append("the records written so far are kept, and the progress is saved")
-        error.remedy = "kho import \(dataset) -f \(file) --resume" + (rejects.map { " --rejects \($0)" } ?? "")
+        error.remedy = "kho import \(dataset) -f \(file) --resume\(rejects.map { " --rejects \($0)" } ?? "")"
         return error
     }
 
@@ -149,15 +150,17 @@ struct ImportCommand: AsyncParsableCommand {
     /// One line for each column and cause: one mistake is often made in every line.
     private func tell(_ rejects: RejectGroups, _ count: Int) {
         guard count > 0 else { return }
-        let what = count == 1 ? "1 record was rejected" : "\(HumanText.grouped(count)) records were rejected"
-        StandardStreams.writeError("kho: \(what)" + (self.rejects.map { "; see \($0)\n" } ?? "\n"))
+        let what: Message = count == 1 ? "1 record was rejected" : "\(HumanText.grouped(count)) records were rejected"
+        StandardStreams.note(self.rejects.map { "\(what); see \($0)" } ?? what)
         for group in rejects.groups.prefix(Self.groupsMax) {
-            let place = "\(file):\(group.firstLine): " + (group.column.map { $0 + ": " } ?? "")
-            let others = group.records > 1 ? " (and \(HumanText.grouped(group.records - 1)) more)" : ""
-            StandardStreams.writeError("  \(HumanText.escaped(place + group.message))\(others)\n")
+            var line = Message.relayed(group.message)
+            if let column = group.column { line = "\(column): \(line)" }
+            if group.records > 1 { line = "\(line) (and \(HumanText.grouped(group.records - 1)) more)" }
+            StandardStreams.tell("  \(file):\(group.firstLine): \(line)")
         }
         if rejects.groups.count > Self.groupsMax || rejects.others > 0 {
-            StandardStreams.writeError("  and other causes" + (self.rejects == nil ? "; --rejects FILE lists each record\n" : "\n"))
+            let rest: Message = self.rejects == nil ? "and other causes; --rejects FILE lists each record" : "and other causes"
+            StandardStreams.tell("  \(rest)")
         }
     }
 

@@ -94,7 +94,7 @@ extension MemberCommand {
                 throw CommandError.usage("\(name) is draining, and would hand leadership back at once", remedy: "kho node resume \(name)")
             }
             let body: Document = name.map { ["name": .string($0)] } ?? .null
-            let answer = try await cluster.administration().call("member.transfer", body, changes: true, target: name)
+            let answer = try await cluster.administration().call("member.transfer", body, changes: true, target: name.map(Message.verbatim))
             output.print(Report(schema: "kho.member.transfer/1", body: answer))
         }
     }
@@ -104,16 +104,16 @@ extension MemberCommand {
 enum MemberChange {
     /// Has the leader carry the change out; the members after it.
     static func carryOut(_ method: String, _ body: Document, _ cluster: ClusterOptions) async throws -> Report {
-        let answer = try await cluster.administration().call(method, body, changes: true, target: body["name"]?.string, atLeast: .seconds(15))
+        let answer = try await cluster.administration().call(method, body, changes: true, target: body["name"]?.string.map(Message.verbatim), atLeast: .seconds(15))
         return MemberCommand.List.report(answer["members"]?.array ?? [])
     }
 
     /// The error of a change that was not confirmed, with how the cluster is; or why there can be no such change, by `check`.
     static func unconfirmed(
-        _ what: String, _ command: String, _ cluster: ClusterOptions, check: (ClusterLook) throws(CommandError) -> Void
+        _ what: Message, _ command: Message, _ cluster: ClusterOptions, check: (ClusterLook) throws(CommandError) -> Void
     ) async throws -> CommandError {
         let look = try await ClusterLook.take(try cluster.administration())
         try check(look)
-        return .usage("\(what) a cluster of \(ClusterLook.counted(look.voters.count, "voter")); \(look.answering)", remedy: command)
+        return .usage("\(what) a cluster of \(Message.relayed(ClusterLook.counted(look.voters.count, "voter"))); \(Message.relayed(look.answering))", remedy: command)
     }
 }

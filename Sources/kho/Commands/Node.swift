@@ -19,7 +19,7 @@ struct NodeCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let status = try await NodeCommand.only(node, cluster).call("node.status", target: node)
+            let status = try await NodeCommand.only(node, cluster).call("node.status", target: .verbatim(node))
             output.print(Report(schema: "kho.node.status/1", body: status, words: ["role", "raftRole", "damage"]))
         }
     }
@@ -71,10 +71,10 @@ struct NodeCommand: ParsableCommand {
             guard yes else {
                 throw CommandError.usage("\(node) would serve no clients until its records are replaced by another node's", remedy: "kho node rebuild \(node) --yes")
             }
-            let answer = try await administration.call("node.rebuild", changes: true, target: node)
+            let answer = try await administration.call("node.rebuild", changes: true, target: .verbatim(node))
             let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
             while true {
-                let status = try await administration.call("node.status", target: node)
+                let status = try await administration.call("node.status", target: .verbatim(node))
                 let isDone = status["damage"] == .null
                 if isDone || MonotonicTime.now() >= end {
                     let report = Report(

@@ -51,7 +51,7 @@ extension NodeCommand {
             let client: AdminClient
             do throws(KhoError) {
                 client = try AdminClient(endpoints: administration.endpoints.map(\.description), tls: administration.tls, settings: administration.settings)
-            } catch { throw CommandError(error, target: node) }
+            } catch { throw CommandError(error, target: .verbatim(node)) }
             defer { client.close() }
             let download = try BackupDownload(beside: file)
             let outcome: BackupDownload.Outcome
@@ -92,7 +92,7 @@ extension NodeCommand {
             do throws(KeyFileError) { key = try BackupKey(path: self.key) } catch {
                 switch error {
                 case let .file(error): throw .file(error)
-                case let .backup(error): throw .badData(error.description, remedy: "--key with the file that kho node backup-key created")
+                case let .backup(error): throw .badData(.relayed(error.description, beginningWith: self.key), remedy: "--key with the file that kho node backup-key created")
                 }
             }
             do throws(BackupError) { return (try BackupFile(path: file), key) } catch { throw .file("\(file): \(error)", remedy: "ls -l \(file)") }
@@ -179,7 +179,7 @@ extension NodeCommand {
 
         func run() throws {
             do throws(FileError) { try FileAccess.create(file, BackupKey().text, mode: 0o600) } catch { throw CommandError.file(error) }
-            StandardStreams.writeError("kho: \(HumanText.escaped(file)): backup key created\n")
+            StandardStreams.note("\(file): backup key created")
         }
     }
 
@@ -187,7 +187,7 @@ extension NodeCommand {
     static func failure(_ error: RestoreError, _ sealed: SealedFile, check: Bool) -> CommandError { failure(error, file: sealed.file, check: check) }
 
     static func failure(_ error: RestoreError, file: String, check: Bool) -> CommandError {
-        let remedy: String
+        let remedy: Message
         switch error {
         case .backup(.wrongKey): remedy = "--key with the key that the node had when the backup was made"
         case .backup(.unreadable): remedy = "ls -l \(file)"
@@ -202,14 +202,14 @@ extension NodeCommand {
         case let .leftOver(path): remedy = "rm -r \(path) once nobody needs it, then repeat the command"
         case let .node(error):
             // What a node says to do ends in starting it, which is too early here.
-            remedy = error.exitCode == 78 ? error.remedy : "correct this, then repeat the command before khod starts"
-            return CommandError(error.number, error.description, remedy: remedy, status: error.exitCode == 78 ? .configuration : .failure)
+            remedy = error.exitCode == 78 ? .relayed(error.remedy) : "correct this, then repeat the command before khod starts"
+            return CommandError(error.number, Message(error), remedy: remedy, status: error.exitCode == 78 ? .configuration : .failure)
         }
         switch error {
         case .backup, .content:
             return check
-                ? .checkFailed("\(file) cannot be restored: \(error)", remedy: remedy) : .badData("\(file): \(error)", remedy: remedy)
-        default: return .usage(error.description, remedy: remedy)
+                ? .checkFailed("\(file) cannot be restored: \(error)", remedy: remedy) : .badData(Message(error), remedy: remedy).at(file)
+        default: return .usage("\(error)", remedy: remedy)
         }
     }
 }

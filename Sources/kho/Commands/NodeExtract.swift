@@ -80,7 +80,7 @@ extension NodeCommand {
             if let failure { throw failure }
             try output.finish()
             let count = HumanText.grouped(output.records)
-            StandardStreams.writeError("kho: \(count) records\(target.map { " in \($0)" } ?? "")\n")
+            StandardStreams.note(target.map { "\(count) records in \($0)" } ?? "\(count) records")
         }
 
         /// A text has nothing before its first record that could fail.

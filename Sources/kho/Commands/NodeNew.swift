@@ -25,7 +25,7 @@ extension NodeCommand {
             let isNew: Bool
             do throws(NodeError) { isNew = try DataDirectory.make(configuration) } catch {
                 throw CommandError(
-                    error.number, error.description, remedy: error.remedy,
+                    error.number, Message(error), remedy: .relayed(error.remedy),
                     status: error.exitCode == 78 ? .configuration : .failure)
             }
             output.print(

@@ -35,7 +35,7 @@ extension NodeCommand {
                 do throws(RestoreError) { return try body() } catch {
                     if case .notAStorageNode = error {
                         throw .usage(
-                            error.description, remedy: "role = \"storage\" in \(config), then repeat the command")
+                            Message(error), remedy: "role = \"storage\" in \(config), then repeat the command")
                     }
                     throw NodeCommand.failure(error, file: configuration.data, check: false)
                 }
@@ -53,8 +53,8 @@ extension NodeCommand {
 
         private func confirm(_ found: DirectoryRecovery.Finding, _ node: String) throws(CommandError) {
             let time = TimestampText.write(found.time)
-            StandardStreams.writeError(
-                "kho: the last entry of \(node) is \(found.last.index), of \(time); what was written later is lost\n")
+            StandardStreams.note(
+                "the last entry of \(node) is \(found.last.index), of \(time); what was written later is lost")
             let typed: String
             if let cluster {
                 typed = cluster
@@ -64,7 +64,7 @@ extension NodeCommand {
                         "recovering needs the cluster's name, and there is no terminal to ask on",
                         remedy: "--cluster \(found.clusterName)")
                 }
-                StandardStreams.writeError("kho: type the name of the cluster that is lost: ")
+                StandardStreams.prompt("type the name of the cluster that is lost:")
                 typed = readLine() ?? ""
             }
             guard typed.utf8.elementsEqual(found.clusterName.utf8) else {

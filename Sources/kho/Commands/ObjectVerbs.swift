@@ -49,12 +49,13 @@ struct DeleteObject<Noun: CatalogueNoun>: AsyncParsableCommand {
             if Confirmation.isPossible {
                 let outcome = try await run.preview(change)
                 for line in outcome.lines.compactMap({ $0["detail"]?.string }) where !line.isEmpty {
-                    ObjectWarnings.tell(line)
+                    StandardStreams.warn(.relayed(line))
                 }
             }
             try Confirmation.ask(
-                "delete \(Noun.kind.name) \(code)",
-                act: "deleting \([.principal, .dataset].contains(Noun.kind) ? "a" : "an") \(Noun.kind.name)",
+                "delete \(words: Noun.kind.name) \(code)",
+                act:
+                    "deleting \(words: [.principal, .dataset].contains(Noun.kind) ? "a" : "an") \(words: Noun.kind.name)",
                 remedy: "--yes to delete it, or --dry-run to see whether it can be deleted",
                 refusal: "nothing was deleted")
         }

@@ -44,7 +44,8 @@ struct TokenCommand: ParsableCommand {
             } catch {
                 var error = error
                 if error.number == ErrorCode.notFound.rawValue {
-                    error.remedy = error.message.contains("issuer") ? "kho issuer list" : "kho principal list"
+                    error.remedy =
+                        error.message.description.contains("issuer") ? "kho issuer list" : "kho principal list"
                 }
                 throw error
             }
@@ -53,8 +54,10 @@ struct TokenCommand: ParsableCommand {
             guard refused.isEmpty else {
                 throw CommandError.checkFailed(
                     "the token is refused",
-                    details: refused.dropFirst().compactMap { $0["remedy"]?.string }.map { "then: \($0)" },
-                    remedy: refused[0]["remedy"]?.string)
+                    details: refused.dropFirst().compactMap { $0["remedy"]?.string }.map {
+                        "then: \(Message.relayed($0))"
+                    },
+                    remedy: refused[0]["remedy"]?.string.map(Message.relayed))
             }
         }
 

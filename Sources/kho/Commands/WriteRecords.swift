@@ -64,11 +64,11 @@ struct WritingOptions: ParsableArguments {
     }
 
     /// With a field's name instead of its number, and without the operation's place, of which there is one only.
-    static func told(_ error: KhoError, _ target: String, _ dataset: DatasetDescription) -> CommandError {
+    static func told(_ error: KhoError, _ target: Message, _ dataset: DatasetDescription) -> CommandError {
         guard case var .node(wire) = error else { return CommandError(error, target: target) }
         wire.operation = nil
         var told = CommandError(wire, target: target)
-        if let rule = wire.rule, let field = wire.field.flatMap({ dataset.schema.field($0) }) { told.details = ["\(field.name): \(rule.text)"] }
+        if let rule = wire.rule, let field = wire.field.flatMap({ dataset.schema.field($0) }) { told.details = ["\(field.name): \(Message.relayed(rule.text))"] }
         return told
     }
 }

@@ -29,7 +29,7 @@ final class DemoCluster {
     init(stage: CommandStage, keeps: Bool) throws {
         let programs = try Self.programs()
         var template = Array(((Environment.value("TMPDIR") ?? "/tmp") + "/kho-demo-XXXXXX").utf8CString)
-        guard mkdtemp(&template) != nil else { throw CommandError.file(FileError(operation: "make folder", path: "/tmp", code: errno).description) }
+        guard mkdtemp(&template) != nil else { throw CommandError.file(FileError(operation: "make folder", path: "/tmp", code: errno)) }
         folder = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
         if !keeps { stage.clears(folder: folder) }
         self.stage = stage

@@ -2,6 +2,7 @@ import Console
 import Core
 import DemoData
 import KhoClient
+import Messages
 
 /// Asks the same as each party, and shows the answers side by side.
 struct DemoComparison {

@@ -1,5 +1,6 @@
 import Console
 import Core
+import Messages
 
 /// A check of the demonstration that did not hold.
 struct DemoFailure: Error {
@@ -19,7 +20,7 @@ final class DemoReport {
 
     private let localization = Localization.current
 
-    func say(_ text: String = "") { StandardStreams.say(text + "\n") }
+    func say(_ text: String = "") { StandardStreams.write(localization.lines(text) + "\n") }
     /// A table, or what a person is to type.
     func show(_ text: String) { StandardStreams.write(text + "\n") }
     func heading(_ text: String) { show(Emphasis.heading.applied(to: localization.sentence(text), colours)) }

@@ -49,7 +49,7 @@ struct ExportFile: ~Copyable {
         guard let path else { return ExportFile(nil, STDOUT_FILENO, question) }
         let resumed = resuming ? question : nil
         let file = Glibc.open(path, O_WRONLY | O_CREAT | O_CLOEXEC | (resumed == nil ? O_TRUNC : 0), 0o640)
-        guard file >= 0 else { throw .file(FileError(operation: "create", path: path, code: errno).description) }
+        guard file >= 0 else { throw .file(FileError(operation: "create", path: path, code: errno)) }
         guard let question = resumed else { return ExportFile(path, file, question) }
         do throws(CommandError) {
             let state = try state(path, question)
@@ -59,7 +59,7 @@ struct ExportFile: ~Copyable {
             guard lseek(file, 0, SEEK_END) >= Int(length) else { throw .badData("\(path) is shorter than when the export was interrupted", remedy: "repeat the command without --resume") }
             // What came behind may be half a record.
             guard ftruncate(file, Int(length)) == 0, lseek(file, 0, SEEK_END) == Int(length) else {
-                throw .file(FileError(operation: "truncate", path: path, code: errno).description)
+                throw .file(FileError(operation: "truncate", path: path, code: errno))
             }
             return ExportFile(path, file, question, bytes: Int(length), records: Int(count), lastKey: key)
         } catch {
@@ -74,7 +74,7 @@ struct ExportFile: ~Copyable {
         let statePath = statePath(for: path)
         let bytes: [UInt8]
         do throws(FileError) { bytes = try FileAccess.bytes(statePath) } catch {
-            guard error.code == ENOENT else { throw .file(error.description) }
+            guard error.code == ENOENT else { throw .file(error) }
             throw .file("there is no interrupted export: \(statePath) does not exist", remedy: "repeat the command without --resume")
         }
         let document: Document
@@ -108,7 +108,7 @@ struct ExportFile: ~Copyable {
             pending.removeAll(keepingCapacity: true)
             return
         }
-        do throws(FileError) { try FileAccess.writeAll(pending, to: descriptor, path: path) } catch { throw .file(error.description) }
+        do throws(FileError) { try FileAccess.writeAll(pending, to: descriptor, path: path) } catch { throw .file(error) }
         bytes += pending.count
         pending.removeAll(keepingCapacity: true)
     }
@@ -118,22 +118,22 @@ struct ExportFile: ~Copyable {
         try flush()
         guard let path, let lastKey, let question else { return }
         savedAt = MonotonicTime.now()
-        guard fdatasync(descriptor) == 0 else { throw .file(FileError(operation: "sync", path: path, code: errno).description) }
+        guard fdatasync(descriptor) == 0 else { throw .file(FileError(operation: "sync", path: path, code: errno)) }
         let document: Document = [
             "schema": .string(Self.schema), "dataset": .string(question.dataset), "format": .string(question.format), "where": .string(question.filter),
             "fields": .string(question.fields), "last_key": .string(Hex.encode(lastKey)), "bytes": .int(Int64(bytes)), "records": .int(Int64(records)),
         ]
         do throws(FileError) {
             try FileAccess.replace(Self.statePath(for: path), Array((JSONWriter.indented(document) + "\n").utf8))
-        } catch { throw .file(error.description) }
+        } catch { throw .file(error) }
     }
 
     /// Everything is written, and durable.
     mutating func finish() throws(CommandError) {
         try flush()
         guard let path else { return }
-        guard fdatasync(descriptor) == 0 else { throw .file(FileError(operation: "sync", path: path, code: errno).description) }
-        do throws(FileError) { try FileAccess.syncName(of: path) } catch { throw .file(error.description) }
+        guard fdatasync(descriptor) == 0 else { throw .file(FileError(operation: "sync", path: path, code: errno)) }
+        do throws(FileError) { try FileAccess.syncName(of: path) } catch { throw .file(error) }
         unlink(Self.statePath(for: path))
     }
 }

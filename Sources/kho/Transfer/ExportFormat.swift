@@ -34,7 +34,8 @@ extension RecordWriterError {
     var commandError: CommandError {
         switch self {
         case .record: CommandError(.brokenAnswer(description))
-        case .limit: .badData(description, remedy: "write fewer records (--where) or fields (--fields), or CSV")
+        case .limit:
+            .badData(.relayed(description), remedy: "write fewer records (--where) or fields (--fields), or CSV")
         case let .temporaryFile(error): .file(error)
         }
     }

@@ -44,10 +44,9 @@ struct ImportInput {
     /// Tells a person how the file is read, if that is not as an own export.
     func say() {
         if !assumptions.isEmpty {
-            StandardStreams.writeError(
-                "kho: read with \(HumanText.escaped(assumptions.map(\.commandLine).joined(separator: ", ")))\n")
+            StandardStreams.note("read with \(assumptions.map(\.commandLine).joined(separator: ", "))")
         }
-        if let missing { StandardStreams.writeError("kho: \(missing)\n") }
+        if let missing { StandardStreams.note(.relayed(missing)) }
     }
 
     private static func sentence(on missing: [FieldDefinition], _ dataset: DatasetDescription, isWhole: Bool) -> String?
@@ -76,8 +75,7 @@ struct ImportInput {
         return try InputFile(copying: stream, name: name) { _ in
             guard !isTold, MonotonicTime.now().milliseconds(since: begun) > 10_000 else { return }
             isTold = true
-            StandardStreams.writeError(
-                "kho: \(name) is read to its end before anything is written (--exact writes at once)\n")
+            StandardStreams.note("\(name) is read to its end before anything is written (--exact writes at once)")
         }
     }
 
@@ -103,10 +101,11 @@ extension CommandError {
             self = .file(cause)
             return
         }
-        let place =
-            (refusal.line > 0 ? "\(file):\(refusal.line): " : "\(file): ") + (refusal.column.map { $0 + ": " } ?? "")
-        let mending = refusal.line > 0 ? "correct line \(refusal.line) of \(file), then repeat the command" : nil
-        self = .badData(place + refusal.message, remedy: refusal.remedy?.commandLine ?? mending)
+        let mending: Message? =
+            refusal.line > 0 ? "correct line \(refusal.line) of \(file), then repeat the command" : nil
+        self = .badData(.relayed(refusal.message), remedy: refusal.remedy.map { .relayed($0.commandLine) } ?? mending)
+        place = refusal.line > 0 ? "\(file):\(refusal.line)" : file
+        object = refusal.column.map(Message.verbatim)
         if refusal.line > 0 { line = refusal.line }
     }
 }

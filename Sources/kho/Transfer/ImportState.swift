@@ -48,17 +48,17 @@ struct ImportState: Equatable, Sendable {
 
     /// Reads the state of an earlier import of the same file into the same dataset; throws if it is of another.
     init(_ path: String, dataset: String, file: Fingerprint) throws(CommandError) {
-        let anew = "repeat the command without --resume"
+        let anew: Message = "repeat the command without --resume"
         let bytes: [UInt8]
         do throws(FileError) {
             bytes = try FileAccess.bytes(path)
         } catch where error.code == ENOENT {
             throw .file("there is no interrupted import: \(path) does not exist", remedy: anew)
-        } catch { throw .file(error.description) }
+        } catch { throw .file(error) }
         let document: Document
         do throws(InputError) { document = try JSONReader.document(bytes, file: path) } catch { throw error.commandError }
         func number(_ name: String) throws(CommandError) -> Int {
-            guard let value = document[name]?.int, value >= 0 else { throw .badData("\(path): \(name) is missing or wrong", remedy: anew) }
+            guard let value = document[name]?.int, value >= 0 else { throw .badData("\(name) is missing or wrong", remedy: anew).at(path) }
             return Int(value)
         }
         guard document["schema"]?.string == Self.schema else { throw .badData("\(path) is not the progress file of an import", remedy: anew) }

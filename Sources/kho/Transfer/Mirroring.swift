@@ -29,12 +29,12 @@ struct Mirroring {
         let count = plan.surplus.count
         guard count > 0 else { return }
         let (records, total) = (HumanText.grouped(count), HumanText.grouped(plan.records))
-        StandardStreams.writeError("kho: the file does not have \(records) of \(total) records of \(dataset.code):\n")
+        StandardStreams.note("the file does not have \(records) of \(total) records of \(dataset.code):")
         for surplus in plan.surplus.prefix(Self.shownMax) {
             StandardStreams.writeError(asItIs: "  \(HumanText.escaped(Self.text(surplus.key)))\n")
         }
         if count > Self.shownMax {
-            StandardStreams.writeError("  and \(HumanText.grouped(count - Self.shownMax)) more\n")
+            StandardStreams.tell("  \(Message("and \(HumanText.grouped(count - Self.shownMax)) more"))")
         }
         if command.dryRun { return }
         if let most = command.removeAtMost {
@@ -50,7 +50,7 @@ struct Mirroring {
                 "removing records needs a confirmation, and there is no terminal to ask on",
                 remedy: "--remove-at-most \(count)")
         }
-        StandardStreams.writeError("kho: type the number of records to remove, \(count), to go on: ")
+        StandardStreams.prompt("type the number of records to remove, \(count), to go on:")
         guard readLine()?.trimmed == String(count) else { throw CommandError(8009, "nothing was written") }
     }
 
@@ -61,15 +61,14 @@ struct Mirroring {
     func finish(_ summary: ImportSummary, isDryRun: Bool) async throws -> Int? {
         guard !isDryRun else { return nil }
         guard summary.progress.rejected == 0 else {
-            StandardStreams.writeError("kho: no record was removed, since some of the file were rejected\n")
+            StandardStreams.note("no record was removed, since some of the file were rejected")
             return 0
         }
         do throws(KhoError) {
             let removed = try await plan.remove(from: dataset, by: client, timeout: timeout)
             if removed < plan.surplus.count {
-                StandardStreams.writeError(
-                    "kho: \(HumanText.grouped(plan.surplus.count - removed)) records stay, since they changed meanwhile\n"
-                )
+                StandardStreams.note(
+                    "\(HumanText.grouped(plan.surplus.count - removed)) records stay, since they changed meanwhile")
             }
             return removed
         } catch { throw CommandError(error) }

@@ -1,5 +1,5 @@
-/// What each error number of Kho means, what usually causes it and what to do: for `kho help KHO-2003` and
-/// docs/errors.md. Commands and names of files stand between backquotes.
+/// What each error number of Kho means, what usually causes it and what to do: for `kho`'s errors,
+/// `kho help KHO-2003`, docs/errors.md and the error pages of `kho-http`. Commands and file names are in backquotes.
 package enum ErrorGuide {
     /// One number, which never changes its meaning.
     package struct Entry: Equatable, Sendable {
@@ -10,16 +10,41 @@ package enum ErrorGuide {
         package var causes: [String]
         /// What to do, in the order in which to try it.
         package var remedies: [String]
+        /// The line `try:` below a node's error in `kho`, unless the command knows better.
+        package var hint: String?
+        /// What a caller of `kho-http` does about a node's error.
+        package var overHTTP: String
 
-        init(_ number: UInt16, _ meaning: String, causes: [String], remedies: [String]) {
+        init(
+            _ number: UInt16, _ meaning: String, causes: [String], remedies: [String], hint: String? = nil,
+            overHTTP: String = HTTPAdvice.changeRequest
+        ) {
             self.number = number
             self.meaning = meaning
             self.causes = causes
             self.remedies = remedies
+            self.hint = hint
+            self.overHTTP = overHTTP
         }
 
         /// `KHO-2003`.
         package var name: String { ErrorGuide.name(of: number) }
+    }
+
+    /// Advice for callers of `kho-http` that several errors share.
+    enum HTTPAdvice {
+        static let newToken = """
+            The request has no token, or one that is not accepted or has ended. Take a new one and send the \
+            request again. If new ones are refused too, the system is not registered, or the key that signs its \
+            tokens is not: ask the data centre.
+            """
+        static let smallerRequest = "Ask for fewer records or fields at a time, or divide the batch."
+        static let retryLater = """
+            This passes. Nothing was done: send the request again after as many seconds as Retry-After says.
+            """
+        static let serviceFault =
+            "The request is right, and the service is not. Tell the data centre the time of the request."
+        static let changeRequest = "The request has to be changed. “detail” of the answer says what is wrong."
     }
 
     /// Entries of one kind, as the pages show them.

@@ -1,3 +1,5 @@
+import Messages
+
 /// A page of `--help` in the reader's language. The argument parser writes it in English; its form is kept.
 package struct HelpPage {
     /// What the argument parser is to take as the terminal's width, so that each sentence stands in one line.

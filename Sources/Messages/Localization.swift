@@ -1,14 +1,13 @@
 import Glibc
 
-/// Puts what people read into their language, sentence by sentence on its way to the terminal. What has no translation
-/// stays English.
+/// Puts what people read into their language. A sentence without a translation stays English as a whole.
 package struct Localization: Sendable {
     package let language: Language
     /// A file to which sentences without a translation are appended, for tests; nil for none.
     private let untranslated: String?
 
     /// What stands for values, in tables of a million rows too.
-    let yes, no, withheld, masked: String
+    package let yes, no, withheld, masked: String
 
     package init(_ language: Language, untranslated: String? = nil) {
         self.language = language
@@ -21,11 +20,18 @@ package struct Localization: Sendable {
 
     /// That of this process.
     package static let current = Localization(
-        Language(variable: Environment.value), untranslated: Environment.value("KHO_UNTRANSLATED"))
+        Language(variable: variable), untranslated: variable("KHO_UNTRANSLATED"))
+
+    private static func variable(_ name: String) -> String? { getenv(name).map { String(cString: $0) } }
 
     private var isOn: Bool { language != .english || untranslated != nil }
 
-    /// A sentence of Kho's own, with the values in it as they are.
+    /// The message, with its values as they are.
+    package func text(_ message: Message) -> String {
+        isOn ? shown(message.description, Vietnamese.sentences.translation(of: message)) : message.description
+    }
+
+    /// A finished sentence, by patterns. Prefer `text(_:)` wherever the sentence holds a user's text.
     package func sentence(_ text: String) -> String {
         isOn ? shown(text, Vietnamese.sentences.translation(of: text)) : text
     }
@@ -53,9 +59,7 @@ package struct Localization: Sendable {
 
     private func shown(_ text: String, _ translation: String?) -> String {
         guard let translation else {
-            if let untranslated, text.utf8.contains(where: { ($0 | 0x20) >= 0x61 && ($0 | 0x20) <= 0x7A }) {
-                Self.append(text, to: untranslated)
-            }
+            if let untranslated, text.hasLetters { Self.append(text, to: untranslated) }
             return text
         }
         return language == .vietnamese ? translation : text

@@ -10,7 +10,9 @@ extension ErrorGuide {
             remedies: [
                 "Repeat the request after a pause that grows each time.",
                 "See the time of a disk sync in `kho cluster status`, and the alarm SLOW_DISK in `kho cluster health`.",
-            ]),
+            ],
+            hint: "repeat the command in a few seconds",
+            overHTTP: "Wait as many seconds as Retry-After says, then send the request again, and fewer at a time."),
         Entry(
             5001, "the node cannot reach enough of the cluster to answer",
             causes: [
@@ -22,27 +24,40 @@ extension ErrorGuide {
             remedies: [
                 "See which nodes do not answer: `kho cluster status`.",
                 "Start khod on these nodes: `systemctl start khod`.",
-            ]),
+            ],
+            hint: "kho cluster status",
+            overHTTP: HTTPAdvice.retryLater),
         Entry(
             5002, "the node's copy is older than the request allows",
             causes: ["The query node is behind, or has lost its connection to the storage nodes."],
             remedies: [
                 "Allow a greater age with `--consistency`, or ask another query node.",
                 "See how far the node is behind: `kho cluster status`.",
-            ]),
+            ],
+            hint: "a larger age in --consistency, or leave the option out",
+            overHTTP: HTTPAdvice.retryLater),
         Entry(
             5003, "the node takes no new requests on this connection",
             causes: ["The node is prepared for maintenance, or renews the connection's keys."],
-            remedies: ["Connect again, to another node if there is one. Client libraries do so by themselves."]),
+            remedies: ["Connect again, to another node if there is one. Client libraries do so by themselves."],
+            hint: "kho cluster status",
+            overHTTP: HTTPAdvice.retryLater),
         Entry(
             5004, "the node is shutting down", causes: ["An administrator stops or restarts the node."],
-            remedies: ["Send the request to another query node. Client libraries do so by themselves."]),
+            remedies: ["Send the request to another query node. Client libraries do so by themselves."],
+            hint: "kho cluster status",
+            overHTTP: HTTPAdvice.retryLater),
         Entry(
             5005, "it is not known whether the write took effect",
             causes: ["The connection or the leader was lost after the write was sent and before it was answered."],
             remedies: [
                 "Look whether the change is there, for example with `kho get`, and repeat the command if it is not."
-            ]
+            ],
+            hint: "check whether the change took effect; repeat the command if not",
+            overHTTP: """
+                The connection was lost before the result of a write was known. The same PUT, PATCH or DELETE may be \
+                sent again. If it had a condition, read the record first.
+                """
         ),
         Entry(
             5006, "the cluster is short of room: it takes deletions alone",
@@ -53,18 +68,25 @@ extension ErrorGuide {
             remedies: [
                 "See the alarm LOW_SPACE: `kho cluster status`.", "Free space on the disk, or add some.",
                 "Delete records that nobody needs, or raise `map_size` on every node.",
-            ]),
+            ],
+            hint: """
+                delete records with kho delete, or add disk space to the nodes that kho cluster status shows an \
+                alarm for
+                """,
+            overHTTP: "An administrator has to make room. Reading and deleting go on."),
     ]
 
     static let sessionErrors = [
         Entry(
             6001, "the session has ended",
             causes: ["A client wrote nothing for an hour.", "The principal has opened too many other sessions."],
-            remedies: ["Open a new session. Look first whether the last write took effect."]),
+            remedies: ["Open a new session. Look first whether the last write took effect."],
+            hint: "repeat the command in a few seconds"),
         Entry(
             6002, "the sequence number is too old for its answer to be known",
             causes: ["A client repeats a write that it made long ago."],
-            remedies: ["Look whether the write took effect before you repeat it."]),
+            remedies: ["Look whether the write took effect before you repeat it."],
+            hint: "repeat the command in a few seconds"),
         Entry(
             9001, "the request was cancelled", causes: ["The client gave the request up."],
             remedies: ["Repeat the request if you still need it."]),
@@ -77,6 +99,8 @@ extension ErrorGuide {
             remedies: [
                 "Read the node's log: `journalctl -u khod`.", "See the alarms: `kho cluster health`.",
                 "Report a fault of Kho with the lines of the log.",
-            ]),
+            ],
+            hint: "journalctl -u khod on the node",
+            overHTTP: HTTPAdvice.serviceFault),
     ]
 }

@@ -4,47 +4,36 @@ import Foundation
 import Records
 import Testing
 
-@testable import Console
+@testable import Messages
 
 /// The pairs of English and Vietnamese, as texts.
 @Suite struct VietnameseTests {
     private struct Pair { var english: String, vietnamese: String }
 
-    private static func pairs(of table: PhraseTable) -> [Pair] {
-        table.pairs.map { pair in
-            Pair(
-                english: String(decoding: table.text[pair.english], as: UTF8.self),
-                vietnamese: String(decoding: table.text[pair.translation], as: UTF8.self))
-        }
+    private static func pairs(in context: String) -> [Pair] {
+        Vietnamese.entries.filter { $0.context == context }.map { Pair(english: $0.id, vietnamese: $0.translation) }
     }
 
-    private let sentences = pairs(of: Vietnamese.sentences)
-    private let words = pairs(of: Vietnamese.words)
+    private let sentences = pairs(in: "")
+    private let words = pairs(in: "word")
 
     /// `%1` and the like in a text.
     private static func values(in text: String) -> [String] {
-        let bytes = Array(text.utf8)
-        return bytes.indices.compactMap { place in
-            PhraseTable.Value(bytes, at: place, before: bytes.count).map { _ in
-                String(decoding: bytes[place...place + 1], as: UTF8.self)
-            }
-        }
+        PhraseTable.cut(text).marks.map { "\(UnicodeScalar($0.kind.rawValue))\($0.number)" }
     }
 
-    @Test func everySentenceHasOneTranslation() {
-        for pairs in [sentences, words] {
-            #expect(pairs.count > 100)
-            let lines = pairs.map { Array($0.english.utf8) }
-            var seen: Set<[UInt8]> = []
-            for line in lines where !seen.insert(line).inserted {
-                Issue.record("twice: \(String(decoding: line, as: UTF8.self))")
-            }
-        }
-        // A line without its partner would pair the wrong ones.
-        for table in [Vietnamese.sentences, Vietnamese.words] {
-            let lines = table.text.split(separator: UInt8(ascii: "\n")).count
-            #expect(lines == 2 * table.pairs.count, "a sentence or a translation stands alone")
-        }
+    /// gettext refuses a sentence that is there twice, and counts the entries that Kho must have read.
+    @Test func everySentenceHasOneTranslation() throws {
+        let msgfmt = Process(), output = Pipe()
+        msgfmt.executableURL = URL(filePath: "/usr/bin/env")
+        msgfmt.arguments = ["LC_ALL=C", "msgfmt", "--check", "--statistics", "-o", "/dev/null", Sources.translations]
+        msgfmt.standardError = output
+        try msgfmt.run()
+        let said = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
+        msgfmt.waitUntilExit()
+        #expect(msgfmt.terminationStatus == 0)
+        #expect(said == "\(sentences.count + words.count) translated messages.\n")
+        #expect(sentences.count > 100 && words.count > 100)
     }
 
     @Test func bothSidesHaveTheSameValues() {
@@ -98,7 +87,7 @@ import Testing
     private static let terms: Set<String> = [
         "bit", "byte", "ca", "claim", "consumer", "excel", "khod", "mili", "ms", "p", "token", "µs",
     ]
-    /// English words that every sentence has, and those that the room's README translates.
+    /// English words that every sentence has, and those that the glossary translates.
     private static let english: Set<String> = [
         "and", "are", "certificate", "cluster", "command", "error", "file", "for", "from", "has", "is", "leader",
         "must", "node", "not", "of", "option", "record", "that", "the", "this", "voter", "warning", "was", "which",

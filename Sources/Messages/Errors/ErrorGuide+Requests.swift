@@ -20,13 +20,16 @@ extension ErrorGuide {
         Entry(
             1003, "the frame is larger than the receiver takes",
             causes: ["A client sends more in one request than the node's greeting allows."],
-            remedies: ["Send fewer records or smaller values in one request."]),
+            remedies: ["Send fewer records or smaller values in one request."],
+            overHTTP: HTTPAdvice.smallerRequest),
         Entry(
             1004, "no version of the protocol is common to both sides",
             causes: ["Client and node are of releases that are far apart."],
             remedies: [
                 "Compare `kho version` with the nodes' versions in `kho cluster status`, and upgrade the older side."
-            ]),
+            ],
+            hint: "compare kho version with the nodes' versions in kho cluster status",
+            overHTTP: HTTPAdvice.serviceFault),
         Entry(
             1005, "the frame requires something that the receiver does not know",
             causes: ["The client is newer than the node and uses a feature that the node does not have."],
@@ -52,7 +55,9 @@ extension ErrorGuide {
             remedies: [
                 "See the nodes' versions with `kho cluster status`, and upgrade them.",
                 "After an upgrade of all nodes, run `kho cluster upgrade`.",
-            ]),
+            ],
+            hint: "compare kho version with the nodes' versions in kho cluster status",
+            overHTTP: HTTPAdvice.serviceFault),
         Entry(
             1011, "the connection took too long",
             causes: [
@@ -72,11 +77,17 @@ extension ErrorGuide {
                 "See which certificate is in use: `kho context show`.",
                 "Register the principal with `kho principal apply`, or let it in again with `kho principal activate`.",
                 "Find out why a token is refused: `kho token check`.",
-            ]),
+            ],
+            hint: """
+                kho context show for the certificate in use; an administrator registers its principal with kho \
+                principal apply
+                """,
+            overHTTP: HTTPAdvice.newToken),
         Entry(
             2002, "the principal handle is not one of this connection",
             causes: ["A gateway's program uses a handle after its connection or its token has ended."],
-            remedies: ["Let the program present the token again, a new one if the old one has ended."]),
+            remedies: ["Let the program present the token again, a new one if the old one has ended."],
+            overHTTP: HTTPAdvice.newToken),
         Entry(
             2003, "the caller has no right to do this",
             causes: [
@@ -87,7 +98,13 @@ extension ErrorGuide {
             remedies: [
                 "Ask an administrator for the reason: `kho access explain` names each field and the agreement that opens it.",
                 "Ask the owner of the dataset for an agreement.",
-            ]),
+            ],
+            hint: """
+                ask the owner of the dataset for an agreement; kho access explain shows an administrator the reason
+                """,
+            overHTTP: """
+                No agreement gives the system this right. GET /v1/datasets shows what it may do with each dataset.
+                """),
         Entry(
             2004, "there is no such record",
             causes: [
@@ -97,14 +114,23 @@ extension ErrorGuide {
             remedies: [
                 "List what you may see: `kho scan`, `kho dataset list`.",
                 "Ask an administrator for the reason: `kho access explain`.",
-            ]),
+            ],
+            overHTTP: """
+                There is no record with this key, no such dataset, or it is not shown to the caller. The answer is \
+                the same in each case.
+                """),
     ]
 
     static let requestErrors = [
         Entry(
             3001, "the record is not in the state that the condition asks for",
             causes: ["Somebody else changed, created or deleted the record meanwhile."],
-            remedies: ["Read the record again with `kho get`, decide again, and write with its new index."]),
+            remedies: ["Read the record again with `kho get`, decide again, and write with its new index."],
+            hint: "kho get to see the record as it is now",
+            overHTTP: """
+                The record was changed since it was read, or it exists already. Read it again, decide again, and \
+                send the new ETag in If-Match.
+                """),
         Entry(
             3002, "a value breaks a rule of the dataset's schema",
             causes: [
@@ -114,11 +140,19 @@ extension ErrorGuide {
             remedies: [
                 "Correct the field that the error names; `kho dataset show` lists the rules.",
                 "Import files with `kho import`, which names the lines that are wrong.",
-            ]),
+            ],
+            overHTTP: """
+                The answer names the field and the rule that its value breaks. GET /v1/datasets/{dataset} shows all \
+                fields.
+                """),
         Entry(
             3003, "the filter is not a valid condition",
             causes: ["The filter has a typing error.", "The filter names a field that you may not see."],
-            remedies: ["Correct the filter at the place that the error names, as in `kho scan --help`."]),
+            remedies: ["Correct the filter at the place that the error names, as in `kho scan --help`."],
+            overHTTP: """
+                The condition in “where” cannot be read from the byte on that “position” says, or names a field that \
+                there is not. An example: district = '220' AND status <> 'closed'.
+                """),
         Entry(
             3004, "the page token is not valid for this request",
             causes: ["The query changed between two pages.", "The rights changed between two pages."],
@@ -130,7 +164,8 @@ extension ErrorGuide {
         Entry(
             3006, "the request or its answer is too large",
             causes: ["A record has more than 1 MiB.", "One request writes or reads too many records."],
-            remedies: ["Divide the request, or name fewer fields."]),
+            remedies: ["Divide the request, or name fewer fields."],
+            overHTTP: HTTPAdvice.smallerRequest),
         Entry(
             3007, "the change is refused",
             causes: [
@@ -139,6 +174,11 @@ extension ErrorGuide {
             ],
             remedies: [
                 "Do what the error says, then repeat the command.", "See first what a file would change: `kho diff`.",
-            ]),
+            ],
+            overHTTP: """
+                The file can be read in two ways, or is no list of this dataset's records. “detail” of the answer \
+                says what stands where, “remedy” what settles it: send the file again with that as another part of \
+                the form.
+                """),
     ]
 }

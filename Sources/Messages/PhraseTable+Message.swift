@@ -1,0 +1,65 @@
+extension PhraseTable {
+    /// Nil if a part of the message has no translation.
+    func translation(of message: Message) -> String? {
+        // Without words of its own a template only joins its arguments.
+        guard message.literals.contains(where: \.hasLetters) else { return joined(message) }
+        return exactTranslation(of: message) ?? composedTranslation(of: message)
+    }
+
+    private func joined(_ message: Message) -> String? {
+        var isWhole = true
+        let text = message.filled { argument in
+            let part = translation(of: argument, isPhrase: false)
+            isWhole = isWhole && part != nil
+            return part ?? ""
+        }
+        return isWhole ? text : nil
+    }
+
+    /// By the entry that has the message's template.
+    private func exactTranslation(of message: Message) -> String? {
+        guard let pair = pair(withTemplate: message.literals) else { return nil }
+        var values = [[UInt8]](repeating: [], count: 10)
+        for (mark, argument) in zip(pair.marks, message.arguments) {
+            guard let text = translation(of: argument, isPhrase: mark.kind == .phrase) else { return nil }
+            values[mark.number] = Array(text.utf8)
+        }
+        return String(decoding: pair.filled(with: values), as: UTF8.self)
+    }
+
+    /// `isPhrase`: the entry says that a `String` in this place is a phrase of Kho's own.
+    private func translation(of argument: Message.Argument, isPhrase: Bool) -> String? {
+        switch argument {
+        case .value(let text): isPhrase ? translation(of: text) : text
+        case .relayed(let text): text.hasLetters ? translation(of: text) : text
+        case .message(let message): translation(of: message)
+        }
+    }
+
+    /// For a command line, or a template that is made of several entries. Patterns see a placeholder for each value,
+    /// so they cannot take it for English. A template whose `String`s are phrases only fits with them in place.
+    private func composedTranslation(of message: Message) -> String? {
+        var values: [String] = []
+        func masked(_ message: Message) -> String {
+            message.filled { argument in
+                switch argument {
+                case .value(let text) where text.hasLetters:
+                    values.append(text)
+                    return "\0\(values.count - 1)\0"
+                case .value(let text), .relayed(let text): return text.replacing("\0", with: "\\0")
+                case .message(let message): return masked(message)
+                }
+            }
+        }
+        guard let text = translation(of: masked(message)) else { return translation(of: message.description) }
+        return text.utf8.split(separator: 0, omittingEmptySubsequences: false).enumerated().map { place, part in
+            let part = String(Substring(part))
+            return place % 2 == 0 ? part : Int(part).map { values[$0] } ?? part
+        }.joined()
+    }
+}
+
+extension String {
+    /// Whether it has a letter of English.
+    var hasLetters: Bool { utf8.contains { ($0 | 0x20) >= 0x61 && ($0 | 0x20) <= 0x7A } }
+}

@@ -1,0 +1,13 @@
+import CTranslations
+
+/// The embedded `vi.po`, read at its first use.
+enum Vietnamese {
+    static let entries = POFile(UnsafeRawBufferPointer(start: kho_vietnamese_pointer(), count: kho_vietnamese_length))
+        .entries
+
+    /// Whole sentences, with values in them.
+    static let sentences = PhraseTable(entries.filter { $0.context.isEmpty })
+
+    /// Words that stand alone, as headings and states. A sentence never takes its parts from here.
+    static let words = PhraseTable(entries.filter { $0.context == "word" })
+}
