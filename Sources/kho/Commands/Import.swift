@@ -9,37 +9,44 @@ import KhoClient
 /// `kho import`
 struct ImportCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "import", abstract: "Write the records of a file into a dataset.",
+        commandName: "import", abstract: "Import records from a file into a dataset.",
         discussion: """
-            FILE is a workbook (.xlsx), CSV as Excel, databases or people write it, or JSON. Its header names the key and the fields, by name or title. \
-            What the file leaves open is refused with the option that settles it; nothing is written then. Fields that it does not name keep their values. \
-            --help-hidden shows all options, --context and others to reach the cluster among them.
+            The file is an Excel workbook (.xlsx), CSV or JSON. Its header row must name the key and the fields, by \
+            name or by title. New records are added and existing records are updated. Fields that are not in the \
+            file keep their values.
 
-            Exit status 0 if all records were written, 65 if the file was refused or some records were rejected; the others are written.
+            The notation of numbers and dates is detected. An ambiguous file is refused: nothing is written, and the \
+            message names the option to add. A record with an invalid value is rejected, and the other records are \
+            written.
+
+            The exit status is 0 if every record was written, and 65 if the file was refused or any record was \
+            rejected.
+
+            --help-hidden also lists the options for the file's format and for the connection, such as --context.
             """)
 
     @Argument(help: "Dataset code.")
     var dataset: String
-    @Option(name: .shortAndLong, help: ArgumentHelp("File to read, - for standard input.", valueName: "file"), completion: .file())
+    @Option(name: .shortAndLong, help: ArgumentHelp("File to import, or - for standard input.", valueName: "file"), completion: .file())
     var file: String
-    @Flag(help: "Show how the file is read and which records would be rejected; write nothing.")
+    @Flag(help: "Show the detected format and the records that would be rejected. Write nothing.")
     var dryRun = false
-    @Option(help: ArgumentHelp("CSV file for the rejected records: line, column, rule, message.", valueName: "file"), completion: .file())
+    @Option(help: ArgumentHelp("List the rejected records in this CSV file: line, column, rule, message.", valueName: "file"), completion: .file())
     var rejects: String?
-    @Flag(help: "Continue an interrupted import.")
+    @Flag(help: "Resume an interrupted import of this file.")
     var resume = false
-    @Flag(help: "Clear the fields that the file does not name.")
+    @Flag(help: "Set the fields that are not in the file to null.")
     var whole = false
-    @Flag(help: "Remove the records that the file does not have, after asking.")
+    @Flag(help: "Delete the records that are not in the file. Asks for confirmation.")
     var mirror = false
     @OptionGroup var reading: ReadingArguments
-    @Option(help: ArgumentHelp("File format (default: by what is in the file).", visibility: .hidden))
+    @Option(help: ArgumentHelp("File format, if it should not be detected from the content.", visibility: .hidden))
     var format: FileFormat?
-    @Option(help: ArgumentHelp("With --mirror and without a terminal: remove, if there are no more to remove than this.", valueName: "n", visibility: .hidden))
+    @Option(help: ArgumentHelp("With --mirror: skip the confirmation, but write nothing if more than n records would be deleted.", valueName: "n", visibility: .hidden))
     var removeAtMost: Int?
-    @Option(help: ArgumentHelp("Records per write.", valueName: "n", visibility: .hidden))
+    @Option(help: ArgumentHelp("Number of records in each batch.", valueName: "n", visibility: .hidden))
     var batch = ImportOptions().batchRecords
-    @Option(help: ArgumentHelp("Writes in progress at a time.", valueName: "n", visibility: .hidden))
+    @Option(help: ArgumentHelp("Number of batches in flight at a time.", valueName: "n", visibility: .hidden))
     var concurrency = ImportOptions().concurrency
     @OptionGroup(visibility: .hidden) var transfer: TransferOptions
     @OptionGroup var output: OutputOptions

@@ -7,45 +7,65 @@ import Imports
 struct ReadingArguments: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "How the letters are written, such as tcvn3 or windows-1258.", valueName: "name", visibility: .hidden))
+            "Character encoding of the file. UTF-8 and UTF-16 are detected.", valueName: "name", visibility: .hidden))
     var encoding: TextEncoding?
     @Option(
         help: ArgumentHelp(
-            "Sign before a fraction: point or comma. Like the next, COLUMN=… for one column.", valueName: "sign",
+            "Decimal separator: point or comma. COLUMN=comma sets it for one column.", valueName: "separator",
             visibility: .hidden))
     var decimal: [String] = []
-    @Option(help: ArgumentHelp("Order of dates: ymd, dmy or mdy.", valueName: "order", visibility: .hidden))
+    @Option(
+        help: ArgumentHelp(
+            "Order of year, month and day: ymd, dmy or mdy. COLUMN=dmy sets it for one column.", valueName: "order",
+            visibility: .hidden))
     var dates: [String] = []
     @Option(
         help: ArgumentHelp(
-            "Names of the columns in their order, for a file without a header.", valueName: "names", visibility: .hidden
+            "Comma-separated column names, for a file without a header row. An empty name skips a column.",
+            valueName: "names", visibility: .hidden
         ))
     var columns: String?
-    @Option(help: ArgumentHelp("Column to leave out.", valueName: "name", visibility: .hidden))
+    @Option(help: ArgumentHelp("Column to skip; may be repeated.", valueName: "name", visibility: .hidden))
     var ignore: [String] = []
-    @Option(help: ArgumentHelp("Sheet of the workbook.", valueName: "name", visibility: .hidden))
+    @Option(
+        help: ArgumentHelp(
+            "Sheet to import, if several sheets of the workbook have records.", valueName: "name", visibility: .hidden))
     var sheet: String?
-    @Option(help: ArgumentHelp("Line of the header.", valueName: "line", visibility: .hidden))
+    @Option(help: ArgumentHelp("Line number of the header row, from 1.", valueName: "line", visibility: .hidden))
     var header: String?
-    @Option(help: ArgumentHelp("Sign between the cells: , ; | or tab.", valueName: "sign", visibility: .hidden))
+    @Option(
+        help: ArgumentHelp(
+            "Column separator of a CSV file: comma, semicolon, bar or tab.", valueName: "separator", visibility: .hidden
+        ))
     var separator: String?
     @Option(
-        help: ArgumentHelp("Sign between the elements of a list: | , or ;.", valueName: "sign", visibility: .hidden))
+        help: ArgumentHelp(
+            "Separator of list elements: bar, comma or semicolon. COLUMN=comma sets it for one column.",
+            valueName: "separator", visibility: .hidden))
     var lists: [String] = []
     @Option(
         help: ArgumentHelp(
-            "Fill codes up by zeros in front to so many digits, such as xa=5.", valueName: "digits", visibility: .hidden
+            "Pad codes with leading zeros to this many digits. COLUMN=5 sets it for one column.", valueName: "digits",
+            visibility: .hidden
         ))
     var digits: [String] = []
-    @Option(help: ArgumentHelp("Offset of times that have none.", valueName: "+hh:mm", visibility: .hidden))
+    @Option(
+        help: ArgumentHelp(
+            "UTC offset of times that are written without one (default: +07:00).", valueName: "+hh:mm",
+            visibility: .hidden))
     var zone: String?
     @Option(
         name: .customLong("null"),
-        help: ArgumentHelp("Word that stands for no value.", valueName: "word", visibility: .hidden))
+        help: ArgumentHelp("Additional text to read as null; may be repeated.", valueName: "word", visibility: .hidden))
     var nulls: [String] = []
-    @Flag(help: ArgumentHelp("Read the file as kho export writes it, and assume nothing.", visibility: .hidden))
+    @Flag(
+        help: ArgumentHelp(
+            "Turn detection off. The file must be in the form that kho export writes.", visibility: .hidden))
     var exact = false
-    @Flag(help: ArgumentHelp("With --exact: convert text to Unicode NFC instead of rejecting it.", visibility: .hidden))
+    @Flag(
+        help: ArgumentHelp(
+            "With --exact: convert text to Unicode NFC. Otherwise text that is not in NFC is rejected.",
+            visibility: .hidden))
     var normalise = false
 
     mutating func validate() throws {

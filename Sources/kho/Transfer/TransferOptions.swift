@@ -7,7 +7,7 @@ import KhoClient
 struct TransferOptions: ParsableArguments {
     @OptionGroup var reach: ReachOptions
     @OptionGroup var context: ContextOptions
-    @Option(help: ArgumentHelp("Time limit without progress, such as 10s or 2m.", valueName: "time"))
+    @Option(help: ArgumentHelp("Abort after this time without progress, such as 10s or 2m.", valueName: "time"))
     var timeout = TimeSpan(milliseconds: 60_000)
 
     func client() async throws(CommandError) -> KhoClient {
