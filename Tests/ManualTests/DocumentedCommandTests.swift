@@ -9,10 +9,11 @@ import Testing
 
     init() throws { manual = try Manual.shared.get() }
 
-    /// The commands that `ProcedureTests` does not run, each once with the first place where it stands.
+    /// The commands that `ProcedureTests` and `ExampleTests` do not run, each once with the first place where it is.
     private var commands: [(place: String, text: String)] {
         var seen: Set<[UInt8]> = []
-        return manual.pages.filter { !ProcedureTests.pages.contains($0.path) }.flatMap { page in
+        let others = ProcedureTests.pages + ExampleTests.pages
+        return manual.pages.filter { !others.contains($0.path) }.flatMap { page in
             page.commands.filter { seen.insert(Array($0.bare.utf8)).inserted }
                 .map { ("\(page.path):\($0.lines.lowerBound)", $0.bare) }
         }

@@ -1,0 +1,29 @@
+import Core
+import Foundation
+import Harness
+import Testing
+
+/// docs/catalogue.md describes every member that the readers of catalogue files allow.
+@Suite struct CatalogueMemberTests {
+    /// The files of Sources/Catalogue with such readers, and the headings under which the page has their members.
+    private static let readers = [
+        ("CatalogueChange.swift", ["Agency", "Principal"]), ("Catalogue+Datasets.swift", ["Dataset", "Field"]),
+        ("Catalogue+About.swift", ["About"]), ("Catalogue+Agreements.swift", ["Agreement"]),
+    ]
+
+    @Test(arguments: readers)
+    func thePageHasEveryMember(_ file: String, _ headings: [String]) throws {
+        let root = try Manual.shared.get().root.path
+        // The lists that are given to `DocumentReader` as `allowed`.
+        let lists = try Files.text("\(root)/Sources/Catalogue/\(file)")
+            .matches(of: /(?:allowed:|[mM]embers [=+]) \[([^\]]*)\]/)
+        let allowed = Set(lists.flatMap { $0.1.matches(of: /"(\w+)"/).map(\.1) })
+        #expect(allowed.count > 5, "the lists of members are not found in \(file)")
+
+        let sections = try Files.text("\(root)/docs/catalogue.md").split(separator: "\n### ")
+            .filter { section in headings.contains { section.hasPrefix($0 + "\n") } }
+        let firstCells = sections.flatMap { $0.matches(of: /\n\| ([^|]*)/).map(\.1) }
+        let described = firstCells.flatMap { $0.matches(of: /`(\w+)`/).map(\.1) }
+        #expect(allowed.subtracting(described).isEmpty)
+    }
+}
