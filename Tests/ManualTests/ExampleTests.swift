@@ -12,7 +12,7 @@ import Testing
     static let pages = ["docs/catalogue.md", "docs/clients.md"]
 
     /// The blocks of other pages that start `kho-http` and make a token for it, each by a text that it contains.
-    private static let serviceBlocks = ["cat > bus.yaml", "> cong-bo.jwt", "cat > http.toml"]
+    private static let serviceBlocks = ["-keyout bus.key", "cat > bus.yaml", "> cong-bo.jwt", "cat > http.toml"]
 
     private let manual: Manual
 
@@ -78,10 +78,11 @@ import Testing
     private func preparation() throws -> String {
         let cluster = try #require(manual.page("Cluster/README.md")).blocks.filter { $0.language == "sh" }
         let last = try #require(cluster.firstIndex { $0.lines.contains { $0.hasPrefix("kho import") } })
-        let procedures = ProcedureTests.pages.compactMap(manual.page).flatMap(\.blocks)
-        let service = try Self.serviceBlocks.map { text in
-            try #require(procedures.first { $0.lines.contains { $0.contains(text) } }, "no block has \(text)")
+        let procedures = ProcedureTests.pages.compactMap(manual.page).flatMap(\.blocks).filter { $0.language == "sh" }
+        let places = try Self.serviceBlocks.map { text in
+            try #require(procedures.firstIndex { $0.lines.contains { $0.contains(text) } }, "no block has \(text)")
         }
+        let service = Set(places).sorted().map { procedures[$0] }
         let lines = (cluster[...last] + service).flatMap(\.lines).filter { !$0.hasPrefix("swift build") }
         return (["checkout=$PWD", "export LC_ALL=C.UTF-8"] + lines).joined(separator: "\n") + "\n"
     }
