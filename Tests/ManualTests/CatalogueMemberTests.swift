@@ -16,7 +16,7 @@ import Testing
         let root = try Manual.shared.get().root.path
         // The lists that are given to `DocumentReader` as `allowed`.
         let lists = try Files.text("\(root)/Sources/Catalogue/\(file)")
-            .matches(of: /(?:allowed:|[mM]embers [=+]) \[([^\]]*)\]/)
+            .matches(of: /(?:allowed:|[mM]embers [=+]) \[\s*("[^\]]*)\]/)
         let allowed = Set(lists.flatMap { $0.1.matches(of: /"(\w+)"/).map(\.1) })
         #expect(allowed.count > 5, "the lists of members are not found in \(file)")
 

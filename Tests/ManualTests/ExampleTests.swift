@@ -78,11 +78,12 @@ import Testing
     private func preparation() throws -> String {
         let cluster = try #require(manual.page("Cluster/README.md")).blocks.filter { $0.language == "sh" }
         let last = try #require(cluster.firstIndex { $0.lines.contains { $0.hasPrefix("kho import") } })
-        let procedures = ProcedureTests.pages.compactMap(manual.page).flatMap(\.blocks).filter { $0.language == "sh" }
-        let places = try Self.serviceBlocks.map { text in
-            try #require(procedures.firstIndex { $0.lines.contains { $0.contains(text) } }, "no block has \(text)")
+        let blocks = manual.pages.flatMap(\.blocks).filter { $0.language == "sh" }
+        var service: [MarkdownPage.Block] = []
+        for text in Self.serviceBlocks {
+            let block = try #require(blocks.first { $0.lines.contains { $0.contains(text) } }, "no block has \(text)")
+            if block.lines != service.last?.lines { service.append(block) }
         }
-        let service = Set(places).sorted().map { procedures[$0] }
         let lines = (cluster[...last] + service).flatMap(\.lines).filter { !$0.hasPrefix("swift build") }
         return (["checkout=$PWD", "export LC_ALL=C.UTF-8"] + lines).joined(separator: "\n") + "\n"
     }
