@@ -215,11 +215,12 @@ enum Mounting {
     // MARK: Commands
 
     /// Starts `kho`, which goes on beside the test.
-    func begin(_ arguments: [String], as identity: String, name: String) throws -> RunningCommand {
+    func begin(_ arguments: [String], as identity: String, name: String, language: String = "en") throws -> RunningCommand {
         let out = "\(folder)/\(name).out", err = "\(folder)/\(name).err"
         FileAccess.removeTree(out)
         FileAccess.removeTree(err)
-        let environment = cluster.environment(as: identity).merging(untranslated.environment) { $1 }
+        var environment = cluster.environment(as: identity).merging(untranslated.environment) { $1 }
+        environment["KHO_LANG"] = language
         let process = try ChildProcess(cluster.kho, arguments, environment: environment, output: out, errors: err)
         return RunningCommand(process: process, out: out, err: err, untranslated: untranslated)
     }
