@@ -50,7 +50,7 @@ groups:
             {{- range query "kho_member_follows == 0" | sortByLabel "member" }} {{ .Labels.member }}{{ end }}
             {{- else if eq $alarm "NO_SPARE" }}the next failure of a storage node stops all writing
             {{- else if eq $alarm "CERTIFICATE" }}its certificate or authority ends soon, or its new files do not fit
-            {{- else }}see "Watch the cluster" in docs/operation.md{{ end }}
+            {{- else }}see "Alarms" in docs/operation.md{{ end }}
           command: kho cluster health
 
       # The newest backup of any node, remembered over restarts. Also where there was none while Prometheus has watched.

@@ -3,46 +3,70 @@ import Foundation
 import Harness
 import Testing
 
-/// What an administrator pastes from the manual is run as it stands there, on a cluster of real nodes.
+/// What an administrator pastes from the manual is run as it stands there, on clusters of real nodes.
 @Suite struct ProcedureTests {
-    /// The pages, in the order in which they are read. Each goes on with the cluster of the one before.
-    static let pages = ["Cluster/README.md", "docs/operation.md", "docs/files.md", "docs/http.md"]
+    /// The page that forms the cluster.
+    private static let tutorial = "Cluster/README.md"
 
-    /// The first page ends its nodes, and the second begins with them.
+    /// Each row continues the tutorial on a cluster of its own, page after page.
+    private static let sequels = [
+        ["docs/operation.md"], ["docs/backup.md"], ["docs/files.md", "docs/bus.md", "docs/http.md"],
+    ]
+
+    /// The pages whose commands are run here.
+    static let pages = [tutorial] + sequels.joined()
+
+    /// The tutorial stops its nodes, and the other pages need them.
     private static let startsNodes = """
         for n in n1 n2 n3 q1; do systemctl -H $n start khod; done
         until kho cluster health >/dev/null 2>&1; do sleep 0.1; done
 
         """
 
+    /// The sessions run side by side, because they spend most of their time waiting for nodes.
     @Test(.enabled(if: Namespaces.arePossible, "no namespaces for this user"), .timeLimit(.minutes(10)))
     func everyCommandOfTheAdministratorsPagesWorks() throws {
         let manual = try Manual.shared.get()
         let scratch = try TemporaryFolder(prefix: "kho-manual")
         defer { scratch.remove() }
+        var sessions: [(process: ChildProcess, output: String)] = []
+        defer { for session in sessions { session.process.destroy() } }
+        for (number, sequel) in Self.sequels.enumerated() {
+            let folder = "\(scratch.path)/\(number)"
+            try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
+            let scripts = try Self.writeScripts(of: [Self.tutorial] + sequel, in: manual, to: folder)
+            let root = manual.root.path, output = folder + "/output"
+            let words = [root + "/Tests/ManualTests/session", root, try BuiltPrograms.folder, folder] + scripts
+            sessions.append((try ChildProcess(Namespaces.script, words, output: output, errors: output), output))
+        }
+        let began = MonotonicTime.now()
+        for (sequel, session) in zip(Self.sequels, sessions) {
+            let left = max(0, 400_000 - MonotonicTime.now().milliseconds(since: began))
+            let status = session.process.wait(atMostMilliseconds: UInt64(left))
+            let said = try Files.text(session.output).suffix(4_000)
+            #expect(status == 0, "\(sequel)\(status == nil ? " timed out" : ""):\n\(said)")
+        }
+    }
+
+    /// Writes what `session` reads: a script for each page, and the list of the commands that must fail.
+    ///
+    /// - Returns: The paths of the scripts, in the order in which they run.
+    private static func writeScripts(of paths: [String], in manual: Manual, to folder: String) throws -> [String] {
         var scripts: [String] = []
         var promises = ""
-        for path in Self.pages {
+        for path in paths {
             let page = try #require(manual.page(path))
-            let script = scratch.path + "/" + path.replacing("/", with: "-")
-            if scripts.count == 1 {
-                scripts.append(scratch.path + "/nodes")
-                try Files.write(Self.startsNodes, to: scripts.last ?? "")
-            }
+            let script = folder + "/" + path.replacing("/", with: "-")
             scripts.append(script)
-            try Files.write(Self.script(of: page), to: script)
+            try Files.write(Self.script(of: page) + (path == tutorial ? startsNodes : ""), to: script)
             for command in page.commands {
                 guard let number = command.promisedError else { continue }
                 promises += "\(script) \(command.lines.lowerBound) \(command.lines.upperBound) \(number)\n"
             }
         }
-        try Files.write(promises, to: scratch.path + "/promises")
-        try Files.write("", to: scratch.path + "/kept")
-
-        let session = manual.root.path + "/Tests/ManualTests/session"
-        let words = [session, manual.root.path, try BuiltPrograms.folder, scratch.path] + scripts
-        let result = try ChildProcess.run(Namespaces.script, words, timeoutMilliseconds: 400_000)
-        #expect(result.status == 0, "\(result.output.suffix(4_000))\n\(result.errors.suffix(2_000))")
+        try Files.write(promises, to: folder + "/promises")
+        try Files.write("", to: folder + "/kept")
+        return scripts
     }
 
     /// The page's commands on their own lines, and nothing else. What builds Kho is left out: it is built.
