@@ -8,9 +8,10 @@ import Testing
     /// The page that forms the cluster.
     private static let tutorial = "Cluster/README.md"
 
-    /// Each row continues the tutorial on a cluster of its own, page after page.
+    /// Each row continues the tutorial on a cluster of its own, page after page. The rows take about equally long.
     private static let sequels = [
-        ["docs/operation.md"], ["docs/backup.md"], ["docs/files.md", "docs/bus.md", "docs/http.md"],
+        ["docs/operation.md"],
+        ["docs/files.md", "docs/bus.md", "docs/http.md", "docs/backup.md"],
     ]
 
     /// The pages whose commands are run here.
@@ -23,7 +24,7 @@ import Testing
 
         """
 
-    /// The sessions run side by side, because they spend most of their time waiting for nodes.
+    /// The sessions run side by side, because they spend much of their time waiting for nodes.
     @Test(.enabled(if: Namespaces.arePossible, "no namespaces for this user"), .timeLimit(.minutes(10)))
     func everyCommandOfTheAdministratorsPagesWorks() throws {
         let manual = try Manual.shared.get()
