@@ -1,4 +1,6 @@
 # Starts everything that `compare` measures in a folder of its own, which is removed at the end.
+# shellcheck shell=bash
+: "${here:?}" "${records:?}" "${only:?}"
 work=$(mktemp -d /tmp/kho-http-compare.XXXXXX)
 chmod 711 "$work"
 ulimit -n 4096
@@ -42,7 +44,7 @@ if ! dpkg -s "${packages[@]}" >/dev/null 2>&1; then
         apt-get install -q -y --no-install-recommends "${packages[@]}" >&2
 fi
 if [ -z "$programs" ]; then
-    cd "$here/../.."
+    cd "$here/../.." || exit
     Cluster/install-packages >&2
     for product in kho khod kho-http; do
         swift build -c release --static-swift-stdlib --scratch-path .build-release --product "$product" >&2
@@ -50,7 +52,7 @@ if [ -z "$programs" ]; then
     programs=$PWD/.build-release/release
 fi
 export PATH="$programs:$PATH"
-cd "$work"
+cd "$work" || exit
 
 say "$records records, and 64 systems with a token each"
 awk -v "count=$records" -f "$here/records.awk" >records.csv
@@ -95,11 +97,11 @@ wait_until kho init --nodes $nodes --query 127.0.0.1:7532 "${admin[@]}"
     cat "$here/catalogue.yaml"
     sed 's/^/      /' bus.pub
     for n in {1..64}; do
-        printf -- '---\n{kind: principal, agency: districts, code: s%d, ' $n
-        printf 'attributes: {district: "%02d"}, identities: {lgsp: s%d}}\n' $n $n
+        printf -- '---\n{kind: principal, agency: districts, code: s%d, ' "$n"
+        printf 'attributes: {district: "%02d"}, identities: {lgsp: s%d}}\n' "$n" "$n"
     done
     for n in {1..40}; do
-        printf -- '---\n{kind: data, code: open-%d, name: Dữ liệu mở %d, owner: province, class: open, ' $n $n
+        printf -- '---\n{kind: data, code: open-%d, name: Dữ liệu mở %d, owner: province, class: open, ' "$n" "$n"
         printf 'fields: [{name: name, kind: string, sensitivity: public}]}\n'
     done
 } >catalogue.yaml

@@ -1,5 +1,6 @@
 # Machines for `test`, which sources this: containers of systemd-nspawn, each a folder of $machines that its own systemd runs.
 # They share the test's network, in which each node has a loopback address.
+# shellcheck shell=bash disable=SC2154 # `test` sets $scratch and $machines after it has sourced this
 
 # The process of systemd-nspawn for each machine that runs.
 declare -A supervisor=()

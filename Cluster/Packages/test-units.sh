@@ -1,4 +1,6 @@
 # A part of `test`, which sources it: what each unit promises holds inside its sandbox.
+# shellcheck shell=bash
+: "${here:?}" "${scratch:?}" "${base:?}" "${machines:?}" "${kho:?}" "${nodes[*]:?}" "${address[*]:?}"
 
 say "the watchdog ends a node that hangs, and no other"
 hung=$(main_process n3) others=$(processes n1 n2 q1 q2)

@@ -1,5 +1,8 @@
 # The last part of `test`, which sources it: a cluster of the last release, installed by hand as its manual says, goes to
 # the packages and back while clients write and read. Neither way may lose anything, nor fail a command.
+# shellcheck shell=bash
+: "${scratch:?}" "${old:?}" "${kho:?}" "${nodes[*]:?}"
+
 say "a cluster of the last release"
 machines=$scratch/older
 certificates "$scratch/old"

@@ -1,5 +1,7 @@
 # What `make` and `replay` have in common: nodes on the ports of this process's own network namespace, and commands whose
 # answers are kept. Sourced with $scratch set; nodes and commands run in the current folder.
+# shellcheck shell=bash
+: "${scratch:?}"
 export KHO_CONTEXT_FILE=contexts.toml NO_COLOR=1 LC_ALL=C.UTF-8
 declare -A nodes=()
 
@@ -39,9 +41,9 @@ until_done() {
 # run COMMANDS FOLDER [END]: every command up to the line END. Each leaves FILE, FILE.errors and FILE.status in the folder.
 # Those between empty lines run at the same time.
 run() {
-    local status comparison file command
+    local status file command
     mkdir "$2"
-    while read -r status comparison file command; do
+    while read -r status _ file command; do
         case $status in
         "${3:-end}") break ;;
         '') wait_for_commands 0 ;;

@@ -7,8 +7,8 @@
         print(record["name"], record["owner"] is kho.WITHHELD)
 
 One file that needs Python 3.11 and its standard library. Calls block; any number of threads share one client, whose
-requests travel over one connection. A read is repeated at another node when its own fails. A write is repeated under the
-same number, so that the cluster applies it once.
+requests travel over one connection. A read is repeated at another node when its own fails. A write is repeated under
+the same number, so that the cluster applies it once.
 """
 
 from __future__ import annotations
@@ -58,11 +58,12 @@ __all__ = [
     "WITHHELD",
 ]
 
-# --- Values ------------------------------------------------------------------------------------------------------------
+# --- Values -----------------------------------------------------------------------------------------------------------
 
 
 class Hidden(enum.Enum):
-    """Stands in the place of a value that the caller is not shown. It says neither that there is a value nor that there is none."""
+    """Stands in the place of a value that the caller is not shown. It says neither that there is a value nor that there
+    is none."""
 
     WITHHELD = "withheld"
     MASKED = "masked"
@@ -190,7 +191,7 @@ class Delete:
     condition: Condition = None
 
 
-# --- Errors ------------------------------------------------------------------------------------------------------------
+# --- Errors -----------------------------------------------------------------------------------------------------------
 
 
 class KhoError(Exception):
@@ -325,7 +326,7 @@ class _TimedOut(Exception):
         self.sent = sent
 
 
-# --- The checksum ------------------------------------------------------------------------------------------------------
+# --- The checksum -----------------------------------------------------------------------------------------------------
 
 
 def _byte_table() -> list[int]:
@@ -361,8 +362,9 @@ def _folded(data: bytes, register: int) -> tuple[int, bytes]:
     """A register and `_LANE` bytes that have the checksum of all of the data, ten times as fast as byte by byte.
 
     A CRC is linear. So each 32-bit word of a block can be replaced by one that does the same `_LANE` bytes later, and
-    added to the word there. The map is a table for each pair of bytes, in and out; `translate` and whole numbers of `_LANE`
-    bytes do it for all words of a block at once. Bytes are kept by their place in the word: first, second, third, fourth.
+    added to the word there. The map is a table for each pair of bytes, in and out; `translate` and whole numbers of
+    `_LANE` bytes do it for all words of a block at once. Bytes are kept by their place in the word: first, second,
+    third, fourth.
     """
     quarter = _LANE // 4
     head = len(data) % _LANE
@@ -401,7 +403,7 @@ def _fold_maps() -> list[tuple[bytes, ...]]:
     return maps
 
 
-# --- Frames ------------------------------------------------------------------------------------------------------------
+# --- Frames -----------------------------------------------------------------------------------------------------------
 
 _HELLO, _BIND, _PING, _CANCEL, _OPEN_SESSION, _DESCRIBE = 0x01, 0x02, 0x03, 0x04, 0x05, 0x06
 _GET, _MULTIGET, _SCAN, _SCAN_CREDIT, _COUNT = 0x10, 0x11, 0x12, 0x13, 0x14
@@ -529,7 +531,7 @@ class _State:
         return _Violation(number)
 
 
-# --- Bodies of requests: all but the handle, which belongs to a connection ------------------------------------------------
+# --- Bodies of requests: all but the handle, which belongs to a connection --------------------------------------------
 
 
 def _utf8(text: str, most: int, what: str) -> bytes:
@@ -623,7 +625,7 @@ def _operation(
     return struct.pack(">BI", kind, dataset) + _key(key) + when + len(parts).to_bytes(2, "big") + b"".join(parts)
 
 
-# --- Bodies of answers -------------------------------------------------------------------------------------------------
+# --- Bodies of answers ------------------------------------------------------------------------------------------------
 
 
 class _Body:
@@ -841,7 +843,7 @@ def _error(data: bytes) -> KhoError:
     return error
 
 
-# --- Records -----------------------------------------------------------------------------------------------------------
+# --- Records ----------------------------------------------------------------------------------------------------------
 
 _EPOCH: Final = datetime.datetime(1970, 1, 1, tzinfo=datetime.UTC)
 _DAYS: Final = datetime.date(1970, 1, 1).toordinal()
@@ -925,7 +927,8 @@ def _record(
 
 
 def _content(value: Value, kind: str, scale: int) -> tuple[int, bytes | None]:
-    """A value for a field of this kind, as kind and content. A value of another kind goes as what it is: the node judges."""
+    """A value for a field of this kind, as kind and content. A value of another kind goes as what it is: the node
+    judges."""
     if value is None:
         return 0, None
     if isinstance(value, bool):
@@ -982,7 +985,7 @@ def _unscaled(value: decimal.Decimal, scale: int) -> tuple[int, int]:
     return places, int(value.scaleb(places, _EXACT))
 
 
-# --- A connection ------------------------------------------------------------------------------------------------------
+# --- A connection -----------------------------------------------------------------------------------------------------
 
 
 class _Request:
@@ -1001,8 +1004,8 @@ class _Request:
 
 
 class _Connection:
-    """A greeted connection that threads share. There is no thread of its own: of those that wait for an answer, one reads for
-    all, and hands that over when it has its own."""
+    """A greeted connection that threads share. There is no thread of its own: of those that wait for an answer, one
+    reads for all, and hands that over when it has its own."""
 
     def __init__(self, address: str, tls: ssl.SSLContext, settings: _Settings, until: float) -> None:
         host, port = _address(address)
@@ -1038,7 +1041,8 @@ class _Connection:
             raise
 
     def __del__(self) -> None:
-        # Not earlier: another thread may be using the socket. Nor is the connection shut down: after a fork it is the parent's.
+        # Not earlier: another thread may be using the socket. Nor is the connection shut down: after a fork it is the
+        # parent's.
         if hasattr(self, "_socket"):
             self._socket.close()
 
@@ -1086,7 +1090,8 @@ class _Connection:
 
     @property
     def usable(self) -> bool:
-        """It takes requests, as far as is known. Looks whether the node has said otherwise while nobody was listening."""
+        """It takes requests, as far as is known. Looks whether the node has said otherwise while nobody was
+        listening."""
         with self._lock:
             if not self._requests and not self._is_read and self._end is None and time.monotonic() - self._heard > 0.5:
                 self._read_locked(0)
@@ -1348,7 +1353,7 @@ def _throttled() -> KhoError:
     return error
 
 
-# --- The client --------------------------------------------------------------------------------------------------------
+# --- The client -------------------------------------------------------------------------------------------------------
 
 
 @dataclass(frozen=True, slots=True)
@@ -1370,7 +1375,8 @@ class _Attempt:
         self._pause = 0.01
 
     def wait(self, error: KhoError, at_least: float = 0) -> None:
-        """Waits before the next attempt, longer each time, with chance in it; raises what the call ends with if the deadline would pass."""
+        """Waits before the next attempt, longer each time, with chance in it; raises what the call ends with if the
+        deadline would pass."""
         pause = max(at_least, self._pause * random.uniform(0.5, 1))
         self._pause = min(self._pause * 2, 1)
         if time.monotonic() + pause >= self.until:
@@ -1465,9 +1471,9 @@ class _Known:
 class Caller:
     """Reads and writes for one system: `Client` for that of its certificate, `Client.as_` for others.
 
-    Every call takes `deadline`, the seconds that it may last, retries included; of a scan or a count, each step. `fields` are
-    names; without them a record has every field that the caller sees. `max_age` allows an answer from a node's own copy, so
-    many seconds old at most; it has an effect for open datasets.
+    Every call takes `deadline`, the seconds that it may last, retries included; of a scan or a count, each step.
+    `fields` are names; without them a record has every field that the caller sees. `max_age` allows an answer from a
+    node's own copy, so many seconds old at most; it has an effect for open datasets.
     """
 
     def __init__(self, cluster: _Cluster, token: bytes, context: tuple[bytes, bytes, bytes] = (b"", b"", b"")) -> None:
@@ -1570,8 +1576,8 @@ class Caller:
         max_age: float | None = None,
         deadline: float | None = None,
     ) -> int:
-        """How many records there are for the caller: whose key begins with `prefix`, is at least `start` and below `stop`, and for
-        which `where` is true, a condition as in SQL: `"district = '220' AND capital > 0"`."""
+        """How many records there are for the caller: whose key begins with `prefix`, is at least `start` and below
+        `stop`, and for which `where` is true, a condition as in SQL: `"district = '220' AND capital > 0"`."""
         attempt = self._attempt(deadline)
         selection = _selection(prefix, start, stop, where)
         number = self._known(dataset, attempt).dataset.number
@@ -1606,7 +1612,8 @@ class Caller:
         max_age: float | None = None,
         deadline: float | None = None,
     ) -> Iterator[Record]:
-        """The records that `count` counts, in the order of their keys, as they are asked for. Goes on at another node when its own fails."""
+        """The records that `count` counts, in the order of their keys, as they are asked for. Goes on at another node
+        when its own fails."""
         if limit is not None and not 0 <= limit < 1 << 32:
             raise Invalid("a limit is a number from 0 to 4294967295")
         selection = functools.partial(_selection, prefix, start, stop, where)
@@ -1690,8 +1697,8 @@ class Caller:
         condition: Condition = None,
         deadline: float | None = None,
     ) -> int:
-        """Writes the whole record; a field that is not given has no value then. Returns the index of the change, the record's `index`
-        from now on. `condition`: "absent", "present", or the index that its last change must have."""
+        """Writes the whole record; a field that is not given has no value then. Returns the index of the change, the
+        record's `index` from now on. `condition`: "absent", "present", or the index that its last change must have."""
         return self._write(_PUT, [Put(dataset, key, fields, condition)], deadline)
 
     def update(
@@ -1874,7 +1881,8 @@ class Caller:
         return [known.fields[name].number for name in wanted], dict.fromkeys(wanted), known
 
     def _settled(self, known: _Known, info: _Info, max_age: float | None, attempt: _Attempt) -> _Known | None:
-        """The dataset as it was when the answer was made; None if it has changed since, and the answer must be asked for again."""
+        """The dataset as it was when the answer was made; None if it has changed since, and the answer must be asked
+        for again."""
         if info.policy == known.policy or info.policy < known.policy and max_age is not None:
             return known
         now = self._describe(known.dataset.code, attempt)
@@ -1895,7 +1903,8 @@ def _decoded(decode: Any, *arguments: Any) -> Any:
 
 
 class _Cluster:
-    """The way to a cluster that all callers of a client share: one connection, kept and made anew, and the sessions of writes."""
+    """The way to a cluster that all callers of a client share: one connection, kept and made anew, and the sessions of
+    writes."""
 
     def __init__(self, nodes: list[str], tls: ssl.SSLContext, settings: _Settings) -> None:
         self.settings = settings
@@ -2010,12 +2019,13 @@ _clusters: weakref.WeakSet[_Cluster] = weakref.WeakSet()
 class Client(Caller):
     """A client of a cluster, which speaks for the system that its certificate names.
 
-    `nodes` are addresses of query nodes, `host:port`; one is enough, since it names the others. `certificate`, `key` and
-    `authority` are paths of PEM files. Connects with the first call. Made once and shared by all threads; after a fork the child
-    has connections and sessions of its own.
+    `nodes` are addresses of query nodes, `host:port`; one is enough, since it names the others. `certificate`, `key`
+    and `authority` are paths of PEM files. Connects with the first call. Made once and shared by all threads; after a
+    fork the child has connections and sessions of its own.
 
-    `deadline`: seconds that a call may last, retries included. `connect_timeout`: seconds for connecting to one node. `silence`: a
-    node that owes an answer and says nothing for so many seconds is asked for a sign of life, and left after as many more.
+    `deadline`: seconds that a call may last, retries included. `connect_timeout`: seconds for connecting to one node.
+    `silence`: a node that owes an answer and says nothing for so many seconds is asked for a sign of life, and left
+    after as many more.
     """
 
     def __init__(
@@ -2097,13 +2107,15 @@ def _context(
         if error.reason == "KEY_VALUES_MISMATCH":
             raise Invalid(f"{os.fspath(key)}: not the key of the certificate {os.fspath(certificate)}") from None
         raise Invalid(
-            f"{os.fspath(certificate)}, {os.fspath(key)}: no certificate and its key in the form PEM, without a password"
+            f"{os.fspath(certificate)}, {os.fspath(key)}: "
+            "no certificate and its key in the form PEM, without a password"
         ) from None
     return context
 
 
 def _after_fork() -> None:
-    # Sessions above all: two processes that number writes of one session would get each other's answers, and write nothing.
+    # Sessions above all: two processes that number writes of one session would get each other's answers, and write
+    # nothing.
     for cluster in list(_clusters):
         cluster.forget()
 

@@ -15,7 +15,8 @@ VECTORS = pathlib.Path(__file__).resolve().parents[3] / "Tests" / "Vectors"
 OPCODES = {
     name.removeprefix("_"): getattr(kho, name)
     for name in (
-        "_HELLO _BIND _PING _CANCEL _OPEN_SESSION _DESCRIBE _GET _MULTIGET _SCAN _SCAN_CREDIT _COUNT _PUT _UPDATE _DELETE _BATCH "
+        "_HELLO _BIND _PING _CANCEL _OPEN_SESSION _DESCRIBE _GET _MULTIGET _SCAN _SCAN_CREDIT _COUNT "
+        "_PUT _UPDATE _DELETE _BATCH "
         "_WELCOME _BOUND _PONG _SESSION _DESCRIPTION _RECORD _RECORDS _SCAN_BATCH _COUNTED _WRITTEN _GOAWAY _ERROR"
     ).split()
 }
@@ -78,7 +79,8 @@ def value_of(said):
 
 def operation(said):
     fields = [
-        (each["id"], *kho._content(value_of(each), each.get("kind", ""), each.get("scale", 0))) for each in said.get("fields", [])
+        (each["id"], *kho._content(value_of(each), each.get("kind", ""), each.get("scale", 0)))
+        for each in said.get("fields", [])
     ]
     kind = {"put": 1, "update": 2, "delete": 3}[said["kind"]]
     return kho._operation(kind, said["dataset"], said["key"], said.get("condition"), fields)
@@ -105,8 +107,12 @@ REQUESTS = {
     "OPEN_SESSION": lambda v: v["handle"].to_bytes(4, "big"),
     "DESCRIBE": lambda v: preamble(v) + u16(v["code"].encode()) + v["after"].to_bytes(4, "big"),
     "GET": lambda v: preamble(v) + kho._key(v["key"]),
-    "MULTIGET": lambda v: preamble(v) + len(v["keys"]).to_bytes(2, "big") + b"".join(u16(k.encode()) for k in v["keys"]),
-    "SCAN": lambda v: preamble(v) + selection(v) + struct.pack(">IHH", v["limit"], v["batchRecords"], v["credit"]) + token(v),
+    "MULTIGET": lambda v: (
+        preamble(v) + len(v["keys"]).to_bytes(2, "big") + b"".join(u16(k.encode()) for k in v["keys"])
+    ),
+    "SCAN": lambda v: (
+        preamble(v) + selection(v) + struct.pack(">IHH", v["limit"], v["batchRecords"], v["credit"]) + token(v)
+    ),
     "SCAN_CREDIT": lambda v: v["batches"].to_bytes(2, "big"),
     "COUNT": lambda v: preamble(v) + selection(v) + token(v),
     "PUT": write,
@@ -233,7 +239,9 @@ def expected(opcode, value):
         value = {name: one for name, one in value.items() if name != "ends"}
     if opcode == "ERROR":
         text = ": ".join(filter(None, (value["english"], value["path"], value["detail"])))
-        value = {name: one for name, one in value.items() if name not in ("class", "path", "detail")} | {"english": text}
+        value = {name: one for name, one in value.items() if name not in ("class", "path", "detail")} | {
+            "english": text
+        }
     return value
 
 
@@ -257,7 +265,9 @@ class Vectors(unittest.TestCase):
                     splitter.bytes_max = 8 << 20
                     splitter.feed(data)
                     number, flags, stream, body = splitter.next()
-                    self.assertEqual((number, flags, stream), (OPCODES[opcode], vector.get("flags", 0), vector["stream"]))
+                    self.assertEqual(
+                        (number, flags, stream), (OPCODES[opcode], vector.get("flags", 0), vector["stream"])
+                    )
                     if opcode in ANSWERS:
                         self.assertEqual(ANSWERS[opcode](body), expected(opcode, vector["value"]))
                     elif "trailingBytes" not in vector and not flags:
