@@ -1,9 +1,10 @@
-# What `make` and `replay` have in common: nodes on the ports of this process's own network namespace, and commands whose
+# What the scripts here have in common: nodes on the ports of this process's own network namespace, and commands whose
 # answers are kept. Sourced with $scratch set; nodes and commands run in the current folder.
 # shellcheck shell=bash
 : "${scratch:?}"
 export KHO_CONTEXT_FILE=contexts.toml NO_COLOR=1 LC_ALL=C.UTF-8
 declare -A nodes=()
+commands_running=()
 
 failed() {
     echo "$1"
@@ -11,11 +12,24 @@ failed() {
     exit 1
 }
 
-# start NAME…: the nodes whose configurations are NAME.toml.
+# renew KHO: issues the certificates again with this program, since those of an archive expire a year after the release.
+renew() {
+    local files
+    # The authority's own lasts ten years. It keeps its key, its name and its extensions.
+    if ! openssl x509 -in certificates/ca.crt -noout -checkend $((400 * 86400)) >/dev/null; then
+        openssl x509 -in certificates/ca.crt -key certificates/ca.key -days 3650 -out "$scratch/ca.crt"
+        mv "$scratch/ca.crt" certificates
+    fi
+    mapfile -t files < <(basename -s .crt certificates/*.crt | grep -vx ca)
+    "$1" cert renew "${files[@]}" >"$scratch/last" 2>&1 || failed "the certificates cannot be issued"
+}
+
+# start NAME…: the nodes whose configurations are NAME.toml. Names that begin with http are those of kho-http.
 start() {
-    local name
+    local name program
     for name; do
-        khod --config "$name.toml" >/dev/null 2>>"$scratch/$name.log" &
+        if [[ $name == http* ]]; then program=kho-http; else program=khod; fi
+        $program --config "$name.toml" >/dev/null 2>>"$scratch/$name.log" &
         nodes[$name]=$!
     done
 }
@@ -48,7 +62,10 @@ run() {
         "${3:-end}") break ;;
         '') wait_for_commands 0 ;;
         '#'* | ---) ;;
-        *) run_one "$2/$file" "$command" & ;;
+        *)
+            run_one "$2/$file" "$command" &
+            commands_running+=($!)
+            ;;
         esac
         wait_for_commands 6
     done <"$1"
@@ -61,5 +78,11 @@ run_one() {
     echo $code >"$1.status"
 }
 
-# Waits until at most so many commands run beside the nodes.
-wait_for_commands() { while [ "$(jobs -rp | wc -l)" -gt $((${#nodes[@]} + $1)) ]; do wait -n || true; done; }
+# Waits until at most so many commands run, the oldest first. `wait -n` can miss a command that has just ended, and then
+# waits for a node.
+wait_for_commands() {
+    while [ ${#commands_running[@]} -gt "$1" ]; do
+        wait "${commands_running[0]}"
+        commands_running=("${commands_running[@]:1}")
+    done
+}

@@ -37,8 +37,12 @@ import Testing
         return try JSONDecoder().decode(Tree.self, from: Data(result.output.utf8)).command
     }
 
+    private static let programs = Result {
+        try ["kho", "khod", "kho-http"].reduce(into: [String: Command]()) { $0[$1] = try today($1) }
+    }
+
     @Test(arguments: ReleasedData.releases) func everyCommandKnowsItsFlags(_ release: String) throws {
-        let programs = ["kho": try Self.today("kho"), "khod": try Self.today("khod")]
+        let programs = try Self.programs.get()
         let file = try Data(contentsOf: URL(filePath: "\(ReleasedData.folder)/\(release)/commands.json"))
         let commands = try JSONDecoder().decode([String: [String]].self, from: file)
         #expect(commands.count > 50)
@@ -63,16 +67,21 @@ import Testing
         }
     }
 
-    /// `KhoClientOf…` is complete: it names every declaration of the release's public interface.
+    /// `KhoClientOf…` is complete: it names every declaration of the release's public interface that the program of
+    /// an earlier release does not use.
     @Test(arguments: ReleasedData.releases) func everyDeclarationOfKhoClientIsUsed(_ release: String) throws {
         let tests = URL(filePath: #filePath).deletingLastPathComponent().path
         let words = Set(
             try Files.text("\(tests)/Clients/KhoClientOf\(release).swift").split {
                 !$0.isLetter && !$0.isNumber && $0 != "_"
             })
-        let declarations = try Files.text("\(ReleasedData.folder)/\(release)/interface.txt").split(separator: "\n")
+        func interface(_ release: String) throws -> [Substring] {
+            try Files.text("\(ReleasedData.folder)/\(release)/interface.txt").split(separator: "\n")
+        }
+        let declarations = try interface(release)
         #expect(declarations.count > 300)
-        for declaration in declarations {
+        let earlier = Set(try ReleasedData.releases.prefix { $0 != release }.flatMap(interface))
+        for declaration in declarations where !earlier.contains(declaration) {
             // `Module Type.member(label:): text`; what is not called by a name is an operator, an initialiser or a subscript.
             let path = declaration.split(separator: " ")[1].prefix { $0 != "(" && $0 != ":" }
             let name = path.split(separator: ".").last {

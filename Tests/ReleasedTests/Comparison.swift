@@ -1,6 +1,4 @@
-import Console
 import Core
-import Files
 
 /// How an answer of today is held against the one that a release gave to the same command.
 enum Comparison: String {
@@ -8,6 +6,10 @@ enum Comparison: String {
     case exact
     /// All that was said is said, for reports: members may be added.
     case same
+    /// As `same`, but members named `fields` as `exact`, for records over HTTP.
+    case fields
+    /// As `same`, but lists may have more elements and another order, for descriptions such as OpenAPI.
+    case among
     /// As `same`, but for log indexes, which grow with every start.
     case log
     /// The same members with values of the same kinds, for what is different each time.
@@ -29,7 +31,7 @@ enum Comparison: String {
                 guard let value = new.first(where: { $0.name == member.name })?.value else {
                     return ["\(path).\(member.name) is missing"]
                 }
-                return differences(from: member.value, to: value, at: "\(path).\(member.name)")
+                return of(member: member.name).differences(from: member.value, to: value, at: "\(path).\(member.name)")
             }
         case let (.array(old), .array(new)): return elements(old, new, path)
         case (.null, _) where self == .kinds, (_, .null) where self == .kinds: return []
@@ -39,12 +41,27 @@ enum Comparison: String {
         }
     }
 
+    private func of(member name: String) -> Comparison {
+        switch (self, name) {
+        case (.fields, "fields"): .exact
+        // It depends on who has connected since the start, and certificates are renewed for each run.
+        case (.same, "certificateEnd"): .kinds
+        default: self
+        }
+    }
+
     private func elements(_ old: [Document], _ new: [Document], _ path: String) -> [String] {
         if self == .kinds {
             // How many there are, and which has a member that not all have, is different each time.
             guard let first = old.first else { return [] }
             let common = old.dropFirst().reduce(first, Self.common)
             return new.enumerated().flatMap { differences(from: common, to: $1, at: "\(path)[\($0)]") }
+        }
+        if self == .among {
+            let lost = old.filter { old in
+                !new.contains(old) && !new.contains { differences(from: old, to: $0).isEmpty }
+            }
+            return lost.map { "\(path) lacks \(Self.shortened($0))" }
         }
         guard old.count == new.count || self == .begins && old.count < new.count else {
             return ["\(path) has \(new.count) elements, not \(old.count)"]
@@ -76,46 +93,5 @@ enum Comparison: String {
     private static func shortened(_ value: Document) -> String {
         let text = "\(value)"
         return text.count > 300 ? text.prefix(300) + "…" : text
-    }
-}
-
-/// Reads answers, by their files' names.
-enum Answer {
-    static func document(_ bytes: [UInt8], file: String) throws -> Document {
-        switch file.split(separator: ".").last {
-        case "json": return try JSONReader.document(bytes, file: file)
-        case "yaml": return .array(try YAMLReader.documents(bytes, file: file).map(\.document))
-        case "jsonl":
-            return .array(
-                try bytes.split(separator: UInt8(ascii: "\n")).map { try JSONReader.document(Array($0), file: file) })
-        case "csv": return try table(bytes, file: file)
-        default: return .string(String(decoding: bytes, as: UTF8.self))
-        }
-    }
-
-    /// Each row as an object, so that columns are known by their names. An empty cell, which is null, is not an empty text.
-    private static func table(_ bytes: [UInt8], file: String) throws -> Document {
-        let reader = CSVRows(TextBlocks(InputFile(bytes, name: file)), isStrict: true)
-        var header = FileRow(), row = FileRow()
-        guard try reader.next(&header) else { return .array([]) }
-        let names = header.cells.map(header.text)
-        var rows: [Document] = []
-        while try reader.next(&row) {
-            rows.append(
-                .object(
-                    zip(names, row.cells).map { name, cell in
-                        let isNull = cell.start == cell.end && cell.kind == .text
-                        return .init(name, isNull ? .null : .string(elements(row.text(cell))))
-                    }))
-        }
-        return .array(rows)
-    }
-
-    /// A list that `|` alone would separate wrongly is JSON: `|a|b|c` was said of `["","a|b","c"]`, and of others too.
-    private static func elements(_ cell: String) -> String {
-        guard cell.hasPrefix("["), let list = try? JSONReader.document(Array(cell.utf8), file: "").array else {
-            return cell
-        }
-        return list.compactMap(\.string).joined(separator: "|")
     }
 }

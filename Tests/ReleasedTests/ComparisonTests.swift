@@ -19,15 +19,35 @@ import Testing
         #expect(finds(.exact, new) && finds(.same, new) && !finds(.log, new) && !finds(.kinds, new))
     }
 
+    @Test func aCertificateMayEndAtAnotherTime() {
+        let principal: Document = ["certificateEnd": "2027-01-01T00:00:00Z"]
+        #expect(Comparison.same.differences(from: principal, to: ["certificateEnd": .null]).isEmpty)
+        #expect(!Comparison.same.differences(from: principal, to: ["end": .null]).isEmpty)
+    }
+
     @Test func aMissingMemberIsAlwaysADifference() {
         let new: Document = ["index": 7, "rows": [["code": "a", "size": 1], ["name": "b"]]]
-        for comparison in [Comparison.exact, .same, .log, .kinds, .begins] { #expect(finds(comparison, new)) }
+        for comparison in [Comparison.exact, .same, .fields, .among, .log, .kinds, .begins] {
+            #expect(finds(comparison, new))
+        }
     }
 
     @Test func kindsAreComparedWhereValuesAreNot() {
         #expect(!finds(.kinds, ["index": 9, "rows": [["code": "c"]]]))
         #expect(finds(.kinds, ["index": "9", "rows": [["code": "c"]]]))
         #expect(finds(.kinds, ["index": 9, "rows": [["code": 3]]]))
+    }
+
+    @Test func aRecordMayGetMembersButNoFields() {
+        let record: Document = ["key": "k", "fields": ["a": 1]]
+        #expect(Comparison.fields.differences(from: record, to: ["key": "k", "fields": ["a": 1], "new": 2]).isEmpty)
+        #expect(!Comparison.fields.differences(from: record, to: ["key": "k", "fields": ["a": 1, "b": 2]]).isEmpty)
+    }
+
+    @Test func aDescriptionMayGrowButNotChange() {
+        let grown: Document = [["code": "c"], ["code": "b", "new": 1], ["code": "a", "size": 1]]
+        #expect(!finds(.among, ["index": 7, "rows": grown]) && finds(.same, ["index": 7, "rows": grown]))
+        #expect(finds(.among, ["index": 7, "rows": [["code": "a", "size": 2], ["code": "b"]]]))
     }
 
     @Test func onlyTheBeginningMustBeThereOfWhatWasBeingWritten() {

@@ -8,8 +8,15 @@ struct ReleasedData: CustomTestStringConvertible, Sendable {
     static let folder = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         .appending(path: "Released").path
 
-    /// The releases' folders, named by their commits.
-    static let releases = Files.names(in: folder).filter { Files.exists("\(folder)/\($0)/commands.json") }
+    /// The releases' folders, named by their commits, oldest first: the rows `| VERSION | COMMIT |` of README.md.
+    static let releases: [String] = {
+        let page: String = (try? Files.text(folder + "/README.md")) ?? ""
+        return page.split(separator: "\n").compactMap { line -> String? in
+            let words: [Substring] = line.split(separator: " ")
+            guard line.hasPrefix("|"), words.count > 3, words[1].first?.isNumber == true else { return nil }
+            return String(words[3])
+        }
+    }()
 
     /// `COMMIT/NAME`
     let name: String

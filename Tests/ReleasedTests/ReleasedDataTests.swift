@@ -7,6 +7,10 @@ import Testing
 @Suite(.serialized) struct ReleasedDataTests {
     @Test func thereIsDataOfEachRelease() {
         #expect(!ReleasedData.releases.isEmpty)
+        let kept = Files.names(in: ReleasedData.folder).filter {
+            Files.exists("\(ReleasedData.folder)/\($0)/commands.json")
+        }
+        #expect(Set(kept) == Set(ReleasedData.releases), "README.md has a row for each folder")
         for release in ReleasedData.releases {
             #expect(ReleasedData.all.contains { $0.name.hasPrefix(release + "/") }, "\(release) has no data")
         }

@@ -5,6 +5,7 @@ name: Giá trị đủ mọi kiểu
 owner: so-tai-chinh
 class: sharedOnRequest
 key: ma
+removed: [bo]
 fields:
   - {name: ten, title: Tên, kind: string, required: true, sensitivity: public, maxBytes: 30000}
   - {name: co, kind: bool, sensitivity: internal}
