@@ -46,9 +46,7 @@ fi
 if [ -z "$programs" ]; then
     cd "$here/../.." || exit
     Cluster/install-packages >&2
-    for product in kho khod kho-http; do
-        swift build -c release --static-swift-stdlib --scratch-path .build-release --product "$product" >&2
-    done
+    Cluster/build >&2
     programs=$PWD/.build-release/release
 fi
 export PATH="$programs:$PATH"

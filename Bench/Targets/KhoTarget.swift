@@ -39,7 +39,7 @@ final class KhoTarget: Target {
         for program in ["kho", "khod"] where !Files.exists(programs + "/" + program) {
             throw BenchError(
                 "\(programs)/\(program) is not there, and the target kho is made of it",
-                remedy: "swift build -c release --static-swift-stdlib --scratch-path .build-release --product \(program)")
+                remedy: "Cluster/build \(program)")
         }
         folder = try TemporaryFolder(prefix: "kho-bench")
         cluster = LocalCluster(name: "bench", folder: folder.path, programs: programs)

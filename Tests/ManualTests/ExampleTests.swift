@@ -84,7 +84,7 @@ import Testing
             let block = try #require(blocks.first { $0.lines.contains { $0.contains(text) } }, "no block has \(text)")
             if block.lines != service.last?.lines { service.append(block) }
         }
-        let lines = (cluster[...last] + service).flatMap(\.lines).filter { !$0.hasPrefix("swift build") }
+        let lines = (cluster[...last] + service).flatMap(\.lines).filter { !$0.hasPrefix("Cluster/build") }
         return (["checkout=$PWD", "export LC_ALL=C.UTF-8"] + lines).joined(separator: "\n") + "\n"
     }
 

@@ -31,18 +31,9 @@ struct LongCommand {
         .read("Tests/run", since: "it runs this test"),
         .read("Tests/run --filter CoreTests", since: "it runs this test"),
         .read("swift build --build-tests --scratch-path .build", since: "it has built this test"),
-        .read(
-            "swift build -c release --static-swift-stdlib --scratch-path .build-release --product kho-sim",
-            since: release),
-        .read(
-            "swift build -c release --static-swift-stdlib --scratch-path .build-release --product kho-counts",
-            since: release),
-        .read(
-            """
-            for program in kho khod kho-sim kho-search kho-crash kho-scenario kho-check; do
-                swift build -c release --static-swift-stdlib --scratch-path .build-release --product $program
-            done
-            """, since: release),
+        .read("Cluster/build kho-sim", since: release),
+        .read("Cluster/build kho-counts", since: release),
+        .read("Cluster/build kho khod kho-sim kho-search kho-crash kho-scenario kho-check", since: release),
         .shortened(
             "swift test --scratch-path .build --filter CoreTests.ShortenedTests",
             to: "swift test --scratch-path .build --filter CoreTests.ShortenedTests --skip-build", since: built),
@@ -62,12 +53,7 @@ struct LongCommand {
         .shortened(
             "KHO_FUZZ_WRITE_SEEDS=1 swift test --scratch-path .build --filter FuzzTests",
             to: "KHO_FUZZ_WRITE_SEEDS=1 swift test --scratch-path .build --filter FuzzTests --skip-build", since: built),
-        .read(
-            "swift package dump-symbol-graph --minimum-access-level public", since: "compiles every room again"),
         .read("Tests/Released/make COMMIT", since: "builds a release"),
-        .read(
-            "Tests/Released/interface .build/*/symbolgraph > Tests/Released/COMMIT/interface.txt",
-            since: "the symbol graphs before it are not made"),
         .read("Tests/Released/mixed ../last-release/.build/debug", since: "needs the programs of another release"),
     ]
 

@@ -75,7 +75,7 @@ import Testing
         var lines: [String] = []
         for block in page.blocks where block.language == "sh" {
             lines += Array(repeating: "", count: block.firstLine - 1 - lines.count)
-            lines += block.lines.map { $0.hasPrefix("swift build") ? "" : $0 }
+            lines += block.lines.map { $0.hasPrefix("Cluster/build") ? "" : $0 }
         }
         return lines.joined(separator: "\n") + "\n"
     }
