@@ -1,0 +1,75 @@
+/// The methods of the administration port, by their names on the wire. `AdminCall` has the types of their requests and
+/// answers. The table is repeated in docs/protocol.md, and a test compares the two.
+package enum AdminMethod: String, CaseIterable, Sendable {
+    case nodeIdentify = "node.identify"
+    case nodeStatus = "node.status"
+    case nodeCertificates = "node.certificates"
+    case nodeDrain = "node.drain"
+    case nodeRestart = "node.restart"
+    case nodeRebuild = "node.rebuild"
+    case nodeBackup = "node.backup"
+    case nodeBackupPiece = "node.backup.piece"
+    case clusterForm = "cluster.form"
+    case clusterGenesis = "cluster.genesis"
+    case clusterFigures = "cluster.figures"
+    case clusterRescan = "cluster.rescan"
+    case clusterConfigure = "cluster.configure"
+    case clusterUpgrade = "cluster.upgrade"
+    case memberList = "member.list"
+    case memberAdd = "member.add"
+    case memberPromote = "member.promote"
+    case memberRemove = "member.remove"
+    case memberReplace = "member.replace"
+    case memberTransfer = "member.transfer"
+    case catalogueList = "catalogue.list"
+    case catalogueShow = "catalogue.show"
+    case catalogueApply = "catalogue.apply"
+    case catalogueChange = "catalogue.change"
+    case accessExplain = "access.explain"
+    case tokenCheck = "token.check"
+
+    private enum Effect {
+        case reads
+        /// Reads something that an auditor wants to know of.
+        case discloses
+        /// A second call with the same request changes nothing more.
+        case changesIdempotently
+        case changes
+    }
+
+    private var effect: Effect {
+        switch self {
+        case .nodeIdentify, .nodeStatus, .nodeCertificates, .clusterFigures, .memberList, .catalogueList,
+            .catalogueShow, .tokenCheck:
+            .reads
+        case .nodeBackupPiece, .accessExplain:
+            .discloses
+        case .clusterForm, .clusterRescan, .memberAdd:
+            .changesIdempotently
+        case .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup, .clusterGenesis, .clusterConfigure, .clusterUpgrade,
+            .memberPromote, .memberRemove, .memberReplace, .memberTransfer, .catalogueApply, .catalogueChange:
+            .changes
+        }
+    }
+
+    /// Whether it changes the node or the cluster.
+    package var changes: Bool { effect == .changes || effect == .changesIdempotently }
+
+    /// Whether a client may send the request again when the answer is lost.
+    package var isRepeatable: Bool { effect != .changes }
+
+    /// Whether a success is written to the audit file. A refusal always is.
+    package var isAudited: Bool { effect != .reads }
+
+    /// Whether only the leader can make the change. Other nodes answer `UNAVAILABLE` where they would have to.
+    package var needsLeader: Bool {
+        [
+            .clusterConfigure, .clusterUpgrade, .memberAdd, .memberPromote, .memberRemove, .memberReplace,
+            .memberTransfer,
+        ]
+        .contains(self)
+    }
+
+    /// Whether the node's own certificate may call it, so that a timer needs no administrator's key.
+    package var allowsNodeCertificate: Bool { self == .nodeBackup || self == .nodeBackupPiece }
+}

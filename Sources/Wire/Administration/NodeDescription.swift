@@ -1,0 +1,75 @@
+/// Who a node is: the answer of `node.identify`, and the first part of `NodeStatus`.
+///
+/// Times are milliseconds since 1970. Release 0.1.0 sends no optional member but `place`.
+package struct NodeDescription: AdminObject {
+    package var name = ""
+    /// `storage` or `query`.
+    package var role = ""
+    package var version = ""
+    /// The cluster's name in the node's certificate.
+    package var clusterName = ""
+    /// Identifies its data directory: 16 hexadecimal digits.
+    package var incarnation = ""
+    package var peer = ""
+    package var admin = ""
+    /// Empty for a storage node.
+    package var client = ""
+    /// The newest level that its release knows.
+    package var knownLevel: Int64?
+    /// How often a process has started on its data directory.
+    package var starts: Int64?
+    package var certificateEnd: Int64?
+    package var certificateStart: Int64?
+    package var authorityEnd: Int64?
+    /// The number of authorities that it trusts.
+    package var authorities: Int64?
+    package var authorityStart: Int64?
+    /// Why it does not use its new certificate files.
+    package var certificateFault: String?
+    /// The cluster's level as this node has applied it; nil before it joins a cluster.
+    package var level: Int64?
+    /// Nil before it joins a cluster.
+    package var place: Place?
+
+    package init() {}
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("name", &name)
+        coder.required("role", &role)
+        coder.required("version", &version)
+        coder.required("cluster", &clusterName)
+        coder.required("incarnation", &incarnation)
+        coder.required("peer", &peer)
+        coder.required("admin", &admin)
+        coder.required("client", &client)
+        coder.optional("knownLevel", &knownLevel)
+        coder.optional("starts", &starts)
+        coder.optional("certificateEnd", &certificateEnd)
+        coder.optional("certificateStart", &certificateStart)
+        coder.optional("authorityEnd", &authorityEnd)
+        coder.optional("authorities", &authorities)
+        coder.optional("authorityStart", &authorityStart)
+        coder.nullable("certificateFault", &certificateFault)
+        coder.optional("level", &level)
+        coder.group(&place, marker: "clusterID")
+    }
+
+    /// `knownLevel`, or 0 for release 0.1.0, which knows no other.
+    package var newestLevel: Int64 { knownLevel ?? 0 }
+
+    /// A node's cluster and its number there.
+    package struct Place: AdminObject {
+        package var clusterID = ""
+        package var number: Int64 = 0
+
+        package init() {}
+        package init(clusterID: String, number: Int64) {
+            (self.clusterID, self.number) = (clusterID, number)
+        }
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.required("clusterID", &clusterID)
+            coder.required("node", &number)
+        }
+    }
+}

@@ -1,0 +1,97 @@
+/// The newest certificate with which a principal has connected to a node since its start.
+package struct ClientCertificate: AdminObject {
+    package var role = ""
+    /// As `agency/system`.
+    package var principal = ""
+    /// When it expires, as RFC 3339 in UTC.
+    package var end = ""
+
+    package init() {}
+    package init(role: String, principal: String, end: String) {
+        (self.role, self.principal, self.end) = (role, principal, end)
+    }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("role", &role)
+        coder.required("principal", &principal)
+        coder.required("end", &end)
+    }
+}
+
+/// The request of `node.drain`.
+package struct DrainRequest: AdminRequestBody {
+    /// False ends the draining.
+    package var isOn = false
+    package var sendsClientsAway: Bool?
+
+    package init() {}
+    package init(isOn: Bool, sendsClientsAway: Bool? = nil) {
+        (self.isOn, self.sendsClientsAway) = (isOn, sendsClientsAway)
+    }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("on", &isOn)
+        coder.optional("clients", &sendsClientsAway)
+    }
+}
+
+/// The answer of `node.drain`.
+package struct DrainAnswer: AdminObject {
+    package var name = ""
+    package var isDraining = false
+
+    package init() {}
+    package init(name: String, isDraining: Bool) {
+        (self.name, self.isDraining) = (name, isDraining)
+    }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("name", &name)
+        coder.required("draining", &isDraining)
+    }
+}
+
+/// The request of `node.restart`.
+package struct RestartRequest: AdminRequestBody {
+    package var isDryRun = false
+
+    package init() {}
+    package init(isDryRun: Bool = false) { self.isDryRun = isDryRun }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) { coder.flag("dryRun", &isDryRun) }
+
+    package var isReadOnly: Bool { isDryRun }
+}
+
+/// The answer of `node.restart`.
+package struct RestartAnswer: AdminObject {
+    package var name = ""
+    /// As in `NodeDescription`: the next process has a higher number.
+    package var starts: Int64 = 0
+
+    package init() {}
+    package init(name: String, starts: Int64) {
+        (self.name, self.starts) = (name, starts)
+    }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("name", &name)
+        coder.required("starts", &starts)
+    }
+}
+
+/// The answer of `node.rebuild`.
+package struct RebuildAnswer: AdminObject {
+    package var name = ""
+    package var damage: String?
+
+    package init() {}
+    package init(name: String, damage: String?) {
+        (self.name, self.damage) = (name, damage)
+    }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("name", &name)
+        coder.required("damage", &damage)
+    }
+}

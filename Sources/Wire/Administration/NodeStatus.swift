@@ -1,0 +1,127 @@
+/// The answer of `node.status`. A node that belongs to no cluster sends its `identity` alone.
+package struct NodeStatus: AdminObject {
+    package var identity = NodeDescription()
+    /// Nil if the node belongs to no cluster, or has lost its state.
+    package var replica: Replica?
+    package var lostState: LostState?
+
+    package init() {}
+    package init(identity: NodeDescription, replica: Replica? = nil, lostState: LostState? = nil) {
+        (self.identity, self.replica, self.lostState) = (identity, replica, lostState)
+    }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        identity.codeMembers(&coder)
+        coder.group(&replica, marker: "raftRole")
+        if replica == nil { coder.group(&lostState, marker: "damage") }
+    }
+
+    /// What is wrong with the node's state while it is being rebuilt.
+    package var damage: String? { replica?.damage ?? lostState?.damage }
+    /// The names of the alarms that it raises.
+    package var alarms: [String] { replica?.alarms ?? lostState?.alarms ?? [] }
+    /// Whether it takes itself for the leader. One of an older term may, too.
+    package var isLeader: Bool { replica?.raftRole == "leader" }
+    /// Whether it follows a leader, or leads.
+    package var knowsLeader: Bool { replica.map { $0.leader != 0 } == true }
+    /// Whether it has a state, and knows of no damage in it.
+    package var isSound: Bool { replica != nil && damage == nil }
+}
+
+extension NodeStatus {
+    /// All that a node says whose state could not be opened: without a catalogue it cannot check the caller's right.
+    package struct LostState: AdminObject {
+        package var damage = ""
+        package var alarms: [String] = []
+
+        package init() {}
+        package init(damage: String, alarms: [String]) {
+            (self.damage, self.alarms) = (damage, alarms)
+        }
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.required("damage", &damage)
+            coder.required("alarms", &alarms)
+        }
+    }
+
+    /// The node's part in the consensus, its log, its state and its clients. Release 0.1.0 does not send `lastTerm`,
+    /// `space`, `requests`, `refusedTokens`, `endingCertificates` and `endingKeys`.
+    package struct Replica: AdminObject {
+        package var raftRole = ""
+        package var term: Int64 = 0
+        /// The term of the last entry of its log.
+        package var lastTerm: Int64?
+        /// The leader's number; 0 if it knows none.
+        package var leader: Int64 = 0
+        package var lastIndex: Int64 = 0
+        package var commitIndex: Int64 = 0
+        package var appliedIndex: Int64 = 0
+        package var policyIndex: Int64 = 0
+        package var checkpointIndex: Int64 = 0
+        /// Of the last applied entry, in milliseconds since 1970.
+        package var logTime: Int64 = 0
+        package var logBytes: Int64 = 0
+        package var dataBytes: Int64 = 0
+        package var space: Space?
+        /// Nil for a storage node, as are `reads` and `largeWritesHeld`.
+        package var requests: Requests?
+        package var syncMicroseconds99: Int64?
+        package var stalenessMilliseconds: Int64?
+        package var isDraining = false
+        /// `read-index` or `lease`.
+        package var readMode = ""
+        package var hasReadLease = false
+        package var reads: Reads?
+        package var largeWritesHeld: Int64?
+        package var refusedTokens: [RefusedTokens]?
+        /// Those that expire within 30 days, or did so in the last 30.
+        package var endingCertificates: [ClientCertificate]?
+        package var endingKeys: [EndingKey]?
+        package var snapshotsInstalled: Int64 = 0
+        package var damage: String?
+        /// Of clients.
+        package var connections: Int64 = 0
+        package var peers = Peers()
+        package var alarms: [String] = []
+        package var members: [ClusterMember] = []
+        /// Empty unless it leads.
+        package var followers: [Follower] = []
+
+        package init() {}
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.required("raftRole", &raftRole)
+            coder.required("term", &term)
+            coder.optional("lastTerm", &lastTerm)
+            coder.required("leader", &leader)
+            coder.required("lastIndex", &lastIndex)
+            coder.required("commitIndex", &commitIndex)
+            coder.required("appliedIndex", &appliedIndex)
+            coder.required("policyIndex", &policyIndex)
+            coder.required("checkpointIndex", &checkpointIndex)
+            coder.required("logTime", &logTime)
+            coder.required("logBytes", &logBytes)
+            coder.required("dataBytes", &dataBytes)
+            coder.optional("space", &space)
+            coder.nullable("requests", &requests)
+            coder.required("syncMicroseconds99", &syncMicroseconds99)
+            coder.required("stalenessMilliseconds", &stalenessMilliseconds)
+            coder.required("draining", &isDraining)
+            coder.required("readMode", &readMode)
+            coder.required("readLease", &hasReadLease)
+            coder.required("reads", &reads)
+            coder.required("largeWritesHeld", &largeWritesHeld)
+            coder.optional("refusedTokens", &refusedTokens)
+            coder.optional("endingCertificates", &endingCertificates)
+            coder.optional("endingKeys", &endingKeys)
+            coder.required("snapshotsInstalled", &snapshotsInstalled)
+            coder.required("damage", &damage)
+            coder.required("connections", &connections)
+            coder.required("peers", &peers)
+            coder.required("alarms", &alarms)
+            coder.required("members", &members)
+            coder.required("followers", &followers)
+        }
+    }
+}

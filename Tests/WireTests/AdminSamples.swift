@@ -1,0 +1,156 @@
+import Core
+
+@testable import Wire
+
+/// Requests as `kho` 0.3.0 sends them and answers as its nodes do, with every member in its place.
+struct AdminSamples {
+    let method: AdminMethod
+    let requests: [Document], answers: [Document]
+    /// Decode a document by the method's types, and encode it again.
+    let recodeRequest: (Document) throws -> Document, recodeAnswer: (Document) throws -> Document
+
+    private init<Request, Answer>(_ call: AdminCall<Request, Answer>, _ requests: [Document], _ answers: Document...) {
+        (method, self.requests, self.answers) = (call.method, requests, answers)
+        recodeRequest = { try Request(document: $0).document }
+        recodeAnswer = { try Answer(document: $0).document }
+    }
+
+    static func of(_ method: AdminMethod) -> AdminSamples {
+        switch method {
+        case .nodeIdentify:
+            return .init(.nodeIdentify, [.null], identity, identity.without("level", "clusterID", "node"))
+        case .nodeStatus:
+            let lost = identity.with(["damage": "page 7", "alarms": ["DAMAGED"]])
+            let storage = status.setting(["requests", "reads", "largeWritesHeld", "syncMicroseconds99"], to: .null)
+            return .init(.nodeStatus, [.null], status, storage, lost, identity)
+        case .nodeCertificates: return .init(.nodeCertificates, [.null], [certificate], [])
+        case .nodeDrain:
+            return .init(
+                .nodeDrain, [["on": true], ["on": false, "clients": false]], ["name": "n1", "draining": true])
+        case .nodeRestart: return .init(.nodeRestart, [.null, ["dryRun": true]], ["name": "n1", "starts": 4])
+        case .nodeRebuild:
+            return .init(.nodeRebuild, [.null], ["name": "n1", "damage": "why"], ["name": "n1", "damage": .null])
+        case .nodeBackup:
+            return .init(.nodeBackup, [.null], ["name": "n1", "backup": 77, "appliedIndex": 9, "entries": 30])
+        case .nodeBackupPiece:
+            let piece: Document = ["piece": 2, "entries": 30]
+            return .init(
+                .nodeBackupPiece, [["backup": 77, "piece": 2]], piece, piece.with(["bytes": 512, "sha256": "ab"]))
+        case .clusterForm:
+            return .init(
+                .clusterForm, [["clusterID": "7c", "node": 2, "members": [member, member.without("voter")]]], identity)
+        case .clusterGenesis:
+            return .init(.clusterGenesis, [.null], ["cluster": "thu", "administrator": "ops/admin", "index": 2])
+        case .clusterFigures:
+            let now: Document = ["appliedIndex": 9, "datasets": [["dataset": "d", "records": 3, "digest": "aa"]]]
+            return .init(.clusterFigures, [.null], now.with(["marks": [now]]))
+        case .clusterRescan:
+            let dataset: Document = [
+                "dataset": "d", "sound": false, "records": 3, "found": 2, "digest": "aa", "foundDigest": "bb",
+                "damaged": 1,
+            ]
+            return .init(
+                .clusterRescan, [.null, ["begin": true]], ["number": 0, "state": "idle"],
+                ["number": 1, "state": "running", "examined": 4, "total": 9],
+                ["number": 1, "state": "failed", "reason": "why"],
+                ["number": 1, "state": "ended", "appliedIndex": 9, "datasets": [dataset]])
+        case .clusterConfigure:
+            return .init(
+                .clusterConfigure, [["readMode": "lease"]], ["readMode": "lease", "index": 9],
+                ["readMode": "lease", "index": .null])
+        case .clusterUpgrade:
+            return .init(
+                .clusterUpgrade, [["level": 2], ["level": 2, "without": ["n3"]]], ["level": 2, "from": 1, "index": 9])
+        case .memberList: return .init(.memberList, [.null], [member])
+        case .memberAdd:
+            let request: Document = [
+                "name": "q1", "peer": "q:1", "admin": "q:2", "client": "", "incarnation": "ff", "level": 2,
+            ]
+            let answer: Document = ["clusterID": "7c", "node": 4, "name": "q1", "members": [member], "index": .null]
+            return .init(.memberAdd, [request, request.without("level")], answer)
+        case .memberPromote: return .init(.memberPromote, [["name": "n4"]], ["members": [member], "index": .null])
+        case .memberRemove: return .init(.memberRemove, [["name": "n4"]], ["members": [member], "index": 9])
+        case .memberReplace:
+            return .init(.memberReplace, [["name": "n1", "by": "n4"]], ["members": [member], "index": 9])
+        case .memberTransfer: return .init(.memberTransfer, [.null, ["name": "n2"]], ["leader": "n2", "node": 2])
+        case .catalogueList: return .init(.catalogueList, [["kind": "agency"]], [["code": "a", "name": .null]])
+        case .catalogueShow:
+            return .init(.catalogueShow, [["kind": "agency", "code": "a"]], ["code": "a", "name": .null])
+        case .catalogueApply:
+            return .init(
+                .catalogueApply, [change, change.without("verb")], changed.with(["lines": [line], "index": 9]),
+                changed.without("warnings").with(["lines": []]))
+        case .catalogueChange:
+            let answer: Document = ["objects": [changed], "lines": [line], "index": 9, "level": 2]
+            return .init(
+                .catalogueChange, [["changes": [change]], ["changes": [change], "dryRun": true]], answer,
+                answer.without("index"))
+        case .accessExplain:
+            let request: Document = ["as": "a/s", "dataset": "d", "key": "k", "action": "write"]
+            return .init(
+                .accessExplain, [request, request.without("key", "action")], explanation,
+                explanation.setting(["record"], to: "visible").with(["action": "write", "wholeRecords": false]))
+        case .tokenCheck:
+            let rule: Document = ["rule": 1, "name": "form", "outcome": "passed", "finding": "fine", "remedy": .null]
+            return .init(
+                .tokenCheck, [["token": "", "issuer": "i"], ["token": "t", "issuer": "i", "gateway": "a/s"]],
+                ["issuer": "i", "time": "2026-01-01T00:00:00Z", "principal": .null, "rules": [rule]])
+        }
+    }
+
+    static let member: Document = [
+        "node": 1, "name": "n1", "voter": true, "peer": "n:1", "admin": "n:2", "client": "", "incarnation": "ff",
+    ]
+    static let certificate: Document = ["role": "consumer", "principal": "a/s", "end": "2027-01-01T00:00:00Z"]
+    static let change: Document = ["kind": "agreement", "verb": "approve", "document": ["code": "w"]]
+    static let changed: Document = ["kind": "agreement", "code": "w", "effect": "updated", "warnings": ["careful"]]
+    static let line: Document = [
+        "kind": "agreement", "code": "w", "change": "~ state", "effect": "SHOWS MORE", "detail": "x",
+    ]
+    static let explanation: Document = [
+        "dataset": "d", "policyIndex": 7, "actions": ["get"], "record": .null,
+        "fields": [["field": "x", "sensitivity": "public", "access": "visible", "because": "class open"]],
+        "notInForce": ["agreement w is suspended"], "warnings": [],
+    ]
+    static let identity: Document = [
+        "name": "q1", "role": "query", "version": "0.3.0", "cluster": "thu", "incarnation": "ff", "peer": "q:1",
+        "admin": "q:2",
+        "client": "q:0", "knownLevel": 2, "starts": 3, "certificateEnd": 40, "certificateStart": 20, "authorityEnd": 50,
+        "authorities": 1, "authorityStart": 10, "certificateFault": .null, "level": 1, "clusterID": "7c", "node": 4,
+    ]
+    static let peers: Document = [
+        "sent": 1, "received": 2, "dropped": 3, "misbehaved": 4, "silent": 5, "ended": 6, "unreadable": 7,
+        "refused": [["reason": "revoked", "count": 8]],
+    ]
+    static let follower: Document = ["node": 2, "matchIndex": 98, "state": "replicate", "active": true, "deaf": false]
+    static let status = identity.with([
+        "raftRole": "learner", "term": 8, "lastTerm": 7, "leader": 1, "lastIndex": 99, "commitIndex": 98,
+        "appliedIndex": 97,
+        "policyIndex": 60, "checkpointIndex": 50, "logTime": 1_000, "logBytes": 11, "dataBytes": 12,
+        "space": ["stateBytes": 13, "stateLimitBytes": 14, "diskFreeBytes": .null, "diskBytes": .null],
+        "requests": ["reads": 15, "writes": 16], "syncMicroseconds99": 300, "stalenessMilliseconds": 17,
+        "draining": false,
+        "readMode": "lease", "readLease": true, "reads": ["leased": 18, "behindBarrier": 19], "largeWritesHeld": 20,
+        "refusedTokens": [["issuer": .null, "rule": 5, "name": "signature", "count": 9, "alarm": true]],
+        "endingCertificates": [certificate], "endingKeys": [["issuer": "i", "days": 21]], "snapshotsInstalled": 22,
+        "damage": .null, "connections": 23, "peers": peers, "alarms": ["TOKENS"], "members": [member],
+        "followers": [follower],
+    ])
+
+    /// As a node of release 0.1.0 answers.
+    static let firstStatus = status.without(
+        "knownLevel", "starts", "certificateEnd", "certificateStart", "authorityEnd", "authorities", "authorityStart",
+        "certificateFault", "level", "lastTerm", "space", "requests", "refusedTokens", "endingCertificates",
+        "endingKeys"
+    ).setting(["followers"], to: [follower.without("deaf")])
+}
+
+extension Document {
+    func with(_ more: Document) -> Document { .object((members ?? []) + (more.members ?? [])) }
+
+    func without(_ names: String...) -> Document { .object((members ?? []).filter { !names.contains($0.name) }) }
+
+    func setting(_ names: [String], to value: Document) -> Document {
+        .object((members ?? []).map { names.contains($0.name) ? Member($0.name, value) : $0 })
+    }
+}

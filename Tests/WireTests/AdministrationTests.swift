@@ -1,0 +1,99 @@
+import Core
+import Foundation
+import Testing
+
+@testable import Wire
+
+@Suite struct AdministrationTests {
+    @Test func theSpecificationListsEveryMethodWithItsProperties() throws {
+        let root = Vectors.folder.deletingLastPathComponent().deletingLastPathComponent()
+        let text = try String(contentsOf: root.appendingPathComponent("docs/protocol.md"), encoding: .utf8)
+        let table = text.components(separatedBy: "\n").drop { !$0.hasPrefix("| method | changes |") }
+            .prefix { $0.hasPrefix("|") }.dropFirst(2)
+        let listed = table.map { row in
+            row.components(separatedBy: "|")[1...5].map { $0.trimmingCharacters(in: .whitespaces) }
+        }
+        let expected = AdminMethod.allCases.map { method -> [String] in
+            let properties = [method.changes, method.needsLeader, method.isRepeatable, method.isAudited]
+            return ["`\(method.rawValue)`"] + properties.map { $0 ? "yes" : "" }
+        }
+        #expect(listed.map(\.first) == expected.map(\.first))
+        for (row, method) in zip(listed, expected) { #expect(row == method) }
+    }
+
+    /// Names, order, and null against absent are those of release 0.3.0.
+    @Test(arguments: AdminMethod.allCases)
+    func requestsAndAnswersKeepTheirBytes(_ method: AdminMethod) throws {
+        let samples = AdminSamples.of(method)
+        #expect(samples.method == method)
+        for request in samples.requests { #expect(try samples.recodeRequest(request).encoded() == request.encoded()) }
+        for answer in samples.answers { #expect(try samples.recodeAnswer(answer).encoded() == answer.encoded()) }
+    }
+
+    @Test(arguments: AdminMethod.allCases.filter { $0 != .catalogueShow })
+    func membersOfANewerReleaseAreIgnored(_ method: AdminMethod) throws {
+        let samples = AdminSamples.of(method)
+        for request in samples.requests { #expect(try samples.recodeRequest(request.with(["new": 1])) == request) }
+        for answer in samples.answers where answer.members != nil {
+            #expect(try samples.recodeAnswer(answer.with(["new": 1])) == answer)
+        }
+    }
+
+    @Test func answersOfTheFirstReleaseDecode() throws {
+        let status = try NodeStatus(document: AdminSamples.firstStatus)
+        #expect(status.identity.knownLevel == nil && status.identity.newestLevel == 0)
+        #expect(status.identity.place == .init(clusterID: "7c", number: 4))
+        let replica = try #require(status.replica)
+        #expect(replica.appliedIndex == 97 && replica.lastTerm == nil && replica.space == nil)
+        #expect(replica.followers == [.init(node: 2, matchIndex: 98, state: "replicate", isActive: true, isDeaf: nil)])
+
+        let applied = try ApplyAnswer(
+            document: ["kind": "agreement", "code": "w", "effect": "created", "index": 9, "warnings": ["careful"]])
+        #expect(applied.index == 9 && applied.lines == nil && applied.object.warnings == ["careful"])
+        let explanation = try AccessExplanation(document: AdminSamples.explanation.without("notInForce"))
+        #expect(explanation.notInForce == nil && explanation.action == nil && explanation.fields.count == 1)
+    }
+
+    @Test func aStatusHasThreeForms() throws {
+        let running = try NodeStatus(document: AdminSamples.status)
+        #expect(running.isSound && running.knowsLeader && !running.isLeader && running.alarms == ["TOKENS"])
+        let lost = try NodeStatus(document: AdminSamples.identity.with(["damage": "page 7", "alarms": ["DAMAGED"]]))
+        #expect(!lost.isSound && !lost.knowsLeader && lost.damage == "page 7" && lost.alarms == ["DAMAGED"])
+        let waiting = try NodeStatus(document: AdminSamples.identity.without("level", "clusterID", "node"))
+        #expect(!waiting.isSound && waiting.damage == nil && waiting.identity.place == nil)
+    }
+
+    /// Every release sends what the first one did. Only a node without a cluster names none.
+    @Test func aMissingMemberIsAFaultAndNotZero() throws {
+        for member in try #require(AdminSamples.firstStatus.members) where member.name != "clusterID" {
+            #expect(throws: MalformedDocument.self, "\(member.name)") {
+                try NodeStatus(document: AdminSamples.firstStatus.without(member.name))
+            }
+        }
+    }
+
+    @Test func aFaultNamesItsPlace() {
+        func fault<Value: AdminValue>(_ type: Value.Type, _ document: Document) -> String? {
+            do throws(MalformedDocument) { _ = try Value(document: document) } catch { return error.description }
+            return nil
+        }
+        let members: Document = [AdminSamples.member, AdminSamples.member.setting(["voter"], to: 1)]
+        #expect(
+            fault(NodeStatus.self, AdminSamples.status.setting(["members"], to: members))
+                == "members[1].voter: expected true or false")
+        #expect(fault(NodeStatus.self, AdminSamples.status.without("damage")) == "damage: it is missing")
+        #expect(fault([ClusterMember].self, [7]) == "[0]: expected an object with members")
+        #expect(fault([ClusterMember].self, .null) == "expected a list")
+        #expect(fault(MemberRequest.self, .null) == "name: expected a text")
+        #expect(fault(MemberRequest.self, ["name": ""]) == "name: expected a text")
+        #expect(
+            fault(TokenCheckRequest.self, ["token": "", "issuer": "i", "gateway": ""]) == "gateway: expected a text")
+        #expect(fault(ApplyRequest.self, ["kind": "agency"]) == "document: it is missing")
+        #expect(fault(RestartRequest.self, ["dryRun": "yes"]) == "dryRun: expected true or false")
+        #expect(fault(BackupPiece.self, ["piece": 1, "entries": 1, "bytes": 9]) == "sha256: expected a text")
+        #expect(fault(RescanStatus.self, ["number": 1, "state": "ended"]) == "appliedIndex: expected a whole number")
+        #expect(
+            fault(RescanStatus.self, ["number": 1, "state": "x"])
+                == "state: expected one of idle, running, failed, ended")
+    }
+}
