@@ -123,6 +123,33 @@ import Wire
         }
     }
 
+    /// Only a method that has a dry run can be spared its line by one.
+    @Test func theAuditFileHasActsAndRefusals() async throws {
+        let file = "/tmp/kho-audit-\(SystemRandom.uint64())"
+        defer { unlink(file) }
+        try await with(voters: 1, audit: file) { (world: World) async throws in
+            try await world.succeed("cluster.genesis", .null)
+            func lines() throws -> [Substring] { try Files.text(file).split(separator: "\n").filter { $0.contains("\"method\"") } }
+            let before = try lines().count
+            let change: Document = ["kind": "agency", "document": ["code": "x"]]
+            try await world.succeed("node.status", .null)
+            try await world.succeed("cluster.rescan", .null)
+            try await world.succeed("catalogue.change", ["changes": [change], "dryRun": true])
+            try await world.succeed("catalogue.apply", ["kind": "agency", "document": ["code": "x"], "dryRun": true])
+            try await world.succeed("cluster.rescan", ["begin": true])
+            let unknown = WireError(.unsupported, detail: "no such method: node.dance")
+            #expect(try await world.answer("node.dance") == .failure(unknown))
+            let malformed = WireError(.invalidRequest, path: "by", detail: "expected a text")
+            #expect(try await world.answer("member.replace", ["name": "n1"]) == .failure(malformed))
+            let expected = [
+                #""method":"catalogue.apply","target":"agency x","changes":["agency x + agency"],"outcome":"done""#, #""method":"cluster.rescan","target":"","outcome":"done""#,
+                #""method":"node.dance","target":"","outcome":"KHO-1010""#, #""method":"member.replace","target":"n1","outcome":"KHO-3005""#,
+            ]
+            let written = try lines().dropFirst(before)
+            #expect(written.count == expected.count && zip(written, expected).allSatisfy { $0.contains($1) }, "\(written)")
+        }
+    }
+
     @Test func oneActionIsExplainedFieldByField() async throws {
         try await with(voters: 1) { (world: World) async throws in
             try await world.succeed("cluster.genesis", .null)
@@ -161,10 +188,10 @@ import Wire
     @Test func refusedConnectionsAreShown() async throws {
         try await with(voters: 2) { world in
             let stack = try #require(world.runtime.stack)
-            var shown = AdminService.peers(stack)
+            var shown = AdminService.peers(stack).document
             for _ in 0..<200 where shown["refused"]?.array?.isEmpty != false {
                 try await Task.sleep(nanoseconds: 20_000_000)
-                shown = AdminService.peers(stack)
+                shown = AdminService.peers(stack).document
             }
             #expect(shown["refused"]?.array?.contains { $0["reason"] == "not the node expected" && ($0["count"]?.int ?? 0) > 0 } == true, "\(shown)")
             // Nobody was there to take a message.

@@ -8,7 +8,7 @@ import Wire
 extension AdminService {
     /// Begins a backup of the node's state, sealed with the key that the node's configuration names: the number to ask for its pieces with, and what it is of. Works
     /// without a quorum.
-    func beginBackup(_ caller: AdminCaller) async throws(Failure) -> Document {
+    func beginBackup(_: NoBody, _ caller: AdminCaller) async throws(Failure) -> BackupStart {
         let stack = try stack()
         await barrierIfPossible(stack)
         try authorise(caller, stack)
@@ -28,27 +28,23 @@ extension AdminService {
                     snapshot: header.encoded())
             }
         } catch { throw failure(error, stack) }
-        return [
-            "name": .string(identity.name), "backup": .int(Int64(begun.number)), "appliedIndex": .int(Int64(begun.header.applied.index.rawValue)),
-            "entries": .int(Int64(begun.header.entries)),
-        ]
+        return BackupStart(
+            name: identity.name, backup: Int64(begun.number), appliedIndex: Int64(begun.header.applied.index.rawValue), entries: Int64(begun.header.entries))
     }
 
-    /// `{backup, piece}`: the bytes of this piece, from 0, as the attachment, and how far the backup is. With the last one the bytes and the SHA-256 of the whole.
-    func backupPiece(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> AdminReply {
+    /// How far the backup is, and the bytes of the piece.
+    func backupPiece(_ request: BackupPieceRequest, _ caller: AdminCaller) async throws(Failure) -> (BackupPiece, [UInt8]) {
         let stack = try stack()
         try authorise(caller, stack)
-        guard let number = body["backup"]?.int, let place = body["piece"]?.int, number > 0, place >= 0 else {
+        let (number, place) = (request.backup, request.piece)
+        guard number > 0, place >= 0 else {
             throw Failure(.invalidRequest, path: "piece", "expected the numbers of a backup and of a piece")
         }
         let piece: BackupJob.Piece
         do throws(BackupJob.Refusal) { piece = try await stack.backup.piece(UInt64(place), of: UInt64(number), for: caller.description) } catch { throw failure(error, stack) }
-        var members: [Document.Member] = [.init("piece", .int(place)), .init("entries", .int(Int64(piece.entries)))]
-        if let whole = piece.whole {
-            runtime.newestBackup.withLock { $0 = WallClock.now() / 1_000 }
-            members += [.init("bytes", .int(Int64(whole.bytes))), .init("sha256", .string(whole.digest.description))]
-        }
-        return AdminReply(body: .object(members), attachment: piece.bytes)
+        let whole = piece.whole.map { BackupPiece.Whole(bytes: Int64($0.bytes), sha256: $0.digest.description) }
+        if whole != nil { runtime.newestBackup.withLock { $0 = WallClock.now() / 1_000 } }
+        return (BackupPiece(piece: place, entries: Int64(piece.entries), whole: whole), piece.bytes)
     }
 
     private func failure(_ refusal: BackupJob.Refusal, _ stack: ReplicaStack) -> Failure {

@@ -4,17 +4,17 @@ import Store
 import Wire
 
 extension AdminService {
-    /// Every object of a kind: `{kind}`.
-    func list(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
-        let kind = try kind(body)
+    /// Every object of a kind.
+    func list(_ request: ListRequest, _ caller: AdminCaller) async throws(Failure) -> [Document] {
+        let kind = try kind(request.kind)
         let catalogue = try await newestCatalogue(for: caller)
-        return .array(catalogue.documents(of: kind))
+        return catalogue.documents(of: kind)
     }
 
-    /// One object: `{kind, code}`; a principal's code is `agency/system`.
-    func show(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
-        let kind = try kind(body)
-        let code = try text(body, "code")
+    /// One object.
+    func show(_ request: ShowRequest, _ caller: AdminCaller) async throws(Failure) -> Document {
+        let kind = try kind(request.kind)
+        let code = request.code
         let catalogue = try await newestCatalogue(for: caller)
         if let found = catalogue.document(of: kind, code: code) { return found }
         let codes =
@@ -29,15 +29,13 @@ extension AdminService {
         throw Failure(.notFound, "there is no \(kind.name) \(code)\(NearestName.hint(code, among: codes))")
     }
 
-    /// Why a principal sees what it sees: `{as: agency/system, dataset, key?}`; with `action`, why it may do that. Tells of
-    /// rights, never of values.
-    func explain(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
-        let path = try text(body, "as")
-        let code = try text(body, "dataset")
-        let action = try action(body)
+    /// Why a principal sees what it sees; with an action, why it may do that.
+    func explain(_ request: ExplainRequest, _ caller: AdminCaller) async throws(Failure) -> AccessExplanation {
+        let (path, code) = (request.principal, request.dataset)
+        let action = try action(request.action)
         let stack = try stack()
         try await barrier(stack)
-        let key = body["key"]?.string.map { Array($0.utf8) }
+        let key = request.key.map { Array($0.utf8) }
         let found: Result<Document?, Failure> = try authorised(caller, stack) { view throws(StoreError) in
             let catalogue = view.catalogue
             guard let principal = catalogue.principal(path: path) else {
@@ -51,12 +49,12 @@ extension AdminService {
             return .success(try action.document(whole, principal: principal, dataset: dataset, key: key, in: view))
         }
         guard let document = try found.get() else { throw Failure(.notFound) }
-        return document
+        return try Self.answer(from: document)
     }
 
-    private func action(_ body: Document) throws(Failure) -> ActionExplanation? {
-        guard body["action"] != nil else { return nil }
-        guard let action = ActionExplanation(name: try text(body, "action")) else {
+    private func action(_ name: String?) throws(Failure) -> ActionExplanation? {
+        guard let name else { return nil }
+        guard let action = ActionExplanation(name: name) else {
             let names = Actions.names.map(\.0).joined(separator: ", ")
             throw Failure(.invalidRequest, path: "action", "expected one of \(names)")
         }
@@ -69,8 +67,7 @@ extension AdminService {
         return try authorised(caller, stack) { view throws(StoreError) in view.catalogue }
     }
 
-    func kind(_ body: Document) throws(Failure) -> ObjectKind {
-        let name = try text(body, "kind")
+    func kind(_ name: String) throws(Failure) -> ObjectKind {
         guard let kind = ObjectKind(name: name) else {
             throw Failure(.invalidRequest, path: "kind", "expected one of \(ObjectKind.allCases.map(\.name).joined(separator: ", "))")
         }

@@ -27,23 +27,22 @@ extension AdminService {
         }
     }
 
-    /// Changes objects: `{changes: [{kind, verb?, document}], dryRun?}`, all or none. Answers `{objects, lines, index?, level}`:
-    /// what became of each, and line by line what is different.
-    func change(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
-        guard let documents = body["changes"]?.array, (1...Limits.catalogueChanges).contains(documents.count) else {
+    /// Changes objects, all or none.
+    func change(_ request: ChangeRequest, _ caller: AdminCaller) async throws(Failure) -> ChangeAnswer {
+        guard (1...Limits.catalogueChanges).contains(request.changes.count) else {
             throw Failure(.invalidRequest, path: "changes", "expected 1 to \(Limits.catalogueChanges) changes")
         }
         var changes: [CatalogueChange] = []
-        for (place, document) in documents.enumerated() {
-            changes.append(try change(of: document, path: "changes[\(place)]."))
+        for (place, one) in request.changes.enumerated() {
+            changes.append(try catalogueChange(one, path: "changes[\(place)]."))
         }
-        return try await carryOut(changes, isDryRun: body["dryRun"]?.bool ?? false, caller)
+        return try await carryOut(changes, isDryRun: request.isDryRun, caller)
     }
 
-    /// Changes one object: `{kind, verb?, document}`. Answers as `change` does of it, in one object.
-    func apply(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
-        let change = try change(of: body, path: "")
-        let answer: Document
+    /// Changes one object.
+    func apply(_ request: ApplyRequest, _ caller: AdminCaller) async throws(Failure) -> ApplyAnswer {
+        let change = try catalogueChange(request, path: "")
+        let answer: ChangeAnswer
         do throws(Failure) { answer = try await carryOut([change], isDryRun: false, caller) } catch {
             var error = error
             // There is one change, which its caller did not number.
@@ -52,29 +51,24 @@ extension AdminService {
             }
             throw error
         }
-        let members = answer["objects"]?.array?.first?.members ?? []
-        return .object(members + (answer.members ?? []).filter { $0.name == "index" || $0.name == "lines" })
+        return ApplyAnswer(object: answer.objects[0], lines: answer.lines, index: answer.index)
     }
 
-    private func change(of document: Document, path: String) throws(Failure) -> CatalogueChange {
-        let name = document["verb"]?.string ?? CatalogueChange.Verb.apply.rawValue
-        guard let verb = CatalogueChange.Verb(rawValue: name) else {
+    private func catalogueChange(_ request: ApplyRequest, path: String) throws(Failure) -> CatalogueChange {
+        guard let verb = CatalogueChange.Verb(rawValue: request.verb ?? CatalogueChange.Verb.apply.rawValue) else {
             throw Failure(.invalidRequest, path: path + "verb", "no such verb")
         }
-        guard let object = document["document"] else {
-            throw Failure(.invalidRequest, path: path + "document", "it is missing")
-        }
-        return CatalogueChange(verb: verb, kind: try kind(document), document: object)
+        return CatalogueChange(verb: verb, kind: try kind(request.kind), document: request.object)
     }
 
     private func carryOut(
         _ changes: [CatalogueChange], isDryRun: Bool, _ caller: AdminCaller
-    ) async throws(Failure) -> Document {
+    ) async throws(Failure) -> ChangeAnswer {
         let stack = try stack()
         try await barrier(stack)
         var plan = try plan(changes, caller, stack)
         try await ask(&plan, stack)
-        var index: Document?
+        var index: Int64?
         if !isDryRun {
             index = try await propose(plan, stack)
             try await lookAgain(&plan, stack)
@@ -217,26 +211,26 @@ extension AdminService {
     // MARK: Deciding
 
     /// Proposes what differs. The index of the entry that did it; nil if nothing differs.
-    private func propose(_ plan: Plan, _ stack: ReplicaStack) async throws(Failure) -> Document? {
+    private func propose(_ plan: Plan, _ stack: ReplicaStack) async throws(Failure) -> Int64? {
         let differing = plan.steps.indices.filter { plan.steps[$0].result.effect != .unchanged }
         guard !differing.isEmpty else { return nil }
         if plan.level >= .completedDocuments {
             let changes = differing.map { plan.steps[$0].change }
-            return try await propose(.catalogueChanges(changes, actor: plan.actor), stack, places: differing)["index"]
+            return try await propose(.catalogueChanges(changes, actor: plan.actor), stack, places: differing).index
         }
         // At the first level each change is an entry of its own, with a whole document.
-        var index: Document?
+        var index: Int64?
         for place in differing {
             guard let whole = plan.steps[place].whole else { continue }
             let command = Command.catalogue(.init(actor: plan.actor, change: whole))
-            index = try await propose(command, stack, places: [place])["index"]
+            index = try await propose(command, stack, places: [place]).index
         }
         return index
     }
 
-    private func answer(_ plan: Plan, _ index: Document?, _ stack: ReplicaStack, isDryRun: Bool) -> Document {
-        var objects: [Document] = []
-        var lines: [Document] = []
+    private func answer(_ plan: Plan, _ index: Int64?, _ stack: ReplicaStack, isDryRun: Bool) -> ChangeAnswer {
+        var objects: [ChangedObject] = []
+        var lines: [ChangeLine] = []
         for step in plan.steps {
             var warnings = step.result.notes.map(\.text)
             if step.change.kind == .agreement, !isDryRun, [.apply, .approve].contains(step.change.verb) {
@@ -244,23 +238,16 @@ extension AdminService {
                 warnings +=
                     (try? view(stack) { view throws(StoreError) in view.warnings(about: step.result.code) }) ?? []
             }
-            var members: [Document.Member] = [
-                .init("kind", .string(step.result.kind.name)), .init("code", .string(step.result.code)),
-                .init("effect", .string(step.result.effect.rawValue)),
-            ]
-            if !warnings.isEmpty { members.append(.init("warnings", .array(warnings.map { .string($0) }))) }
-            objects.append(.object(members))
-            for line in step.difference.lines {
-                lines.append([
-                    "kind": .string(step.result.kind.name), "code": .string(step.result.code),
-                    "change": .string(line.change),
-                    "effect": .string(line.effect.rawValue), "detail": .string(line.detail),
-                ])
+            let (kind, code) = (step.result.kind.name, step.result.code)
+            objects.append(
+                ChangedObject(
+                    kind: kind, code: code, effect: step.result.effect.rawValue,
+                    warnings: warnings.isEmpty ? nil : warnings))
+            lines += step.difference.lines.map {
+                ChangeLine(kind: kind, code: code, change: $0.change, effect: $0.effect.rawValue, detail: $0.detail)
             }
         }
-        var members: [Document.Member] = [.init("objects", .array(objects)), .init("lines", .array(lines))]
-        if let index { members.append(.init("index", index)) }
-        return .object(members + [.init("level", .int(Int64(plan.level.rawValue)))])
+        return ChangeAnswer(objects: objects, lines: lines, index: index, level: Int64(plan.level.rawValue))
     }
 }
 

@@ -7,10 +7,10 @@ extension AdminService {
 
     // Each of these answers once the change is in force and, if voters changed, the joint membership that leads there is past. Only the leader can.
 
-    /// Gives a learner that has caught up a vote: `{name}`. Of one that votes already, nothing changes.
-    func promoteMember(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
-        let name = try text(body, "name")
-        return try await change(caller) { membership throws(Failure) in
+    /// Gives a learner that has caught up a vote. Of one that votes already, nothing changes.
+    func promoteMember(_ request: MemberRequest, _ caller: AdminCaller) async throws(Failure) -> MembersAnswer {
+        let name = request.name
+        return try await changeMembership { membership throws(Failure) in
             let member = try Self.member(name, membership)
             if membership.isVoter(member.id) { return nil }
             try Self.checkMayVote(member, path: "name")
@@ -18,20 +18,20 @@ extension AdminService {
         }
     }
 
-    /// Takes a member out of the cluster: `{name}`. Its number is never given again, and its data directory is refused from then on.
-    func removeMember(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
-        let name = try text(body, "name")
-        return try await change(caller) { membership throws(Failure) in
+    /// Takes a member out of the cluster. Its number is never given again, and its data directory is refused from then on.
+    func removeMember(_ request: MemberRequest, _ caller: AdminCaller) async throws(Failure) -> MembersAnswer {
+        let name = request.name
+        return try await changeMembership { membership throws(Failure) in
             let member = try Self.member(name, membership)
             guard membership.voters != [member.id] else { throw Failure(.refused, path: "name", "\(name) is the only voter") }
             return membership.removing(member.id)
         }
     }
 
-    /// Takes a voter out and gives a learner its vote, in one change: `{name, by}`.
-    func replaceMember(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
-        let (name, by) = (try text(body, "name"), try text(body, "by"))
-        return try await change(caller) { membership throws(Failure) in
+    /// Takes a voter out and gives a learner its vote, in one change.
+    func replaceMember(_ request: ReplaceMemberRequest, _ caller: AdminCaller) async throws(Failure) -> MembersAnswer {
+        let (name, by) = (request.name, request.by)
+        return try await changeMembership { membership throws(Failure) in
             let (old, new) = (try Self.member(name, membership), try Self.member(by, membership))
             guard membership.isVoter(old.id) else { throw Failure(.refused, path: "name", "\(name) is not a voter; remove it with `kho member remove`") }
             guard !membership.isVoter(new.id) else { throw Failure(.refused, path: "by", "\(by) is already a voter") }
@@ -40,54 +40,49 @@ extension AdminService {
         }
     }
 
-    /// Has the leader hand over, to `{name}` or to whoever is best fit. Only the leader can.
-    func transferLeadership(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
+    /// Has the leader hand over, to the named voter or to the most suitable one.
+    func transferLeadership(_ request: TransferRequest, _ caller: AdminCaller) async throws(Failure) -> TransferAnswer {
         let stack = try stack()
-        try await barrier(stack)
-        try authorise(caller, stack)
         let replica = stack.replica
         let membership = replica.membership
         var target: NodeID?
-        if let name = body["name"]?.string { target = try Self.member(name, membership).id }
+        if let name = request.name { target = try Self.member(name, membership).id }
         if target == stack.place.node, replica.raftStatus.role == .leader { return Self.leader(stack.place.node, membership) }
         let result: TransferResult = await withCheckedContinuation { continuation in
             replica.transferLeadership(to: target) { continuation.resume(returning: $0) }
         }
         switch result {
         case let .leads(leader): return Self.leader(leader, membership)
-        case let .refused(refusal):
-            _ = try document(.refused(refusal))
-            return .null
+        case let .refused(refusal): throw Failure(refusal: refusal)
         }
     }
 
-    /// Tells this node not to lead as long as others can, or to again: `{on, clients?}`. With `clients` it sends its clients to other query nodes meanwhile: only who asks
+    /// Tells this node not to lead as long as others can, or to again. If asked to, it sends its clients to other query nodes meanwhile: only who asks
     /// knows whether there are any. Until its next start.
-    func drain(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
-        guard let isOn = body["on"]?.bool else { throw Failure(.invalidRequest, path: "on", "expected true or false") }
+    func drain(_ request: DrainRequest, _ caller: AdminCaller) async throws(Failure) -> DrainAnswer {
         let stack = try stack()
         await barrierIfPossible(stack)
         try authorise(caller, stack)
-        if isOn {
-            if body["clients"] == true { await stack.query?.drain() }
+        if request.isOn {
+            if request.sendsClientsAway == true { await stack.query?.drain() }
         } else {
             do { try await stack.query?.resume() } catch {
                 throw Failure(.unavailable, "the node cannot listen for clients again: \(error)", retryAfterMilliseconds: 1_000)
             }
         }
-        stack.replica.drain(isOn)
-        return ["name": .string(runtime.identity.name), "draining": .bool(isOn)]
+        stack.replica.drain(request.isOn)
+        return DrainAnswer(name: runtime.identity.name, isDraining: request.isOn)
     }
 
     /// Takes the node's state out of service until it is rebuilt from another node's. Works without a quorum; the rebuilding needs another node.
-    func rebuild(_ caller: AdminCaller) async throws(Failure) -> Document {
+    func rebuild(_: NoBody, _ caller: AdminCaller) async throws(Failure) -> RebuildAnswer {
         let stack = try stack()
         await barrierIfPossible(stack)
         try authorise(caller, stack)
         guard stack.replica.reportDamage("an administrator had it rebuilt") else {
             throw Failure(.refused, "the cluster has no other node to rebuild it from")
         }
-        return ["name": .string(runtime.identity.name), "damage": stack.replica.damage.map { .string($0) } ?? .null]
+        return RebuildAnswer(name: runtime.identity.name, damage: stack.replica.damage)
     }
 
     // MARK: What they share
@@ -104,8 +99,8 @@ extension AdminService {
         guard member.clientAddress.isEmpty else { throw Failure(.refused, path: path, "\(member.name) is a query node; only storage nodes vote") }
     }
 
-    private static func leader(_ id: NodeID, _ membership: Membership) -> Document {
-        ["leader": .string(membership.member(id)?.name ?? "\(id)"), "node": .int(Int64(id.rawValue))]
+    private static func leader(_ id: NodeID, _ membership: Membership) -> TransferAnswer {
+        TransferAnswer(leader: membership.member(id)?.name ?? "\(id)", node: Int64(id.rawValue))
     }
 
     /// How long a change may take from its first entry to its last, and how often that is looked at.
@@ -113,15 +108,12 @@ extension AdminService {
     private static let lookMilliseconds = 10
 
     /// Proposes what `make` makes of the membership in force, nil for no change, and waits until it is settled.
-    func change(_ caller: AdminCaller, _ make: (Membership) throws(Failure) -> Membership?) async throws(Failure) -> Document {
+    func changeMembership(_ make: (Membership) throws(Failure) -> Membership?) async throws(Failure) -> MembersAnswer {
         let stack = try stack()
-        try await barrier(stack)
-        try authorise(caller, stack)
         let replica = stack.replica
-        var index: Document = .null
+        var index: Int64?
         if let next = try make(replica.membership) {
-            let result = await withCheckedContinuation { continuation in replica.propose(next) { continuation.resume(returning: $0) } }
-            index = try document(result)["index"] ?? .null
+            index = try await propose(next, stack).index
             let end = MonotonicTime.now().adding(milliseconds: Self.settlingMilliseconds)
             while replica.membership.isJoint {
                 guard MonotonicTime.now() < end else {
@@ -130,6 +122,6 @@ extension AdminService {
                 do { try await Task.sleep(for: .milliseconds(Self.lookMilliseconds)) } catch { break }
             }
         }
-        return ["members": Self.document(of: replica.membership), "index": index]
+        return MembersAnswer(members: replica.membership.listed, index: index)
     }
 }

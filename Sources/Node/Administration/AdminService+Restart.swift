@@ -3,9 +3,9 @@ import Glibc
 import Wire
 
 extension AdminService {
-    /// Ends this node in order, so that its service manager starts it again: `{dryRun}`. Refused where nobody would. Answers
+    /// Ends this node in order, so that its service manager starts it again. Refused where nobody would. Answers
     /// once the state here is as new as the question, so that a dry run also tells whether the node can answer clients.
-    func restart(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
+    func restart(_ request: RestartRequest, _ caller: AdminCaller) async throws(Failure) -> RestartAnswer {
         let stack = try stack()
         try await barrier(stack)
         try authorise(caller, stack)
@@ -16,7 +16,7 @@ extension AdminService {
             )
         }
         // Requests under way, this one among them, are answered before the end.
-        if body["dryRun"] != true { kill(getpid(), SIGTERM) }
-        return ["name": .string(runtime.identity.name), "starts": .int(Int64(clamping: runtime.identity.starts))]
+        if !request.isDryRun { kill(getpid(), SIGTERM) }
+        return RestartAnswer(name: runtime.identity.name, starts: Int64(clamping: runtime.identity.starts))
     }
 }

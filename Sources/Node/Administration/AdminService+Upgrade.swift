@@ -4,30 +4,30 @@ import Store
 import Wire
 
 extension AdminService {
-    /// Raises the level of the cluster, which nothing lowers again: `{level?, without?: [name]}`. Without a level to the
+    /// Raises the level of the cluster, which nothing lowers again. Without a level to the
     /// newest that this node knows. Refused while a member does not know it, or is not there to say so, unless it is named in
-    /// `without`: the others do not admit such a node afterwards. Only the leader can.
-    func upgrade(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
+    /// `without`: the others do not admit such a node afterwards.
+    func upgrade(_ request: UpgradeRequest, _ caller: AdminCaller) async throws(Failure) -> UpgradeAnswer {
         let stack = try stack()
-        try await barrier(stack)
         let actor = try administrator(caller, try view(stack) { view throws(StoreError) in view.catalogue })
         let status: ReplicaStatus = await withCheckedContinuation { continuation in
             stack.replica.status { continuation.resume(returning: $0) }
         }
-        guard status.raft.role == .leader else { _ = try document(.refused(.notLeader)); return .null }
+        // Only the leader knows which members answer.
+        guard status.raft.role == .leader else { throw Failure(refusal: .notLeader) }
         let known = runtime.configuration.knownLevel
-        let wanted = body["level"]?.int.map { Level(rawValue: UInt16(clamping: $0)) } ?? known
+        let wanted = request.level.map { Level(rawValue: UInt16(clamping: $0)) } ?? known
         guard wanted <= known else {
             throw Failure(
                 .refused, path: "level",
                 "\(runtime.identity.name) knows levels up to \(known); install a newer khod on every node first")
         }
-        let left = (body["without"]?.array ?? []).compactMap(\.string)
+        let left = request.without ?? []
         for member in status.membership.members where !left.contains(where: { $0.utf8.elementsEqual(member.name.utf8) })
         {
             try expect(member, toKnow: wanted, stack, status)
         }
-        return try await propose(.level(wanted, actor: actor.id), stack)
+        return try await propose(.level(wanted, actor: actor.id), stack).answer()
     }
 
     private func expect(

@@ -5,7 +5,7 @@ import Store
 import Synchronization
 import Wire
 
-/// What administrators can ask of a node, by the method's name. Every act and every refusal leaves a line in the audit file.
+/// What administrators can ask of a node. Every act and every refusal leaves a line in the audit file.
 struct AdminService: Sendable {
     let runtime: NodeRuntime
     let monitor = NodeMonitor()
@@ -32,135 +32,8 @@ struct AdminService: Sendable {
         return name.role == "administrator" || isOwn(name)
     }
 
-    private func isOwn(_ name: CertificateName) -> Bool {
+    func isOwn(_ name: CertificateName) -> Bool {
         name.role == "node" && name.system.utf8.elementsEqual(runtime.configuration.name.utf8)
-    }
-
-    /// What the node's own certificate allows.
-    private static let ownMethods: Set<String> = ["node.backup", "node.backup.piece"]
-
-    /// A certificate that may not administer was refused.
-    func refused(_ caller: CertificateName, remote: String) {
-        runtime.audit.write(
-            "unauthenticated",
-            [("certificate", .string(caller.description)), ("outcome", .string("KHO-\(ErrorCode.unauthenticated.rawValue)")), ("remote", .string(remote))])
-    }
-
-    func answer(_ method: String, _ body: Document, caller: AdminCaller, remote: String) async -> Result<AdminReply, WireError> {
-        let result: Result<AdminReply, Failure>
-        do throws(Failure) { result = .success(try await carryOut(method, body, caller)) } catch { result = .failure(error) }
-        do throws(FileError) { try await tell(method, body, caller, remote, result.map(\.body)) } catch {
-            // What was done stands, but nobody could prove it after a power cut. A refusal stays one.
-            if case .success = result { return .failure(Self.unproved(error).error) }
-        }
-        return result.mapError(\.error)
-    }
-
-    private static func unproved(_ error: FileError) -> Failure {
-        Failure(.internal, "the command was carried out, but its line in the audit file is not on the disk: \(error)")
-    }
-
-    private func carryOut(_ method: String, _ body: Document, _ caller: AdminCaller) async throws(Failure) -> AdminReply {
-        guard !isOwn(caller.name) || Self.ownMethods.contains(method) else {
-            throw Failure(.unauthenticated, "a node's certificate allows backups of the node alone")
-        }
-        if method == "node.backup.piece" { return try await backupPiece(body, caller) }
-        return AdminReply(body: try await document(method, body, caller))
-    }
-
-    private func document(_ method: String, _ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
-        switch method {
-        case "node.identify": return identify()
-        case "cluster.form": return try await form(body)
-        case "cluster.genesis": return try await genesis(caller)
-        default: break
-        }
-        // Each of the others looks at the caller's right in the state that it answers from.
-        switch method {
-        case "node.status": return try await status(caller)
-        case "cluster.figures": return try await figures(caller)
-        case "cluster.rescan": return try await rescan(body, caller)
-        case "cluster.configure": return try await configure(body, caller)
-        case "cluster.upgrade": return try await upgrade(body, caller)
-        case "member.add": return try await addMember(body, caller)
-        case "member.promote": return try await promoteMember(body, caller)
-        case "member.remove": return try await removeMember(body, caller)
-        case "member.replace": return try await replaceMember(body, caller)
-        case "member.transfer": return try await transferLeadership(body, caller)
-        case "node.drain": return try await drain(body, caller)
-        case "node.restart": return try await restart(body, caller)
-        case "node.rebuild": return try await rebuild(caller)
-        case "node.backup": return try await beginBackup(caller)
-        case "member.list": return try await members(caller)
-        case "catalogue.apply": return try await apply(body, caller)
-        case "catalogue.change": return try await change(body, caller)
-        case "catalogue.list": return try await list(body, caller)
-        case "catalogue.show": return try await show(body, caller)
-        case "access.explain": return try await explain(body, caller)
-        case "node.certificates": return try await clientCertificates(caller)
-        case "token.check": return try await checkToken(body, caller)
-        default: throw Failure(.unsupported, "no such method: \(method)")
-        }
-    }
-
-    /// Methods that only look. They leave no line when they succeed; but who has drawn a whole backup stands in the file.
-    private static let looking: Set<String> = [
-        "node.identify", "node.status", "cluster.figures", "member.list", "catalogue.list", "catalogue.show", "token.check", "node.certificates", "node.backup.piece",
-    ]
-
-    /// Writes the act's line, before who asked is answered: what an administrator knows to be done or refused stands in the file, whatever
-    /// happens to the node then. Throws if the line may not be on the disk.
-    private func tell(
-        _ method: String, _ body: Document, _ caller: AdminCaller, _ remote: String, _ result: Result<Document, Failure>
-    ) async throws(FileError) {
-        var outcome = "done"
-        var index: Document = .null
-        switch result {
-        case let .success(answer): index = answer["index"] ?? .null
-        case let .failure(failure): outcome = "KHO-\(failure.error.number)"
-        }
-        var details: [(String, Document)] = []
-        // Approving and revoking are one method, and so are draining and resuming.
-        let change = body["changes"]?.array.flatMap { $0.count == 1 ? $0[0] : nil } ?? body
-        if let verb = change["verb"] ?? body["on"].map({ $0 == true ? "drain" : "resume" }) { details.append(("verb", verb)) }
-        if case let .success(answer) = result, let lines = answer["lines"]?.array {
-            // Not what was kept as it is.
-            let changes = lines.filter { $0["change"]?.string?.hasPrefix("=") == false }
-            if !changes.isEmpty { details.append(("changes", Self.changes(changes))) }
-        }
-        if method == "cluster.upgrade", case let .success(answer) = result { details.append(("level", answer["level"] ?? .null)) }
-        var isWhole = false
-        if method == "node.backup.piece", case let .success(answer) = result { isWhole = answer["bytes"] != nil }
-        let isLook = body["dryRun"] == true || !isWhole && Self.looking.contains(method) || method == "cluster.rescan" && body["begin"] == nil
-        if outcome == "done", isLook { return }
-        try await runtime.audit.writeDurably(
-            "administration",
-            [
-                ("principal", .string("\(caller.name.role)/\(caller.agency)/\(caller.system)")), ("method", .string(method)),
-                ("target", .string(Self.target(body))),
-            ] + details + [("outcome", .string(outcome)), ("index", index), ("remote", .string(remote))])
-    }
-
-    /// What was different, for the auditor; the first of many.
-    private static func changes(_ lines: [Document]) -> Document {
-        let texts = lines.prefix(changesMax).map { line in
-            // Other details may be what people wrote, which has no place in the file.
-            let members = ["kind", "code", "change", "effect"] + (line["effect"] == "LOSES DATA" ? ["detail"] : [])
-            return members.compactMap { line[$0]?.string }.filter { !$0.isEmpty }.joined(separator: " ")
-        }
-        return .array((texts + (lines.count > changesMax ? ["and \(lines.count - changesMax) more"] : [])).map { .string($0) })
-    }
-
-    private static let changesMax = 100
-
-    /// What the act is about: a kind and a code, or a name.
-    private static func target(_ body: Document) -> String {
-        if let changes = body["changes"]?.array {
-            return changes.count == 1 ? target(changes[0]) : "\(changes.count) objects"
-        }
-        var code = body["document"]?["code"]?.string ?? body["code"]?.string ?? body["name"]?.string ?? body["dataset"]?.string ?? body["readMode"]?.string ?? ""
-        if body["kind"] == "principal", let agency = body["document"]?["agency"]?.string { code = agency + "/" + code }
-        return [body["kind"]?.string, code].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
     }
 
     // MARK: What the methods share
@@ -255,54 +128,78 @@ struct AdminService: Sendable {
     /// Milliseconds: several times what a quorum takes to answer.
     private static let barrierPatienceMilliseconds: UInt64 = 500
 
-    /// Replicates a command; what the catalogue answers.
+    /// An entry that was applied here.
+    struct Applied {
+        var index: Int64
+        /// What the catalogue says of the change; no members for another entry.
+        var outcome: [Document.Member] = []
+
+        /// The outcome with the index, as an answer.
+        func answer<Answer: AdminObject>() throws(Failure) -> Answer {
+            try AdminService.answer(from: .object(outcome + [.init("index", .int(index))]))
+        }
+    }
+
+    /// An answer that a module below `Wire` has written as a document.
+    static func answer<Answer: AdminObject>(from document: Document) throws(Failure) -> Answer {
+        do throws(MalformedDocument) { return try Answer(document: document) } catch { throw Failure(.internal, "\(error)") }
+    }
+
+    /// Replicates a command.
     ///
     /// - Parameter places: where in the request the changes stand that the command holds; nil if the request is not a list.
-    func propose(_ command: Command, _ stack: ReplicaStack, places: [Int]? = nil) async throws(Failure) -> Document {
+    func propose(_ command: Command, _ stack: ReplicaStack, places: [Int]? = nil) async throws(Failure) -> Applied {
         let replica = stack.replica
         let result = await withCheckedContinuation { continuation in
             replica.propose(command.encoded()) { continuation.resume(returning: $0) }
         }
         guard let places, case let .applied(.rejected(rejection)?, _) = result, places.indices.contains(rejection.operation) else {
-            return try document(result)
+            return try applied(result)
         }
-        do throws(Failure) { return try document(result) } catch {
+        do throws(Failure) { return try applied(result) } catch {
             var error = error
             error.error.path = "changes[\(places[rejection.operation])]" + (rejection.path.isEmpty ? "" : "." + rejection.path)
             throw error
         }
     }
 
-    func document(_ result: ProposalResult) throws(Failure) -> Document {
+    /// Replicates a membership.
+    func propose(_ membership: Membership, _ stack: ReplicaStack) async throws(Failure) -> Applied {
+        let replica = stack.replica
+        return try applied(await withCheckedContinuation { continuation in replica.propose(membership) { continuation.resume(returning: $0) } })
+    }
+
+    private func applied(_ result: ProposalResult) throws(Failure) -> Applied {
         switch result {
-        case let .applied(.catalogueChanged(document)?, position):
-            guard case let .object(members) = document else { return document }
-            return .object(members + [Document.Member("index", .int(Int64(position.index.rawValue)))])
+        case let .applied(.catalogueChanged(document)?, position): return Applied(index: Int64(position.index.rawValue), outcome: document.members ?? [])
         case let .applied(.rejected(rejection)?, _):
             switch rejection.reason {
             case .denied, .unauthenticated: throw Failure(.denied, rejection.text)
             default: throw Failure(.refused, path: rejection.path, rejection.reason == .alreadyInitialised ? "the cluster has begun already" : rejection.text)
             }
-        case let .applied(_, position): return ["index": .int(Int64(position.index.rawValue))]
-        case .refused(.busy): throw Failure(.throttled, retryAfterMilliseconds: 50)
-        case .refused(.membershipPending): throw Failure(.unavailable, "another change of the members is in progress", retryAfterMilliseconds: 200)
-        case .refused(.membershipInvalid): throw Failure(.refused, "this change is not possible with the current members")
-        case .refused(.learnerBehind):
-            throw Failure(.unavailable, "the new voter does not answer, or has not caught up yet", retryAfterMilliseconds: 1_000)
-        case .refused(.quorumAtRisk): throw Failure(.refused, "no majority of the future voters answers")
-        case .refused(.targetUnfit): throw Failure(.refused, "the new leader must be a voter that answers and is not the leader already")
-        case .refused(.transferFailed): throw Failure(.unavailable, "the leadership was not transferred in time", retryAfterMilliseconds: 1_000)
-        case .refused(.stateDamaged):
-            throw Failure(.unavailable, "the leader's data is damaged and must first be rebuilt from another member; until then no member can be removed", retryAfterMilliseconds: 1_000)
-        case .refused(.diskFull): throw Failure(.lowSpace, "the leader's disk or its state's map ([storage] map_size) is nearly full: free space there, delete records, or raise map_size on every node")
-        case .refused(.tooLarge): throw Failure(.tooLarge)
-        case .refused(.notLeader): throw Failure(.unavailable, "this node is not the leader, or knows no leader", retryAfterMilliseconds: 200)
+        case let .applied(_, position): return Applied(index: Int64(position.index.rawValue))
+        case let .refused(refusal): throw Failure(refusal: refusal)
         case .unknown: throw Failure(.outcomeUnknown, "the leader changed during the command; check the result before repeating it", retryAfterMilliseconds: 200)
         }
     }
+}
 
-    func text(_ body: Document, _ name: String) throws(Failure) -> String {
-        guard let text = body[name]?.string, !text.isEmpty else { throw Failure(.invalidRequest, path: name, "expected a text") }
-        return text
+extension AdminService.Failure {
+    init(refusal: ProposalRefusal) {
+        switch refusal {
+        case .busy: self.init(.throttled, retryAfterMilliseconds: 50)
+        case .membershipPending: self.init(.unavailable, "another change of the members is in progress", retryAfterMilliseconds: 200)
+        case .membershipInvalid: self.init(.refused, "this change is not possible with the current members")
+        case .learnerBehind:
+            self.init(.unavailable, "the new voter does not answer, or has not caught up yet", retryAfterMilliseconds: 1_000)
+        case .quorumAtRisk: self.init(.refused, "no majority of the future voters answers")
+        case .targetUnfit: self.init(.refused, "the new leader must be a voter that answers and is not the leader already")
+        case .transferFailed: self.init(.unavailable, "the leadership was not transferred in time", retryAfterMilliseconds: 1_000)
+        case .stateDamaged:
+            self.init(.unavailable, "the leader's data is damaged and must first be rebuilt from another member; until then no member can be removed", retryAfterMilliseconds: 1_000)
+        case .diskFull: self.init(.lowSpace, "the leader's disk or its state's map ([storage] map_size) is nearly full: free space there, delete records, or raise map_size on every node")
+        case .tooLarge: self.init(.tooLarge)
+        case .notLeader: self.init(.unavailable, "this node is not the leader, or knows no leader", retryAfterMilliseconds: 200)
+        }
     }
 }

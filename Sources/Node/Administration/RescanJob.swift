@@ -2,6 +2,7 @@ import Core
 import Replica
 import Store
 import Synchronization
+import Wire
 
 /// The rescan of a node's stored records: one at a time, begun by an administrator's call and looked at by later ones, since it may take
 /// minutes. It reads an image, and is given up when that stands in the way of the state (`SnapshotSource.obstacle`).
@@ -75,36 +76,30 @@ final class RescanJob: Sendable {
 }
 
 extension AdminService {
-    /// `{begin?}`: begins a rescan of the stored records unless one is under way, and says how far it is. Once it has ended: what is kept and what
+    /// If asked to, begins a rescan of the stored records unless one is under way, and says how far it is. Once it has ended: what is kept and what
     /// was found of each dataset, in one snapshot. A difference is this node's own damage: it is out of service then until it is rebuilt. Works without a quorum.
-    func rescan(_ body: Document, _ caller: AdminCaller) async throws(Failure) -> Document {
+    func rescan(_ request: RescanRequest, _ caller: AdminCaller) async throws(Failure) -> RescanStatus {
         let stack = try stack()
         await barrierIfPossible(stack)
         try authorise(caller, stack)
-        if body["begin"]?.bool == true { stack.rescan.begin(stack.store, of: stack.replica) }
-        let (number, state) = stack.rescan.now
-        var members: [Document.Member] = [.init("number", .int(Int64(number)))]
-        switch state {
-        case .idle: members.append(.init("state", "idle"))
+        if request.begins { stack.rescan.begin(stack.store, of: stack.replica) }
+        let now = stack.rescan.now, number = Int64(now.number)
+        switch now.state {
+        case .idle: return RescanStatus(number: number, state: .idle)
         case let .running(examined):
-            members += [.init("state", "running"), .init("examined", .int(Int64(examined))), .init("total", .int(Int64(try records(stack))))]
-        case let .failed(reason): members += [.init("state", "failed"), .init("reason", .string(reason))]
+            return RescanStatus(number: number, state: .running, progress: .init(examined: Int64(examined), total: Int64(try records(stack))))
+        case let .failed(reason): return RescanStatus(number: number, state: .failed, reason: reason)
         case let .ended(index, found):
             let catalogue = try view(stack) { view throws(StoreError) in view.catalogue }
-            let rows = found.map { row in Self.document(of: row, code: catalogue.dataset(row.dataset)?.code ?? "\(row.dataset)") }
-            members.append(.init("state", "ended"))
-            members.append(.init("appliedIndex", .int(Int64(index.rawValue))))
-            members.append(.init("datasets", .array(rows)))
+            let rows = found.map { row in Self.dataset(row, code: catalogue.dataset(row.dataset)?.code ?? "\(row.dataset)") }
+            return RescanStatus(number: number, state: .ended, result: .init(appliedIndex: Int64(index.rawValue), datasets: rows))
         }
-        return .object(members)
     }
 
-    private static func document(of row: RescannedDataset, code: String) -> Document {
-        [
-            "dataset": .string(code), "sound": .bool(row.isSound), "records": .int(Int64(row.kept.records)),
-            "found": .int(Int64(row.found.records)), "digest": .string(row.kept.digest.description),
-            "foundDigest": .string(row.found.digest.description), "damaged": .int(Int64(row.damaged)),
-        ]
+    private static func dataset(_ row: RescannedDataset, code: String) -> RescanStatus.Dataset {
+        .init(
+            code: code, isSound: row.isSound, records: Int64(row.kept.records), found: Int64(row.found.records), digest: row.kept.digest.description,
+            foundDigest: row.found.digest.description, damaged: Int64(row.damaged))
     }
 
     private func records(_ stack: ReplicaStack) throws(Failure) -> UInt64 {

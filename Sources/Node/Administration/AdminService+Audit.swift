@@ -1,0 +1,77 @@
+import Access
+import Core
+import Wire
+
+/// The audit line of a request. It takes members by their names, whatever the method: a request that is malformed, or
+/// of an unknown method, gets a line too.
+extension AdminService {
+    /// Records that a certificate which may not administer was refused.
+    func refused(_ caller: CertificateName, remote: String) {
+        runtime.audit.write(
+            "unauthenticated",
+            [
+                ("certificate", .string(caller.description)),
+                ("outcome", .string("KHO-\(ErrorCode.unauthenticated.rawValue)")), ("remote", .string(remote)),
+            ])
+    }
+
+    /// Writes the line before the caller is answered, so that it is in the file whatever happens to the node then.
+    /// Throws if the line may not be on the disk.
+    func audit(
+        _ method: String, _ body: Document, _ caller: AdminCaller, _ remote: String, _ result: Result<Served, Failure>
+    ) async throws(FileError) {
+        var outcome = "done"
+        var answer = Document.null
+        switch result {
+        case .success(let served):
+            guard served.isAudited else { return }
+            answer = served.reply.body
+        case .failure(let failure): outcome = "KHO-\(failure.error.number)"
+        }
+        var line: [(String, Document)] = [
+            ("principal", .string("\(caller.name.role)/\(caller.agency)/\(caller.system)")),
+            ("method", .string(method)),
+            ("target", .string(Self.target(body))),
+        ]
+        if let verb = Self.verb(body) { line.append(("verb", verb)) }
+        if let changes = Self.changes(answer) { line.append(("changes", changes.document)) }
+        if AdminMethod(rawValue: method) == .clusterUpgrade, let level = answer["level"] {
+            line.append(("level", level))
+        }
+        line += [("outcome", .string(outcome)), ("index", answer["index"] ?? .null), ("remote", .string(remote))]
+        try await runtime.audit.writeDurably("administration", line)
+    }
+
+    /// Approving and revoking are one method, and so are draining and resuming.
+    private static func verb(_ body: Document) -> Document? {
+        let change = body["changes"]?.array.flatMap { $0.count == 1 ? $0[0] : nil } ?? body
+        return change["verb"] ?? body["on"].map { $0 == true ? "drain" : "resume" }
+    }
+
+    private static let changesMax = 100
+
+    /// The first `changesMax` differences that the answer lists; nil if it has none.
+    private static func changes(_ answer: Document) -> [String]? {
+        guard let all = try? [ChangeLine](document: answer["lines"] ?? .null) else { return nil }
+        let lines = all.filter { !$0.isKept }
+        guard !lines.isEmpty else { return nil }
+        let texts = lines.prefix(changesMax).map { line -> String in
+            // Other details may be what people wrote, which has no place in the file.
+            let detail = line.effect == CatalogueDifference.Effect.losesData.rawValue ? line.detail : ""
+            return [line.kind, line.code, line.change, line.effect, detail].filter { !$0.isEmpty }.joined(
+                separator: " ")
+        }
+        return texts + (lines.count > changesMax ? ["and \(lines.count - changesMax) more"] : [])
+    }
+
+    /// What the request is about: a kind and a code, or a name.
+    private static func target(_ body: Document) -> String {
+        if let changes = body["changes"]?.array {
+            return changes.count == 1 ? target(changes[0]) : "\(changes.count) objects"
+        }
+        let names = [body["document"]?["code"], body["code"], body["name"], body["dataset"], body["readMode"]]
+        var code = names.compactMap { $0?.string }.first ?? ""
+        if body["kind"] == "principal", let agency = body["document"]?["agency"]?.string { code = agency + "/" + code }
+        return [body["kind"]?.string, code].compactMap { $0 }.filter { !$0.isEmpty }.joined(separator: " ")
+    }
+}

@@ -1,0 +1,103 @@
+import Core
+import Wire
+
+extension AdminService {
+    /// A request that was carried out.
+    struct Served {
+        var reply: AdminReply
+        var isAudited: Bool
+    }
+
+    /// Carries out a request and writes its audit line.
+    func answer(_ name: String, _ body: Document, caller: AdminCaller, remote: String) async -> Result<
+        AdminReply, WireError
+    > {
+        let result: Result<Served, Failure>
+        do throws(Failure) { result = .success(try await carryOut(name, body, caller)) } catch {
+            result = .failure(error)
+        }
+        do throws(FileError) { try await audit(name, body, caller, remote, result) } catch {
+            // What was done stands, but nobody could prove it after a power cut. A refusal stays one.
+            if case .success = result {
+                let detail = "the command was carried out, but its line in the audit file is not on the disk: \(error)"
+                return .failure(WireError(.internal, detail: detail))
+            }
+        }
+        return result.map(\.reply).mapError(\.error)
+    }
+
+    private func carryOut(_ name: String, _ body: Document, _ caller: AdminCaller) async throws(Failure) -> Served {
+        let method = AdminMethod(rawValue: name)
+        guard !isOwn(caller.name) || method?.allowsNodeCertificate == true else {
+            throw Failure(.unauthenticated, "a node's certificate allows backups of the node alone")
+        }
+        guard let method else { throw Failure(.unsupported, "no such method: \(name)") }
+        return try await dispatch(method, Incoming(service: self, body: body, caller: caller))
+    }
+
+    /// The first three methods need the certificate alone. Every other handler checks the caller's right in the state
+    /// that it answers from, unless `serve` has done so for a method that needs the leader.
+    private func dispatch(_ method: AdminMethod, _ incoming: Incoming) async throws(Failure) -> Served {
+        switch method {
+        case .nodeIdentify: return try await incoming.serve(.nodeIdentify, by: identify)
+        case .clusterForm: return try await incoming.serve(.clusterForm, by: form)
+        case .clusterGenesis: return try await incoming.serve(.clusterGenesis, by: genesis)
+        case .nodeStatus: return try await incoming.serve(.nodeStatus, by: status)
+        case .nodeCertificates: return try await incoming.serve(.nodeCertificates, by: clientCertificates)
+        case .nodeDrain: return try await incoming.serve(.nodeDrain, by: drain)
+        case .nodeRestart: return try await incoming.serve(.nodeRestart, by: restart)
+        case .nodeRebuild: return try await incoming.serve(.nodeRebuild, by: rebuild)
+        case .nodeBackup: return try await incoming.serve(.nodeBackup, by: beginBackup)
+        case .clusterFigures: return try await incoming.serve(.clusterFigures, by: digests)
+        case .clusterRescan: return try await incoming.serve(.clusterRescan, by: rescan)
+        case .clusterConfigure: return try await incoming.serve(.clusterConfigure, by: configure)
+        case .clusterUpgrade: return try await incoming.serve(.clusterUpgrade, by: upgrade)
+        case .memberList: return try await incoming.serve(.memberList, by: members)
+        case .memberAdd: return try await incoming.serve(.memberAdd, by: addMember)
+        case .memberPromote: return try await incoming.serve(.memberPromote, by: promoteMember)
+        case .memberRemove: return try await incoming.serve(.memberRemove, by: removeMember)
+        case .memberReplace: return try await incoming.serve(.memberReplace, by: replaceMember)
+        case .memberTransfer: return try await incoming.serve(.memberTransfer, by: transferLeadership)
+        case .catalogueList: return try await incoming.serve(.catalogueList, by: list)
+        case .catalogueShow: return try await incoming.serve(.catalogueShow, by: show)
+        case .catalogueApply: return try await incoming.serve(.catalogueApply, by: apply)
+        case .catalogueChange: return try await incoming.serve(.catalogueChange, by: change)
+        case .accessExplain: return try await incoming.serve(.accessExplain, by: explain)
+        case .tokenCheck: return try await incoming.serve(.tokenCheck, by: checkToken)
+        case .nodeBackupPiece:
+            let (piece, bytes) = try await backupPiece(try incoming.request(of: .nodeBackupPiece), incoming.caller)
+            // One line for a backup, when it is complete.
+            let reply = AdminReply(body: piece.document, attachment: bytes)
+            return Served(reply: reply, isAudited: method.isAudited && piece.whole != nil)
+        }
+    }
+
+    /// A request whose body is not decoded yet.
+    private struct Incoming {
+        let service: AdminService
+        let body: Document
+        let caller: AdminCaller
+
+        func request<Request, Answer>(of call: AdminCall<Request, Answer>) throws(Failure) -> Request {
+            do throws(MalformedDocument) { return try Request(document: body) } catch {
+                throw Failure(.invalidRequest, path: error.path, error.detail)
+            }
+        }
+
+        func serve<Request, Answer>(
+            _ call: AdminCall<Request, Answer>, by handler: (Request, AdminCaller) async throws(Failure) -> Answer
+        ) async throws(Failure) -> Served {
+            let request = try request(of: call)
+            if call.method.needsLeader {
+                // These methods decide by the newest membership. Raft refuses the change itself on a node that does
+                // not lead, so any node can answer a request that changes nothing or is invalid.
+                let stack = try service.stack()
+                try await service.barrier(stack)
+                try service.authorise(caller, stack)
+            }
+            let answer = try await handler(request, caller)
+            return Served(
+                reply: AdminReply(body: answer.document), isAudited: call.method.isAudited && !request.isReadOnly)
+        }
+    }
+}
