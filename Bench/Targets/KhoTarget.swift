@@ -67,7 +67,7 @@ final class KhoTarget: Target {
             endpoints: cluster.storageNodes.map(\.adminAddress), tls: tls("admin"), settings: KhoSettings(deadline: .seconds(30)))
         self.administrator = administrator
         for change in Self.catalogue {
-            _ = try await administrator.call("catalogue.apply", .object(change), changes: true)
+            _ = try await administrator.call(.catalogueApply, change)
         }
         nodes = try cluster.queryNodes.map { try AdminClient(endpoints: [$0.adminAddress], tls: tls("admin")) }
         (dataset, secrets) = try await datasets()
@@ -124,7 +124,7 @@ final class KhoTarget: Target {
         guard reads == .lease else { return }
         for (place, node) in nodes.enumerated() {
             let end = MonotonicTime.now().adding(milliseconds: 20_000)
-            while try await node.call("node.status")["readLease"] != .bool(true) {
+            while try await node.call(.nodeStatus).replica?.hasReadLease != true {
                 guard MonotonicTime.now() < end else { throw BenchError("the query node \(cluster.queryNodes[place].name) got no read lease within 20 s") }
                 try await Task.sleep(for: .milliseconds(20))
             }
@@ -134,9 +134,9 @@ final class KhoTarget: Target {
     func readGrounds() async throws -> ReadGrounds? {
         var sum = ReadGrounds(leased: 0, behindBarrier: 0)
         for node in nodes {
-            let reads = try await node.call("node.status")["reads"]
-            sum.leased += Int(reads?["leased"]?.int ?? 0)
-            sum.behindBarrier += Int(reads?["behindBarrier"]?.int ?? 0)
+            guard let reads = try await node.call(.nodeStatus).replica?.reads else { continue }
+            sum.leased += Int(reads.leased)
+            sum.behindBarrier += Int(reads.behindBarrier)
         }
         return sum
     }
@@ -145,9 +145,8 @@ final class KhoTarget: Target {
 
     private static func agency(_ rights: Workload.Rights) -> String { rights == .none ? "owner" : "reader" }
 
-    /// Bodies of `catalogue.apply`.
-    private static var catalogue: [[Document.Member]] {
-        func apply(_ kind: String, _ document: Document) -> [Document.Member] { [.init("kind", .string(kind)), .init("document", document)] }
+    private static var catalogue: [ApplyRequest] {
+        func apply(_ kind: String, _ document: Document) -> ApplyRequest { ApplyRequest(kind: kind, object: document) }
         let names = (0..<DataShape.fields).map { "f\($0)" }
         let fields = names.enumerated().map { place, name -> Document in
             ["name": .string(name), "kind": .string(place == DataShape.numberField ? "int64" : "string"), "sensitivity": "internal"]
@@ -166,7 +165,7 @@ final class KhoTarget: Target {
             ]
             if rights != .field { members.append(.init("where", .string(DataShape.rowCondition))) }
             changes.append(apply("agreement", .object(members)))
-            changes.append(apply("agreement", ["code": .string("things-\(rights.rawValue)")]) + [.init("verb", "approve")])
+            changes.append(ApplyRequest(kind: "agreement", verb: "approve", object: ["code": .string("things-\(rights.rawValue)")]))
         }
         return changes
     }
@@ -283,11 +282,11 @@ final class KhoTarget: Target {
         }
     }
 
-    private func statuses() async -> [(name: String, status: Document)] {
-        var all: [(String, Document)] = []
+    private func statuses() async -> [(name: String, status: NodeStatus)] {
+        var all: [(String, NodeStatus)] = []
         for node in cluster.storageNodes where cluster.isRunning(node.name) {
             guard let client = try? AdminClient(endpoints: [node.adminAddress], tls: tls("admin"), settings: KhoSettings(deadline: .seconds(1))) else { continue }
-            if let status = try? await client.call("node.status") { all.append((node.name, status)) }
+            if let status = try? await client.call(.nodeStatus) { all.append((node.name, status)) }
             client.close()
         }
         return all
@@ -296,8 +295,8 @@ final class KhoTarget: Target {
     private func leader() async throws -> String {
         let end = MonotonicTime.now().adding(milliseconds: 20_000)
         while MonotonicTime.now() < end {
-            let leaders = await statuses().filter { $0.status["raftRole"]?.string == "leader" }
-            if let newest = leaders.max(by: { ($0.status["term"]?.int ?? 0) < ($1.status["term"]?.int ?? 0) }) { return newest.name }
+            let leaders = await statuses().filter { $0.status.isLeader }
+            if let newest = leaders.max(by: { ($0.status.replica?.term ?? 0) < ($1.status.replica?.term ?? 0) }) { return newest.name }
             try await Task.sleep(for: .milliseconds(20))
         }
         throw BenchError("there was no leader for 20 s")
@@ -307,7 +306,7 @@ final class KhoTarget: Target {
     private func waitUntilAllFollow() async throws {
         let end = MonotonicTime.now().adding(milliseconds: 20_000)
         while MonotonicTime.now() < end {
-            let indexes = await statuses().compactMap { $0.status["appliedIndex"]?.int }
+            let indexes = await statuses().compactMap { $0.status.replica?.appliedIndex }
             if indexes.count == 3, let low = indexes.min(), let high = indexes.max(), high - low < Int64(Limits.promotionEntries) * 4 { return }
             try await Task.sleep(for: .milliseconds(50))
         }

@@ -1,4 +1,5 @@
 import Core
+import KhoClient
 
 /// How voters that were away come back while clients go on: what a leader keeps for them, and sends them, must lead somewhere.
 package struct CatchUp: Equatable, Sendable {
@@ -28,20 +29,17 @@ package struct CatchUp: Equatable, Sendable {
         /// Numbers of those whom the leader of the highest term sends its log, and of the leader itself.
         package var following: Set<Int64> = []
 
-        /// - Parameters:
-        ///   - answers: of `node.status`.
-        ///   - process: whose they are, by the node's name.
-        package init(_ answers: [(node: String, answer: Document)], process: (String) -> Int32 = { _ in 0 }) {
+        /// - Parameter process: whose the answers are, by the node's name.
+        package init(_ answers: [(node: String, answer: NodeStatus)], process: (String) -> Int32 = { _ in 0 }) {
             var term: Int64 = -1
             for (node, answer) in answers {
-                guard let number = answer["node"]?.int, let applied = answer["appliedIndex"]?.int else { continue }
-                voters.append(.init(name: node, number: number, applied: applied, snapshots: Int(answer["snapshotsInstalled"]?.int ?? 0), process: process(node)))
-                committed = max(committed, answer["commitIndex"]?.int ?? 0)
-                guard answer["raftRole"]?.string == "leader", let own = answer["term"]?.int, own > term else { continue }
-                term = own
+                guard let number = answer.identity.place?.number, let replica = answer.replica else { continue }
+                voters.append(.init(name: node, number: number, applied: replica.appliedIndex, snapshots: Int(replica.snapshotsInstalled), process: process(node)))
+                committed = max(committed, replica.commitIndex)
+                guard answer.isLeader, replica.term > term else { continue }
+                term = replica.term
                 // "snapshot" and "probe" are those who have not found into the log yet.
-                let followers = (answer["followers"]?.array ?? []).filter { $0["state"]?.string == "replicate" && $0["active"] == .bool(true) }
-                following = Set([number] + followers.compactMap { $0["node"]?.int })
+                following = Set([number] + replica.followers.filter { $0.state == "replicate" && $0.isActive }.map(\.node))
             }
         }
 
@@ -60,7 +58,7 @@ package struct CatchUp: Equatable, Sendable {
 
     /// What the voters say now.
     @Director static func look(_ stage: Stage) async -> Look {
-        Look(await stage.ask("node.status", stage.voters)) { stage.cluster.pid($0) ?? 0 }
+        Look(await stage.ask(.nodeStatus, stage.voters)) { stage.cluster.pid($0) ?? 0 }
     }
 
     /// Waits until all voters have caught up with what is committed when the first leader answers, for so long at the most.

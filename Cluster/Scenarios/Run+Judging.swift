@@ -129,23 +129,24 @@ extension Run {
     private func replicas(_ stage: Stage, _ nodes: [String]) async -> (UInt64?, [String]) {
         var index: Int64?
         var differences: [String] = []
-        var last: [(node: String, answer: Document)] = []
+        var last: [(node: String, answer: NodeDigests)] = []
         let end = MonotonicTime.now().adding(milliseconds: UInt64(Self.settleSeconds) * 1_000)
         while index == nil, MonotonicTime.now() < end {
-            last = await stage.ask("cluster.figures", nodes)
-            let indexes = Set(last.map { $0.answer["appliedIndex"]?.int ?? -1 })
+            last = await stage.ask(.clusterFigures, nodes)
+            let indexes = Set(last.map { $0.answer.now.appliedIndex })
             if last.count == nodes.count, indexes.count == 1 { index = indexes.first } else { try? await Task.sleep(nanoseconds: 50_000_000) }
         }
         guard index != nil else {
-            let seen = last.map { "\($0.node) \($0.answer["appliedIndex"]?.int ?? -1)" }.joined(separator: ", ")
+            let seen = last.map { "\($0.node) \($0.answer.now.appliedIndex)" }.joined(separator: ", ")
             var text = ["within \(Self.settleSeconds) s the nodes did not come to one index: \(seen)"]
-            for (node, answer) in await stage.ask("node.status", stage.members) {
-                text.append("\(node): \(answer["raftRole"]?.string ?? "?") in term \(answer["term"]?.int ?? -1), leader \(answer["leader"]?.int ?? -1), last \(answer["lastIndex"]?.int ?? -1), committed \(answer["commitIndex"]?.int ?? -1)")
+            for (node, answer) in await stage.ask(.nodeStatus, stage.members) {
+                let state = answer.replica.map { "\($0.raftRole) in term \($0.term), leader \($0.leader), last \($0.lastIndex), committed \($0.commitIndex)" }
+                text.append("\(node): \(state ?? "no state")")
             }
             return (nil, text)
         }
-        for (node, answer) in last.dropFirst() where answer["datasets"] != last[0].answer["datasets"] {
-            differences.append("\(node) and \(last[0].node) differ: \(answer["datasets"] ?? .null) and \(last[0].answer["datasets"] ?? .null)")
+        for (node, answer) in last.dropFirst() where answer.now.datasets != last[0].answer.now.datasets {
+            differences.append("\(node) and \(last[0].node) differ: \(answer.now.datasets.document) and \(last[0].answer.now.datasets.document)")
         }
         return (index.flatMap { UInt64(exactly: $0) }, differences)
     }

@@ -149,7 +149,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         let administrator = try administrator()
         defer { administrator.close() }
         for change in Register.catalogue(textBytesMax: scenario.workload.valueBytesMax) {
-            _ = try await administrator.call("catalogue.apply", ["kind": .string(change.kind), "document": change.document], changes: true)
+            _ = try await administrator.call(.catalogueApply, ApplyRequest(kind: change.kind, object: change.document))
         }
         if let mode = scenario.readMode { try await configure(mode) }
     }
@@ -158,7 +158,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
     private func configure(_ mode: Scenario.ReadMode) async throws {
         try await wait(for: "read mode \(mode.rawValue)", seconds: 30) { try await kho(["cluster", "configure", "--read-mode", mode.rawValue]).status == 0 }
         guard mode == .lease else { return }
-        try await wait(for: "a query node to have a lease", seconds: 30) { await ask("node.status", queryNames).contains { $0.answer["readLease"] == .bool(true) } }
+        try await wait(for: "a query node to have a lease", seconds: 30) { await ask(.nodeStatus, queryNames).contains { $0.answer.replica?.hasReadLease == true } }
     }
 
     /// Starts a spare query node and adds it to the cluster; nil if there is none left.
@@ -184,13 +184,13 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
 
     /// Notes who belongs to the cluster and who votes, as the leader's log has it. False if there is no leader that says so.
     func lookUpMembers() async -> Bool {
-        guard let leader = await leader(), let list = await ask("member.list", [leader]).first?.answer.array else { return false }
-        func names(_ list: [Document]) -> [String] {
-            let found = Set(list.compactMap { $0["name"]?.string })
+        guard let leader = await leader(), let list = await ask(.memberList, [leader]).first?.answer else { return false }
+        func names(_ list: [ClusterMember]) -> [String] {
+            let found = Set(list.map(\.name))
             return cluster.nodes.map(\.name).filter { found.contains($0) }
         }
         members = names(list)
-        voters = names(list.filter { $0["voter"]?.bool == true })
+        voters = names(list.filter(\.isVoter))
         return true
     }
 
@@ -253,24 +253,27 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
     }
 
     /// What each of these nodes answers; nothing of those that do not. All are asked at the same time.
-    func ask(_ method: String, _ names: [String], _ body: Document = .null) async -> [(node: String, answer: Document)] {
-        var answers: [String: Document] = [:]
-        await withTaskGroup(of: (String, Document?).self) { group in
+    func ask<Request, Answer>(_ call: AdminCall<Request, Answer>, _ names: [String], _ request: Request) async -> [(node: String, answer: Answer)] {
+        var answers: [String: Answer] = [:]
+        await withTaskGroup(of: (String, Answer?).self) { group in
             for name in names where cluster.isRunning(name) {
                 guard let client = try? administrator(name) else { continue }
-                group.addTask { (name, try? await client.call(method, body)) }
+                group.addTask { (name, try? await client.call(call, request)) }
             }
             for await (name, answer) in group { answers[name] = answer }
         }
         return names.compactMap { name in answers[name].map { (name, $0) } }
     }
 
+    /// The same for a method that takes nothing.
+    func ask<Answer>(_ call: AdminCall<NoBody, Answer>, _ names: [String]) async -> [(node: String, answer: Answer)] { await ask(call, names, NoBody()) }
+
     /// The node that leads and that a majority of the voters follows in its term; nil while there is none.
     func leader() async -> String? {
-        let answers = await ask("node.status", voters)
-        let leaders = answers.filter { $0.answer["raftRole"]?.string == "leader" }
-        guard let best = leaders.max(by: { ($0.answer["term"]?.int ?? 0) < ($1.answer["term"]?.int ?? 0) }) else { return nil }
-        let followers = answers.filter { $0.answer["leader"]?.int == best.answer["node"]?.int && $0.answer["term"]?.int == best.answer["term"]?.int }
+        let answers = await ask(.nodeStatus, voters)
+        let leaders = answers.filter { $0.answer.isLeader }
+        guard let best = leaders.max(by: { ($0.answer.replica?.term ?? 0) < ($1.answer.replica?.term ?? 0) }) else { return nil }
+        let followers = answers.filter { $0.answer.replica?.leader == best.answer.identity.place?.number && $0.answer.replica?.term == best.answer.replica?.term }
         return followers.count * 2 > voters.count ? best.node : nil
     }
 

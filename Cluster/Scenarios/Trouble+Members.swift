@@ -1,6 +1,7 @@
 import Core
 import Faults
 import Harness
+import KhoClient
 
 /// What administrators do to the members, by the commands that they type, while clients call and other faults come and go.
 extension Trouble {
@@ -46,7 +47,7 @@ extension Trouble {
             await stop(name)
             try restart(name)
             try await stage.wait(for: "\(name) to follow after its restart", seconds: Self.patienceSeconds) {
-                await self.stage.ask("node.status", [name]).contains { ($0.answer["leader"]?.int ?? 0) > 0 }
+                await self.stage.ask(.nodeStatus, [name]).contains { $0.answer.knowsLeader }
             }
         }
     }
@@ -139,8 +140,8 @@ extension Trouble {
     private func othersAreSound(_ name: String) async -> Bool {
         let others = stage.voters.filter { $0 != name }
         for _ in 0..<300 {
-            let answers = await stage.ask("node.status", others)
-            if answers.count == others.count, answers.allSatisfy({ ($0.answer["damage"] ?? .null) == .null && ($0.answer["leader"]?.int ?? 0) > 0 }) { return true }
+            let answers = await stage.ask(.nodeStatus, others)
+            if answers.count == others.count, answers.allSatisfy({ $0.answer.damage == nil && $0.answer.knowsLeader }) { return true }
             try? await Task.sleep(nanoseconds: 100_000_000)
         }
         return false
@@ -228,12 +229,12 @@ extension Trouble {
         tally.damagedVoters += 1
         var begins = true
         try await stage.wait(for: "\(name) to rebuild itself", seconds: Self.patienceSeconds) {
-            let status = await self.stage.ask("node.status", [name]).first?.answer
-            if status?["damage"] == .null, self.lines(node, "rebuilt") > rebuilt { return true }
-            guard let look = await self.stage.ask("cluster.rescan", [name], begins ? ["begin": true] : .null).first?.answer else { return false }
-            begins = look["state"]?.string != "running"
-            let isSound = look["state"]?.string == "ended" && (look["datasets"]?.array ?? []).allSatisfy { $0["sound"] == .bool(true) }
-            return isSound && status?["damage"] == .null
+            let status = await self.stage.ask(.nodeStatus, [name]).first?.answer
+            if status?.isSound == true, self.lines(node, "rebuilt") > rebuilt { return true }
+            guard let look = await self.stage.ask(.clusterRescan, [name], RescanRequest(begins: begins)).first?.answer else { return false }
+            begins = look.state != .running
+            let isSound = look.result?.datasets.allSatisfy(\.isSound) == true
+            return isSound && status?.isSound == true
         }
         let isRebuilt = lines(node, "rebuilt") > rebuilt
         if isRebuilt { tally.rebuiltVoters += 1 }

@@ -2,6 +2,7 @@ import Core
 import Faults
 import Glibc
 import Harness
+import KhoClient
 
 /// Makes the faults of a schedule happen to a stage, and undoes them.
 @Director package final class Trouble {
@@ -257,7 +258,7 @@ import Harness
     /// Waits until a node that was started has opened its files or refuses them.
     private func answersOrEnds(_ name: String) async {
         let end = MonotonicTime.now().adding(milliseconds: 20_000)
-        while cluster.isRunning(name), await stage.ask("node.status", [name]).isEmpty {
+        while cluster.isRunning(name), await stage.ask(.nodeStatus, [name]).isEmpty {
             guard MonotonicTime.now() < end else { return note("\(name) has not answered for 20 s") }
             try? await Task.sleep(nanoseconds: 50_000_000)
         }
@@ -302,9 +303,9 @@ import Harness
         try await stage.wait(for: "damaged nodes to rebuild themselves", seconds: 60) {
             // What was read may have led one astray.
             try await self.restartEndedQueryNodes()
-            let answers = await self.stage.ask("node.status", self.stage.members)
-            for (name, answer) in answers where self.damaged[name] != nil && (answer["damage"] ?? .null) != .null { self.tellsOfDamage(name) }
-            return answers.count == self.stage.members.count && answers.allSatisfy { ($0.answer["damage"] ?? .null) == .null }
+            let answers = await self.stage.ask(.nodeStatus, self.stage.members)
+            for (name, answer) in answers where self.damaged[name] != nil && answer.damage != nil { self.tellsOfDamage(name) }
+            return answers.count == self.stage.members.count && answers.allSatisfy { $0.answer.damage == nil }
         }
         lookAtDamaged()
         for name in damaged.keys.sorted() where cluster.isRunning(name) { isWhole(name, "is sound: the bits were of nothing that is read") }

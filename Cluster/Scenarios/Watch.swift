@@ -2,6 +2,7 @@ import Core
 import Faults
 import Glibc
 import Harness
+import KhoClient
 
 /// Watches the processes of a stage: that none ends of itself, that none breaks an invariant, and what the leader takes up.
 @Director package final class Watch {
@@ -67,7 +68,7 @@ import Harness
         for name in stage.members { judge(name) }
         await lookAtDisks()
         if movedClocks > 0, !hasToldOfClocks {
-            hasToldOfClocks = await stage.ask("node.status", stage.voters).contains { $0.answer["alarms"]?.array?.contains("CLOCK") == true }
+            hasToldOfClocks = await stage.ask(.nodeStatus, stage.voters).contains { $0.answer.alarms.contains("CLOCK") }
         }
         guard let leader = await stage.leader(), let pid = stage.cluster.pid(leader), let node = stage.cluster.node(leader) else { return }
         if let memory = Usage.memory(of: pid) {
@@ -83,7 +84,7 @@ import Harness
     private func lookAtDisks() async {
         let asked = full.subtracting(told).sorted()
         guard !asked.isEmpty else { return }
-        for (name, answer) in await stage.ask("node.status", asked) where answer["alarms"]?.array?.contains("LOW_SPACE") == true { told.insert(name) }
+        for (name, answer) in await stage.ask(.nodeStatus, asked) where answer.alarms.contains("LOW_SPACE") { told.insert(name) }
     }
 
     /// Of a node that does not run, though it should: with 74 it may have ended where its disk was full or its files were damaged. Once for each end.

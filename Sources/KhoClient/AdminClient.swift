@@ -7,6 +7,22 @@ package final class AdminClient: Sendable {
     private let connector: Connector
     private let requester: Requester
 
+    /// An answer, with the form in which it came.
+    package struct Reply<Answer: AdminValue>: Sendable {
+        package var answer: Answer
+        /// As the node sent it, with members that this release does not know: for printing it as it is.
+        package var document: Document
+        package var attachment: [UInt8]
+
+        /// Throws `brokenAnswer` if the reply lacks a member, or has one of another type.
+        package init<Request>(_ reply: AdminReply, to call: AdminCall<Request, Answer>) throws(KhoError) {
+            do throws(MalformedDocument) { answer = try Answer(document: reply.body) } catch {
+                throw .brokenAnswer("\(call.method.rawValue): \(error)")
+            }
+            (document, attachment) = (reply.body, reply.attachment)
+        }
+    }
+
     /// `endpoints`: administration ports as `host:port`, tried in turn. Connects with the first call.
     package init(endpoints: [String], tls: KhoTLS, settings: KhoSettings = KhoSettings()) throws(KhoError) {
         self.settings = settings
@@ -14,20 +30,33 @@ package final class AdminClient: Sendable {
         requester = Requester(connector: connector)
     }
 
-    /// Calls a method. A node that says UNAVAILABLE, for instance since it is not the leader, passes the call on to the next. When the connection is lost before
-    /// the answer, a call that `changes` something throws `outcomeUnknown`, and any other is made again.
-    package func call(
-        _ method: String, _ body: Document = .null, changes: Bool = false, deadline: Duration? = nil
-    ) async throws(KhoError) -> Document { try await reply(method, body, changes: changes, deadline: deadline).body }
+    /// Calls a method. A node that says UNAVAILABLE, for instance since it is not the leader, passes the call on to the
+    /// next. When the connection is lost before the answer, a repeatable call is made again; any other throws
+    /// `outcomeUnknown`.
+    package func call<Request, Answer>(
+        _ call: AdminCall<Request, Answer>, _ request: Request, deadline: Duration? = nil
+    ) async throws(KhoError) -> Answer { try await reply(call, request, deadline: deadline).answer }
 
-    /// The same, with what the answer holds beside its document.
-    package func reply(
-        _ method: String, _ body: Document = .null, changes: Bool = false, deadline: Duration? = nil
-    ) async throws(KhoError) -> AdminReply {
-        guard method.utf8.count <= Limits.nameBytes else { throw .invalid("a method's name has at most \(Limits.nameBytes) bytes") }
-        var attempt = Attempt(deadline: .after(deadline ?? settings.deadline), changes ? .never : .always)
-        let request = AdminRequest(method: method, body: body).encodedBody
-        let answer = try await requester.call(.adminRequest, &attempt) { _ in request }
+    /// Calls a method that takes nothing.
+    package func call<Answer>(_ call: AdminCall<NoBody, Answer>) async throws(KhoError) -> Answer {
+        try await self.call(call, NoBody())
+    }
+
+    /// As `call`, with the answer's document and attachment.
+    package func reply<Request, Answer>(
+        _ call: AdminCall<Request, Answer>, _ request: Request, deadline: Duration? = nil
+    ) async throws(KhoError) -> Reply<Answer> {
+        let message = AdminRequest(method: call.method.rawValue, body: request.document)
+        let isRepeatable = call.method.isRepeatable || request.isReadOnly
+        return try Reply(try await send(message, isRepeatable: isRepeatable, deadline: deadline), to: call)
+    }
+
+    /// Sends a request as it is, and checks neither it nor the answer.
+    package func send(_ request: AdminRequest, isRepeatable: Bool, deadline: Duration? = nil) async throws(KhoError) -> AdminReply {
+        guard request.method.utf8.count <= Limits.nameBytes else { throw .invalid("a method's name has at most \(Limits.nameBytes) bytes") }
+        var attempt = Attempt(deadline: .after(deadline ?? settings.deadline), isRepeatable ? .always : .never)
+        let body = request.encodedBody
+        let answer = try await requester.call(.adminRequest, &attempt) { _ in body }
         return try answer.decoded(as: AdminReply.self, .adminReply)
     }
 

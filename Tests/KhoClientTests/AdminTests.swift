@@ -20,10 +20,10 @@ extension ClientTests {
                     connection.send(AdminReply(body: ["method": .string(request.method), "body": request.body]), seen.stream)
                 })
             let client = try client(follower, leader)
-            let reply = try await client.call("dataset.apply", ["code": "don-vi"], changes: true)
-            #expect(reply["method"]?.string == "dataset.apply" && reply["body"]?["code"]?.string == "don-vi")
+            let reply = try await client.call(.catalogueShow, ShowRequest(kind: "dataset", code: "don-vi"))
+            #expect(reply["method"]?.string == "catalogue.show" && reply["body"]?["code"]?.string == "don-vi")
             #expect(try await client.node() == "luu-tru-2")
-            _ = try await client.call("cluster.status")
+            _ = try await client.send(AdminRequest(method: "cluster.status"), isRepeatable: true)
             #expect(follower.seen.count == 1 && leader.seen.count == 2)
             client.close()
             await follower.stop()
@@ -36,24 +36,48 @@ extension ClientTests {
                     connection.send(WireError(.refused, path: "fields[2].kind", detail: "no such kind"), seen.stream)
                 })
             let client = try client(node)
-            let error = await failure { () async throws(KhoError) in try await client.call("dataset.apply", changes: true) }
+            let error = await failure { () async throws(KhoError) in try await client.call(.catalogueApply, ApplyRequest(kind: "dataset", object: .null)) }
             #expect(error == .node(WireError(.refused, path: "fields[2].kind", detail: "no such kind")))
             client.close()
             await node.stop()
         }
 
+        @Test func anAnswerWithoutAMemberIsAProtocolError() async throws {
+            let node = try await ScriptedNode.start(
+                .init(port: .administration) { seen, connection in connection.send(AdminReply(body: ["name": "n1", "backup": 7]), seen.stream) })
+            let client = try client(node)
+            let error = await failure { () async throws(KhoError) in try await client.call(.nodeBackup) }
+            #expect(error == .brokenAnswer("node.backup: appliedIndex: expected a whole number"))
+            client.close()
+            await node.stop()
+        }
+
+        @Test func refusedConnectionsAreToldApartByNumber() {
+            let busy = "[::1]:7400: \(DialError(WireError(.unavailable)).text)", stopping = "q2:7400: \(DialError(WireError(.shuttingDown)).text)"
+            let silent = "KHO-5001:7400: the node's certificate is for KHO-5001: not for q3"
+            #expect(KhoError.unreachable([busy, stopping, silent]).refusalNumbers == [5001, 5004, nil])
+            #expect(KhoError.unreachable([busy, busy]).isRefusedEverywhere(with: .unavailable))
+            for others in [[], [busy, stopping], [busy, silent]] { #expect(!KhoError.unreachable(others).isRefusedEverywhere(with: .unavailable)) }
+            #expect(KhoError.unreachable([silent, stopping]).isRefusedByANode)
+            #expect(!KhoError.unreachable([silent]).isRefusedByANode && !KhoError.timedOut.isRefusedByANode)
+        }
+
         @Test func aLostChangeIsNotRepeatedAndALostQuestionIs() async throws {
             let dying = try await ScriptedNode.start(.init(port: .administration) { _, connection in connection.drop() })
             let healthy = try await ScriptedNode.start(
-                .init(port: .administration) { seen, connection in connection.send(AdminReply(body: true), seen.stream) })
+                .init(port: .administration) { seen, connection in connection.send(AdminReply(body: ["name": "n2", "starts": 3]), seen.stream) })
             let first = try client(dying, healthy)
             #expect(
-                await failure { () async throws(KhoError) in try await first.call("agreement.revoke", changes: true) } == .outcomeUnknown)
+                await failure { () async throws(KhoError) in try await first.call(.nodeRestart, RestartRequest()) } == .outcomeUnknown)
             #expect(healthy.seen.isEmpty)
             first.close()
             let second = try client(dying, healthy)
-            #expect(try await second.call("agreement.list") == true)
+            #expect(try await second.call(.catalogueShow, ShowRequest(kind: "agency", code: "a"))["name"] == "n2")
             second.close()
+            // A dry run is a question, whatever its method.
+            let third = try client(dying, healthy)
+            #expect(try await third.call(.nodeRestart, RestartRequest(isDryRun: true)) == RestartAnswer(name: "n2", starts: 3))
+            third.close()
             await dying.stop()
             await healthy.stop()
         }

@@ -22,25 +22,28 @@ import Testing
         }
 
         var run: ChangeRun {
-            ChangeRun { method, body, changes, isDryRun throws(CommandError) in
-                try self.answer(method, body, changes, isDryRun)
+            ChangeRun(
+                change: { request, changes throws(CommandError) in decoded(try self.answer(request, changes)) },
+                applyOne: { change throws(CommandError) in try self.answer(change) })
+        }
+
+        private func answer(_ change: ObjectChange) throws(CommandError) -> AdminClient.Reply<ApplyAnswer> {
+            requests.withLock { $0.append("catalogue.apply") }
+            if change.code == refused { throw [change].told(WireError(.refused, path: "code", detail: "no")) }
+            let body: Document = ["kind": "agency", "code": .string(change.code), "effect": "created", "index": 7]
+            do throws(KhoError) { return try .init(AdminReply(body: body), to: .catalogueApply) } catch {
+                throw CommandError(error)
             }
         }
 
-        private func answer(
-            _ method: String, _ body: Document, _ changes: [ObjectChange], _ isDryRun: Bool
-        ) throws(CommandError) -> Document {
-            guard method == "catalogue.change" else {
-                requests.withLock { $0.append(method) }
-                if changes[0].code == refused { throw changes.told(WireError(.refused, path: "code", detail: "no")) }
-                return ["kind": "agency", "code": .string(changes[0].code), "effect": "created", "index": 7]
-            }
+        private func answer(_ request: ChangeRequest, _ changes: [ObjectChange]) throws(CommandError) -> Document {
+            let (body, isDryRun) = (request.document, request.isDryRun)
             guard !isOfFirstRelease else { throw CommandError(WireError(.unsupported)) }
             requests.withLock { $0.append("\(isDryRun ? "dry run" : "apply") \(changes.count)") }
             if let place = changes.firstIndex(where: { $0.code == refused }) {
                 throw changes.told(WireError(.refused, path: "changes[\(place)].name", detail: "no"))
             }
-            #expect(body["changes"] == .array(changes.map(\.request)))
+            #expect(body["changes"] == changes.map(\.request).document)
             #expect(body["dryRun"] == (isDryRun ? true : nil))
             let changed = changes.filter { differing.contains($0.code) }
             return [
@@ -65,9 +68,9 @@ import Testing
         let outcome = await node.run.apply(ObjectChangeTests.agencies(3))
         #expect(node.requests.withLock { $0 } == ["apply 3"])
         #expect(outcome.failure == nil)
-        #expect(outcome.objects.map { $0["effect"] } == ["unchanged", "updated", "unchanged"])
-        #expect(outcome.objects.map { $0["index"] } == [.null, 7, .null])
-        #expect(outcome.objects.map { $0["place"] } == ["f.yaml:1", "f.yaml:2", "f.yaml:3"])
+        #expect(outcome.objects.map { $0.row["effect"] } == ["unchanged", "updated", "unchanged"])
+        #expect(outcome.objects.map { $0.row["index"] } == [.null, 7, .null])
+        #expect(outcome.objects.map { $0.row["place"] } == ["f.yaml:1", "f.yaml:2", "f.yaml:3"])
     }
 
     @Test func ofTooManyOnlyWhatDiffersIsSent() async throws {
@@ -78,8 +81,8 @@ import Testing
         #expect(outcome.changed == 2)
         #expect(outcome.lines.count == 2)
         let preview = try await node.run.preview(ObjectChangeTests.agencies(2_500))
-        #expect(preview.objects.map { $0["place"] } == (1...2_500).map { .string("f.yaml:\($0)") })
-        #expect(preview.lines.map { $0["code"] } == ["a3", "a2001"])
+        #expect(preview.objects.map { $0.row["place"] } == (1...2_500).map { .string("f.yaml:\($0)") })
+        #expect(preview.lines.map(\.code) == ["a3", "a2001"])
     }
 
     @Test func tooManyThatDifferGoAsSeveral() async {
@@ -102,8 +105,8 @@ import Testing
         let node = FakeNode(differing: [], refused: "a2", isOfFirstRelease: true)
         let outcome = await node.run.apply(ObjectChangeTests.agencies(4))
         #expect(node.requests.withLock { $0 } == ["catalogue.apply", "catalogue.apply", "catalogue.apply"])
-        #expect(outcome.objects.map { $0["index"] } == [7, 7])
-        #expect(outcome.objects.map { $0["place"] } == ["f.yaml:1", "f.yaml:2"])
+        #expect(outcome.objects.map { $0.row["index"] } == [7, 7])
+        #expect(outcome.objects.map { $0.row["place"] } == ["f.yaml:1", "f.yaml:2"])
         #expect(outcome.failure?.headline == "f.yaml:3: agency a2: code: no")
         #expect(outcome.failure?.details == ["the 2 objects before it are applied"])
         #expect(outcome.failure?.status == .badData)
@@ -112,27 +115,29 @@ import Testing
 
     // MARK: Reports
 
-    static let outcome = ChangeOutcome(
-        objects: [
-            ["kind": "agency", "code": "so-y-te", "effect": "created", "index": 123, "place": "a.yaml:1"],
-            ["kind": "agency", "code": "so-tai-chinh", "effect": "unchanged", "index": .null, "place": "a.yaml:4"],
-            ["kind": "dataset", "code": "ho-kinh-doanh", "effect": "updated", "index": 123, "place": "d.yaml:1"],
-            ["kind": "agreement", "code": "tt-2026-014", "effect": "unchanged", "index": .null, "place": "g.yaml:1"],
+    static func object(_ row: Document) -> ChangeOutcome.Object { .init(result: decoded(row), row: row) }
+
+    static let outcome = ChangeOutcome(objects: rows.map(object), lines: lines.map { decoded($0) }, requests: 1)
+    private static let rows: [Document] = [
+        ["kind": "agency", "code": "so-y-te", "effect": "created", "index": 123, "place": "a.yaml:1"],
+        ["kind": "agency", "code": "so-tai-chinh", "effect": "unchanged", "index": .null, "place": "a.yaml:4"],
+        ["kind": "dataset", "code": "ho-kinh-doanh", "effect": "updated", "index": 123, "place": "d.yaml:1"],
+        ["kind": "agreement", "code": "tt-2026-014", "effect": "unchanged", "index": .null, "place": "g.yaml:1"],
+    ]
+    private static let lines: [Document] = [
+        [
+            "kind": "dataset", "code": "ho-kinh-doanh", "change": "- field capital", "effect": "LOSES DATA",
+            "detail": "12,480 records have a value",
         ],
-        lines: [
-            [
-                "kind": "dataset", "code": "ho-kinh-doanh", "change": "- field capital", "effect": "LOSES DATA",
-                "detail": "12,480 records have a value",
-            ],
-            [
-                "kind": "dataset", "code": "ho-kinh-doanh", "change": "~ owner.sensitivity personal→internal",
-                "effect": "SHOWS MORE", "detail": "",
-            ],
-            [
-                "kind": "agreement", "code": "tt-2026-014", "change": "= state suspended", "effect": "",
-                "detail": "the file says approved: kho agreement approve tt-2026-014",
-            ],
-        ], requests: 1)
+        [
+            "kind": "dataset", "code": "ho-kinh-doanh", "change": "~ owner.sensitivity personal→internal",
+            "effect": "SHOWS MORE", "detail": "",
+        ],
+        [
+            "kind": "agreement", "code": "tt-2026-014", "change": "= state suspended", "effect": "",
+            "detail": "the file says approved: kho agreement approve tt-2026-014",
+        ],
+    ]
 
     @Test func aDifferenceHasALineEach() {
         #expect(Self.outcome.differs)
@@ -146,17 +151,16 @@ import Testing
 
                 """)
         #expect(Self.outcome.difference.rendered(.json).contains("\"differs\": true"))
-        #expect(!ChangeOutcome(objects: [["effect": "unchanged"]]).differs)
+        #expect(!ChangeOutcome(objects: [Self.outcome.objects[1]]).differs)
         // What somebody did by hand is a difference too.
-        #expect(ChangeOutcome(objects: [["effect": "unchanged"]], lines: [Self.outcome.lines[2]]).differs)
+        #expect(ChangeOutcome(objects: [Self.outcome.objects[1]], lines: [Self.outcome.lines[2]]).differs)
     }
 
     /// A node says in a warning too what a line holds, but not of which object.
     @Test func warningsNameTheirObjectOnce() {
         var outcome = Self.outcome
         let kept = "state suspended: the file says approved: kho agreement approve tt-2026-014"
-        outcome.objects[3] = .object(
-            (outcome.objects[3].members ?? []) + [.init("warnings", [.string(kept), "a/s can open records"])])
+        outcome.objects[3].result.warnings = [kept, "a/s can open records"]
         #expect(outcome.warnings == ["agreement tt-2026-014: \(kept)", "a/s can open records"])
     }
 

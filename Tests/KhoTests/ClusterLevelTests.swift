@@ -53,9 +53,10 @@ import Testing
     @Test func nodesOfTheFirstReleaseKnowLevelNull() throws {
         let members: Document = [
             "name": "a", "role": "storage", "cluster": "c", "incarnation": "i", "peer": "a:1", "admin": "a:2",
+            "version": "0.1.0", "client": "",
         ]
-        #expect(try #require(IdentifiedNode(members, endpoint: "a:2")).knownLevel == 0)
+        #expect(try NodeDescription(document: members).newestLevel == 0)
         let newer = Document.object((members.members ?? []) + [.init("knownLevel", 3)])
-        #expect(try #require(IdentifiedNode(newer, endpoint: "a:2")).knownLevel == 3)
+        #expect(try NodeDescription(document: newer).newestLevel == 3)
     }
 }

@@ -20,10 +20,23 @@ import Testing
         ]
     }
 
+    /// What else a node of release 0.1.0 says. Of two members with one name the first counts.
+    private static let rest: Document = [
+        "name": "s", "role": "storage", "cluster": "bac-giang", "incarnation": "00000000000000ff", "peer": "s:7401", "admin": "s:7402", "client": "",
+        "clusterID": "7c1e00000000000000000000000000ff", "node": 1, "policyIndex": 1, "checkpointIndex": 1, "logTime": 1, "stalenessMilliseconds": .null,
+        "draining": false, "readMode": "read-index", "readLease": false, "reads": .null, "largeWritesHeld": .null, "snapshotsInstalled": 0, "damage": .null,
+        "connections": 0, "peers": NodeStatus.Peers().document, "members": [], "followers": [],
+    ]
+
+    static func follower(_ node: Int64, isActive: Bool = true, isDeaf: Bool = false) -> Document {
+        ["node": .int(node), "matchIndex": 1, "state": "replicate", "active": .bool(isActive), "deaf": .bool(isDeaf)]
+    }
+
     static func look(_ statuses: [Result<Document, KhoError>], learners: Int = 0) -> ClusterLook {
         ClusterLook(
             nodes: statuses.enumerated().map { place, status in
-                .init(member: member(Int64(place) + 1, voter: place < statuses.count - learners), status: status)
+                let whole: Result<NodeStatus, KhoError> = status.map { decoded(.object(($0.members ?? []) + (rest.members ?? []))) }
+                return .init(member: decoded(member(Int64(place) + 1, voter: place < statuses.count - learners)), status: whole)
             }, clusterName: "bac-giang", clusterID: "7c1e00000000000000000000000000ff")
     }
 
@@ -52,7 +65,7 @@ import Testing
     @Test func healthNamesRefusedTokensAndKeysThatEnd() {
         func with(_ status: Document, _ members: [Document.Member]) -> Document { .object((status.members ?? []) + members) }
         let refused: [Document] = [
-            ["issuer": "lgsp", "rule": 3, "count": 9, "alarm": false], ["issuer": "lgsp", "rule": 5, "count": 9, "alarm": true],
+            ["issuer": "lgsp", "rule": 3, "name": "issuer", "count": 9, "alarm": false], ["issuer": "lgsp", "rule": 5, "name": "signature", "count": 9, "alarm": true],
         ]
         let keys: [Document] = [["issuer": "lgsp", "days": 21], ["issuer": "sso", "days": 1]]
         let look = Self.look(
@@ -78,7 +91,7 @@ import Testing
                 .success(with(Self.status("leader", applied: 184_211), "draining", false)),
                 .success(with(Self.status("learner", applied: 184_211), "draining", true)), .success(Self.status("learner", applied: 184_211)),
             ], learners: 2)
-        look.nodes[1].member = .object((look.nodes[1].member.members ?? []).map { $0.name == "client" ? .init("client", "") : $0 })
+        look.nodes[1].member.client = ""
         let report = look.statusReport
         #expect(report.body["nodes"]?.array?.map { $0["role"] } == ["leader", "learner", "query"])
         #expect(report.body["nodes"]?.array?.map { $0["state"] } == ["healthy", "draining", "healthy"])
@@ -88,7 +101,7 @@ import Testing
     /// It answers administrators and believes in its leader, which does not hear it.
     @Test func aDeafVoterIsNotHealthyWhateverItSays() {
         var leader = Self.status("leader", applied: 184_211, alarms: ["DEAF", "NO_SPARE"]).members ?? []
-        leader.append(.init("followers", [["node": 2, "deaf": false], ["node": 3, "deaf": true]]))
+        leader.append(.init("followers", [Self.follower(2), Self.follower(3, isDeaf: true)]))
         let follower = Self.status("follower", applied: 184_211)
         var look = Self.look([.success(.object(leader)), .success(follower), .success(follower)])
         let rows = look.statusReport.body["nodes"]?.array ?? []
@@ -136,11 +149,8 @@ import Testing
 
     // MARK: Digests
 
-    func figures(_ index: Int64, _ datasets: (String, String)...) -> Document {
-        [
-            "appliedIndex": .int(index),
-            "datasets": .array(datasets.map { ["dataset": .string($0.0), "records": 3, "digest": .string($0.1)] }),
-        ]
+    func figures(_ index: Int64, _ datasets: (String, String)...) -> NodeDigests {
+        NodeDigests(now: Digests(appliedIndex: index, datasets: datasets.map { .init(code: $0.0, records: 3, digest: $0.1) }), marks: nil)
     }
 
     @Test func digestsAreComparedAtTheSameIndexOnly() {
@@ -150,14 +160,13 @@ import Testing
         #expect(comparison.commonIndex == nil)
         comparison.take(figures(11, ("d", "y")), from: "a")
         #expect(comparison.commonIndex == 11)
-        #expect(comparison.rows.map { $0["equal"] } == [.bool(true)])
+        #expect(comparison.rows.map { $0.document["equal"] } == [.bool(true)])
     }
 
     /// While writes go on the nodes are never seen at one index, but all were at the same marks.
     @Test func marksAreIndexesThatAllHaveInCommon() {
-        func answer(_ index: Int64, _ digest: String, marks: [Document]) -> Document {
-            guard case let .object(members) = figures(index, ("d", digest)) else { return .null }
-            return .object(members + [.init("marks", .array(marks))])
+        func answer(_ index: Int64, _ digest: String, marks: [NodeDigests]) -> NodeDigests {
+            NodeDigests(now: figures(index, ("d", digest)).now, marks: marks.map(\.now))
         }
         var comparison = DigestComparison(nodes: ["a", "b", "c"])
         comparison.take(answer(31, "p", marks: [figures(10, ("d", "x")), figures(20, ("d", "y"))]), from: "a")
@@ -168,7 +177,7 @@ import Testing
         #expect(comparison.commonIndex == nil && !comparison.isMark)
         comparison.takesMarks = true
         #expect(comparison.commonIndex == 20 && comparison.isMark)
-        #expect(comparison.rows.map { $0["different"] } == [.array(["c"])])
+        #expect(comparison.rows.map { $0.document["different"] } == [.array(["c"])])
         // What they are at now is newer, if all are there.
         for node in ["a", "b", "c"] { comparison.take(figures(40, ("d", "s")), from: node) }
         #expect(comparison.commonIndex == 40 && !comparison.isMark)
@@ -179,8 +188,8 @@ import Testing
         comparison.take(figures(7, ("d", "x"), ("e", "1")), from: "a")
         comparison.take(figures(7, ("d", "z"), ("e", "1")), from: "b")
         comparison.take(figures(7, ("d", "x")), from: "c")
-        #expect(comparison.rows.map { $0["dataset"]?.string } == ["d", "e"])
-        #expect(comparison.rows.map { $0["different"] } == [.array(["b"]), .array(["c"])])
-        #expect(comparison.rows[0]["digest"] == "x")
+        #expect(comparison.rows.map { $0.document["dataset"]?.string } == ["d", "e"])
+        #expect(comparison.rows.map { $0.document["different"] } == [.array(["b"]), .array(["c"])])
+        #expect(comparison.rows[0].document["digest"] == "x")
     }
 }

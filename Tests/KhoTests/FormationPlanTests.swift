@@ -12,10 +12,10 @@ import Testing
             .init("client", ""),
         ]
         if let place { members += [.init("clusterID", .string(place.0)), .init("node", .int(place.1))] }
-        return try #require(IdentifiedNode(.object(members), endpoint: "\(name):7402"))
+        return IdentifiedNode(endpoint: Endpoint(host: name, port: 7402), identity: try NodeDescription(document: .object(members)))
     }
 
-    func refusal(_ voters: [IdentifiedNode], begun: [Document]? = nil) -> CommandError? {
+    func refusal(_ voters: [IdentifiedNode], begun: [ClusterMember]? = nil) -> CommandError? {
         do throws(CommandError) {
             _ = try FormationPlan(voters: voters, newID: "new", begun: begun)
             return nil
@@ -26,14 +26,14 @@ import Testing
         let nodes = [try node("b"), try node("a"), try node("c")]
         let plan = try FormationPlan(voters: nodes, newID: "new", begun: nil)
         #expect(plan.clusterID == "new")
-        #expect(plan.members.map { $0["name"]?.string } == ["b", "a", "c"])
-        #expect(plan.members.map { $0["node"]?.int } == [1, 2, 3])
+        #expect(plan.members.map { $0.name } == ["b", "a", "c"])
+        #expect(plan.members.map { $0.node } == [1, 2, 3])
         #expect(plan.waiting.map(\.number) == [1, 2, 3])
     }
 
     @Test func anAttemptThatStoppedHalfWayIsGoneOnWith() throws {
         let first = try FormationPlan(voters: [try node("a"), try node("b"), try node("c")], newID: "old", begun: nil)
-        let begun = first.members.map { Document.object(($0.members ?? []) + [.init("voter", true)]) }
+        let begun: [ClusterMember] = first.members.map { decoded(.object(($0.document.members ?? []) + [.init("voter", true)])) }
         // Asked for in another order, with one node that has its place.
         let again = try FormationPlan(voters: [try node("c"), try node("a", place: ("old", 1)), try node("b")], newID: "new", begun: begun)
         #expect(again.clusterID == "old")
@@ -46,13 +46,13 @@ import Testing
         #expect(refusal([try node("a"), try node("b")])?.status == .usage)
         #expect(refusal([try node("a", role: "query")])?.message == "a at a:7402 is a query node; --nodes takes storage nodes")
         #expect(refusal([try node("a"), try node("a"), try node("c")])?.message == "the nodes at a:7402 and a:7402 are both called a")
-        let begun: [Document] = [["node": 1, "name": "a", "voter": true, "incarnation": "inc-a"]]
+        func voter(_ number: Int64, _ name: String) -> ClusterMember {
+            ClusterMember(node: number, name: name, isVoter: true, peer: "\(name):7401", admin: "\(name):7402", client: "", incarnation: "inc-\(name)")
+        }
+        let begun = [voter(1, "a")]
         #expect(refusal([try node("a", place: ("old", 1)), try node("b"), try node("c")], begun: begun)?.message.description.contains("whose voters are a") == true)
         #expect(refusal([try node("a", place: ("old", 1)), try node("b", place: ("other", 2)), try node("c")], begun: begun)?.message.description.contains("different clusters") == true)
-        let lost: [Document] = [
-            ["node": 1, "name": "a", "voter": true, "incarnation": "inc-a"], ["node": 2, "name": "b", "voter": true, "incarnation": "inc-b"],
-            ["node": 3, "name": "c", "voter": true, "incarnation": "inc-c"],
-        ]
+        let lost = [voter(1, "a"), voter(2, "b"), voter(3, "c")]
         #expect(refusal([try node("a", place: ("old", 1)), try node("b", incarnation: "new"), try node("c")], begun: lost)?.message.description.contains("lost the data directory") == true)
     }
 }

@@ -29,7 +29,7 @@ import Testing
             """)
         #expect(changes.map(\.code) == ["b", "a", "219/s", "l", "d", "g"])
         #expect(changes.map(\.place) == [5, 6, 3, 4, 2, 1].map { "f.yaml:\($0)" })
-        #expect(changes[0].request == ["kind": "agency", "document": ["code": "b"]])
+        #expect(changes[0].request.document == ["kind": "agency", "document": ["code": "b"]])
     }
 
     @Test func requestsHoldAsMuchAsTheyMay() {
@@ -40,7 +40,7 @@ import Testing
         #expect(sizes(1_000) == [1_000])
         #expect(sizes(1_001) == [1_000, 1])
         #expect(sizes(2_500) == [1_000, 1_000, 500])
-        let bytes = Self.agencies(1)[0].request.encoded().count
+        let bytes = Self.agencies(1)[0].request.document.encoded().count
         #expect(sizes(5, bytesMax: 2 * bytes) == [2, 2, 1])
         #expect(sizes(5, bytesMax: 2 * bytes - 1) == [1, 1, 1, 1, 1])
         // One that is too large by itself goes alone; the node says what it thinks of it.
@@ -60,7 +60,10 @@ import Testing
 
     @Test func aRefusalOfACommandNamesTheObject() throws {
         let change = try ObjectChange.named("a/s", .principal, .delete)
-        #expect(change.request == ["kind": "principal", "verb": "delete", "document": ["agency": "a", "code": "s"]])
+        #expect(
+            change.request.document == [
+                "kind": "principal", "verb": "delete", "document": ["agency": "a", "code": "s"],
+            ])
         let error = [change].told(WireError(.refused, path: "changes[0].code", detail: "agreement g is approved"))
         #expect(error.headline == "principal a/s: agreement g is approved")
         #expect(error.status == .failure)

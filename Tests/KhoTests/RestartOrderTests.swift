@@ -11,7 +11,7 @@ import Testing
         active: [Int64] = [1, 3], applied: Int64 = 184_211, queries: [Bool] = [true, true]
     ) -> ClusterLook {
         let followers: [Document] = [1, 3].map { node in
-            ["node": .int(node), "active": .bool(active.contains(node))]
+            ClusterLookTests.follower(node, isActive: active.contains(node))
         }
         let leader = ClusterLookTests.status("leader", applied: 184_211, leader: 2)
         let leading = Document.object((leader.members ?? []) + [.init("followers", .array(followers))])

@@ -25,8 +25,8 @@ import Testing
         let nodes = digests.indices.map { "n\($0 + 1)" }
         var comparison = DigestComparison(nodes: nodes)
         var round = RescanRound(nodes: nodes)
-        for (node, digest) in zip(nodes, digests) { comparison.take(figures(digest), from: node) }
-        for (node, answer) in zip(nodes, rescans) { if let answer { round.take(answer, from: node) } }
+        for (node, digest) in zip(nodes, digests) { comparison.take(decoded(figures(digest)), from: node) }
+        for (node, answer) in zip(nodes, rescans) { if let answer { round.take(decoded(answer), from: node) } }
         return VerifyReport(comparison: comparison, rescans: round)
     }
 
@@ -74,12 +74,12 @@ import Testing
     @Test func theRoundWaitsForWhoIsStillReading() {
         var round = RescanRound(nodes: ["n1", "n2"])
         #expect(!round.isOver)
-        round.take(Self.rescan(), from: "n1")
-        round.take(["number": 1, "state": "running", "examined": 40, "total": 100], from: "n2")
+        round.take(decoded(Self.rescan()), from: "n1")
+        round.take(decoded(["number": 1, "state": "running", "examined": 40, "total": 100]), from: "n2")
         #expect(!round.isOver)
         #expect(round.running == ["n2"])
         #expect(round.examined == (done: 43, total: 103))
-        round.take(Self.rescan(), from: "n2")
+        round.take(decoded(Self.rescan()), from: "n2")
         #expect(round.isOver)
     }
 }

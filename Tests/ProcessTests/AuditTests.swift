@@ -182,7 +182,7 @@ extension ProcessTests {
             let document: Document = round < 2 ? ["code": .string(code), "name": "x"] : ["code": .string(code), "nmae": "x"]
             let answer: Result<Document, KhoError>
             do throws(KhoError) {
-                answer = .success(try await client.call("catalogue.apply", ["kind": "agency", "document": document], changes: true))
+                answer = .success(try await client.call("catalogue.apply", ["kind": "agency", "document": document]))
             } catch { answer = .failure(error) }
             world.cluster.kill(leader)
             let line = try lines(node).filter { $0["target"] == .string("agency " + code) }

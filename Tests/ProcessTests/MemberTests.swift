@@ -43,28 +43,28 @@ extension ProcessTests {
         }
 
         /// Asks whichever node can answer.
-        func call(_ method: String, _ body: Document, changes: Bool = false) async throws -> Document {
-            try await ask(cluster.storageNodes.filter { cluster.isRunning($0.name) }.map(\.adminAddress), method, body, changes: changes)
+        func call(_ method: String, _ body: Document) async throws -> Document {
+            try await ask(cluster.storageNodes.filter { cluster.isRunning($0.name) }.map(\.adminAddress), method, body)
         }
 
         /// What each storage node that runs answers by itself: of several, a client tells the last one's refusal alone.
         func answers(_ method: String, _ body: Document) async -> String {
             var said: [String] = []
             for node in cluster.storageNodes where cluster.isRunning(node.name) {
-                do { said.append("\(try await ask([node.adminAddress], method, body, changes: true))") } catch {
+                do { said.append("\(try await ask([node.adminAddress], method, body))") } catch {
                     said.append("\(error)")
                 }
             }
             return said.joined(separator: "\n")
         }
 
-        private func ask(_ endpoints: [String], _ method: String, _ body: Document = .null, changes: Bool = false) async throws -> Document {
+        private func ask(_ endpoints: [String], _ method: String, _ body: Document = .null) async throws -> Document {
             let tls = KhoTLS(
                 certificate: cluster.certificates + "/admin.crt", key: cluster.certificates + "/admin.key", authority: cluster.certificates + "/ca.crt")
             let client = try AdminClient(
                 endpoints: endpoints, tls: tls, settings: KhoSettings(deadline: .seconds(2), connectTimeout: .seconds(1)))
             defer { client.close() }
-            return try await client.call(method, body, changes: changes)
+            return try await client.call(method, body)
         }
 
         func status(_ name: String) async -> Document? { cluster.isRunning(name) ? try? await ask([address(name)], "node.status") : nil }

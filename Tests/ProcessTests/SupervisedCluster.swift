@@ -43,7 +43,7 @@ import TestSupport
         defer { client.close() }
         for change in try DemoCatalogue().changes {
             _ = try await client.call(
-                "catalogue.apply", ["kind": .string(change.kind), "document": change.document], changes: true)
+                "catalogue.apply", ["kind": .string(change.kind), "document": change.document])
         }
         // The codes that the households name.
         let units = temporary.path + "/units.csv"

@@ -50,6 +50,11 @@ extension ProcessTests {
             try Files.write(token, to: file)
             #expect(try await world.run(["token", "check", file, "--issuer", DemoGateway.issuer]).status == status)
         }
+        // The advice depends on what is unknown, not on the words in its name.
+        for (issuer, remedy) in [("nobody", "kho issuer list"), (DemoGateway.issuer, "kho principal list")] {
+            let arguments = [world.folder + "/token.jwt", "--issuer", issuer, "--gateway", "no/issuer"]
+            #expect(try await world.run(["token", "check"] + arguments).errors.contains("try: \(remedy)"))
+        }
         // Header, claims and signature, whole or in part. What is searched for is found where it is.
         let parts = [good, bad].flatMap { $0.split(separator: ".").dropFirst().map { String($0.prefix(40)) } }
         #expect(try await files(of: world, with: parts) == "")

@@ -23,7 +23,7 @@ extension ProcessTests {
             }
         }
         // At the first level the catalogue takes what an older node takes too.
-        _ = try await members.call("catalogue.apply", ["kind": "agency", "document": ["code": "a"]], changes: true)
+        _ = try await members.call("catalogue.apply", ["kind": "agency", "document": ["code": "a"]])
         // Until every node has been met, the refusal says that.
         try await refuses("n3 knows levels up to 0")
         #expect(cluster.stop("n3") == 0)
@@ -62,10 +62,10 @@ extension ProcessTests {
     @Test func anApplyChangesAllOrNothingAndSaysWhat() async throws {
         let members = try await Members(storage: 1, founders: 1)
         defer { members.end() }
-        _ = try await members.call("cluster.upgrade", [:], changes: true)
+        _ = try await members.call("cluster.upgrade", [:])
         func change(_ changes: [Document], dryRun: Bool = false) async throws -> Document {
             try await members.call(
-                "catalogue.change", ["changes": .array(changes), "dryRun": .bool(dryRun)], changes: !dryRun)
+                "catalogue.change", ["changes": .array(changes), "dryRun": .bool(dryRun)])
         }
         let fields: [Document] = [
             ["name": "name", "kind": "string", "sensitivity": "public"],

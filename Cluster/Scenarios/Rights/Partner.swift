@@ -135,7 +135,7 @@ struct RightsKeeper: Sendable {
         let number = notes.begin(right)
         while traffic.goesOn {
             do throws(KhoError) {
-                _ = try await administrator.call("catalogue.change", right.change, changes: true)
+                _ = try await administrator.call(.catalogueChange, right.change)
                 notes.acknowledged(number)
                 return await look(number)
             } catch {

@@ -66,10 +66,10 @@ package enum PartnerRight: String, Sendable, CaseIterable {
     /// What the records fulfil that other clients wrote, for whoever may see the number.
     static let othersCondition = "NOT number < \(border)"
 
-    /// The body of `catalogue.change` that brings it into force, whatever was before, by one entry.
-    var change: Document {
-        func verb(_ name: String) -> Document { ["kind": "agreement", "verb": .string(name), "document": ["code": .string(Self.code)]] }
-        guard self != .nothing else { return ["changes": [verb("suspend")]] }
+    /// The request that brings it into force, whatever was before, by one entry.
+    var change: ChangeRequest {
+        func verb(_ name: String) -> ApplyRequest { ApplyRequest(kind: "agreement", verb: name, object: ["code": .string(Self.code)]) }
+        guard self != .nothing else { return ChangeRequest(changes: [verb("suspend")]) }
         let members: [Document.Member] = [
             .init("code", .string(Self.code)), .init("dataset", .string(Register.privateCode)), .init("consumer", .string("\(Self.agency)/\(Self.system)")),
             .init("actions", .array(actions.map(\.rawValue).sorted().map { .string($0) })), .init("fields", .array(fields.map(\.rawValue).sorted().map { .string($0) })), .init("purpose", "thử nghiệm"),
@@ -77,6 +77,6 @@ package enum PartnerRight: String, Sendable, CaseIterable {
             .init("where", condition.map { .string($0) } ?? .null),
         ]
         // A document alone does not approve what was suspended.
-        return ["changes": [["kind": "agreement", "document": .object(members)], verb("approve")]]
+        return ChangeRequest(changes: [ApplyRequest(kind: "agreement", object: .object(members)), verb("approve")])
     }
 }

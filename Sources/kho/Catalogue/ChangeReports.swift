@@ -30,29 +30,22 @@ extension ChangeOutcome {
     }
 
     /// The lines, with one for each object that differs and of which no line speaks: a new one has nothing to differ from.
-    var differences: [Document] {
-        let named = Set(lines.map(Self.name))
+    var differences: [ChangeLine] {
+        let named = Set(lines.map(\.objectName))
         let marks = ["created": "+ new", "updated": "~ changed", "deleted": "- deleted"]
-        let others = objects.filter { $0["effect"] != "unchanged" && !named.contains(Self.name($0)) }.map { object in
-            let effect = object["effect"]?.string ?? ""
-            return [
-                "kind": object["kind"] ?? .null, "code": object["code"] ?? .null,
-                "change": .string(marks[effect] ?? effect), "effect": "", "detail": "",
-            ] as Document
-        }
-        return lines + others
+        let others = objects.map(\.result).filter { $0.isChanged && !named.contains($0.objectName) }
+        return lines
+            + others.map {
+                ChangeLine(kind: $0.kind, code: $0.code, change: marks[$0.effect] ?? $0.effect, effect: "", detail: "")
+            }
     }
 
     /// What a node warns of: `objects` say it of themselves, and a warning that a line holds too names its object.
     var warnings: [String] {
-        objects.flatMap { object in
-            let name = Self.name(object)
-            let kept = lines.filter { Self.name($0) == name }.map { line in
-                "\(line["change"]?.string?.dropFirst(2) ?? ""): \(line["detail"]?.string ?? "")"
-            }
-            return (object["warnings"]?.array ?? []).compactMap(\.string).map {
-                kept.contains($0) ? "\(name): \($0)" : $0
-            }
+        objects.map(\.result).flatMap { object -> [String] in
+            let name = object.objectName
+            let kept = lines.filter { $0.objectName == name }.map { "\($0.change.dropFirst(2)): \($0.detail)" }
+            return (object.warnings ?? []).map { kept.contains($0) ? "\(name): \($0)" : $0 }
         }
     }
 
@@ -60,14 +53,15 @@ extension ChangeOutcome {
     var difference: Report {
         Report(
             schema: "kho.diff/1",
-            body: ["differs": .bool(differs), "objects": .array(objects), "lines": .array(differences)], rows: "lines",
+            body: ["differs": .bool(differs), "objects": .array(objects.map(\.row)), "lines": differences.document],
+            rows: "lines",
             columns: Self.lineColumns, emphasis: Self.emphasis)
     }
 
     /// The answer of a command that changes objects, for programs.
     var applied: Report {
-        var report = CatalogueReports.applied(objects)
-        report.body = .object((report.body.members ?? []) + [.init("lines", .array(lines))])
+        var report = CatalogueReports.applied(objects.map(\.row))
+        report.body = .object((report.body.members ?? []) + [.init("lines", lines.document)])
         return report
     }
 
@@ -75,8 +69,9 @@ extension ChangeOutcome {
     var planned: Report {
         var planned = self
         planned.objects = objects.map { object in
-            let members = (object.members ?? []).map { $0.name == "effect" ? .init("effect", "not applied") : $0 }
-            return .object(members + [.init("planned", object["effect"] ?? .null)])
+            let members = (object.row.members ?? []).map { $0.name == "effect" ? .init("effect", "not applied") : $0 }
+            return Object(
+                result: object.result, row: .object(members + [.init("planned", .string(object.result.effect))]))
         }
         planned.lines = differences
         return planned.applied
@@ -86,7 +81,7 @@ extension ChangeOutcome {
     /// more. Objects that stay as they are only count.
     func appliedText(colours: Bool) -> String {
         var out = ""
-        let changed = objects.filter { $0["effect"] != "unchanged" }
+        let changed = objects.filter(\.result.isChanged).map(\.row)
         if !changed.isEmpty { out += CatalogueReports.applied(changed).table(colours) }
         let rest = objects.count - changed.count
         if rest > 0 { out += Localization.current.lines("\(ClusterLook.counted(rest, "object")) unchanged\n") }
@@ -95,7 +90,7 @@ extension ChangeOutcome {
             out += Localization.current.lines(
                 "applied in \(requests) steps, each as a whole: one takes \(most) objects and 1 MiB\n")
         }
-        let consequences = lines.filter { $0["effect"]?.string?.isEmpty == false }
+        let consequences = lines.filter { !$0.effect.isEmpty }
         if !consequences.isEmpty { out += "\n" + Self.table(consequences, colours) }
         return out
     }
@@ -109,8 +104,8 @@ extension ChangeOutcome {
             + Localization.current.lines("\(changed) of \(count) would change; nothing was applied\n")
     }
 
-    private static func table(_ lines: [Document], _ colours: Bool) -> String {
-        Table(columns: lineColumns, rows: lines, emphasis: emphasis).rendered(colours: colours)
+    private static func table(_ lines: [ChangeLine], _ colours: Bool) -> String {
+        Table(columns: lineColumns, rows: lines.map(\.document), emphasis: emphasis).rendered(colours: colours)
     }
 }
 

@@ -4,10 +4,16 @@ import KhoClient
 
 /// What changes of the catalogue did, or would do.
 struct ChangeOutcome: Sendable {
-    /// `{kind, code, effect, index, place?, warnings?}` for each change, in the order of the requests.
-    var objects: [Document] = []
-    /// `{kind, code, change, effect, detail}` for each difference within an object.
-    var lines: [Document] = []
+    /// What became of one object.
+    struct Object: Sendable {
+        var result: ChangedObject
+        /// As it is printed: `{kind, code, effect, warnings?, index, place?}`.
+        var row: Document
+    }
+
+    /// One for each change, in the order of the requests.
+    var objects: [Object] = []
+    var lines: [ChangeLine] = []
     /// Requests that took effect, each as a whole; 0 of nodes that take one object at a time.
     var requests = 0
     /// Changes that no node has compared, because too many before them differ.
@@ -16,28 +22,15 @@ struct ChangeOutcome: Sendable {
     var failure: CommandError?
 
     /// Whether anything is other than the files say.
-    var differs: Bool { !lines.isEmpty || objects.contains { $0["effect"] != "unchanged" } }
+    var differs: Bool { !lines.isEmpty || changed > 0 }
 }
 
 /// Has nodes carry out changes of the catalogue.
 struct ChangeRun: Sendable {
-    /// Calls a method for the sake of these changes.
-    typealias Call =
-        @Sendable (_ method: String, _ body: Document, _ changes: [ObjectChange], _ isDryRun: Bool)
-        async throws(CommandError) -> Document
-
-    let call: Call
-
-    init(call: @escaping Call) { self.call = call }
-
-    init(_ administration: Administration) {
-        self.init { method, body, changes, isDryRun throws(CommandError) in
-            let patience = Self.millisecondsOfChange * changes.count
-            return try await administration.call(method, body, changes: !isDryRun, atLeast: .milliseconds(patience)) {
-                changes.told($0)
-            }
-        }
-    }
+    /// Calls `catalogue.change` with a request that holds these changes.
+    let change: @Sendable (ChangeRequest, [ObjectChange]) async throws(CommandError) -> ChangeAnswer
+    /// Calls `catalogue.apply`.
+    let applyOne: @Sendable (ObjectChange) async throws(CommandError) -> AdminClient.Reply<ApplyAnswer>
 
     /// How long an object may take, where there are so many that the usual time limit is too short: a node that goes on
     /// alone would leave open what became of them.
@@ -54,7 +47,7 @@ struct ChangeRun: Sendable {
             let before = differing.count
             let answer = try await ask(differing + part, isDryRun: true)
             outcome.take(answer, part, behind: before)
-            differing += zip(part, outcome.objects[start...]).filter { $1["effect"] != "unchanged" }.map(\.0)
+            differing += zip(part, outcome.objects[start...]).filter { $1.result.isChanged }.map(\.0)
             start = part.endIndex
         }
         outcome.uncompared = changes.count - start
@@ -70,7 +63,7 @@ struct ChangeRun: Sendable {
             if changes.divided().count > 1 {
                 let preview = try await preview(changes)
                 outcome = preview.unchanged
-                rest = zip(changes, preview.objects).filter { $1["effect"] != "unchanged" }.map(\.0)
+                rest = zip(changes, preview.objects).filter { $1.result.isChanged }.map(\.0)
                 rest += changes.suffix(preview.uncompared)
             }
             for part in rest.divided() {
@@ -86,11 +79,9 @@ struct ChangeRun: Sendable {
         return outcome
     }
 
-    private func ask(_ changes: [ObjectChange], isDryRun: Bool) async throws(CommandError) -> Document {
-        var body: [Document.Member] = [.init("changes", .array(changes.map(\.request)))]
-        if isDryRun { body.append(.init("dryRun", true)) }
-        let answer = try await call("catalogue.change", .object(body), changes, isDryRun)
-        guard answer["objects"]?.array?.count == changes.count else {
+    private func ask(_ changes: [ObjectChange], isDryRun: Bool) async throws(CommandError) -> ChangeAnswer {
+        let answer = try await change(ChangeRequest(changes: changes.map(\.request), isDryRun: isDryRun), changes)
+        guard answer.objects.count == changes.count else {
             throw .bug("the answer to catalogue.change does not speak of every object")
         }
         return answer
@@ -102,8 +93,9 @@ struct ChangeRun: Sendable {
         for change in changes {
             do throws(CommandError) {
                 guard change.verb == .apply else { throw .olderNodes("do this") }
-                let result = try await call("catalogue.apply", change.request, [change], false)
-                outcome.objects.append(result.with(place: change.place))
+                let reply = try await applyOne(change)
+                outcome.objects.append(
+                    .init(result: reply.answer.object, row: reply.document.with(place: change.place)))
             } catch {
                 outcome.failure = error.after(outcome.objects.count, of: changes.count)
                 return outcome
@@ -113,33 +105,48 @@ struct ChangeRun: Sendable {
     }
 }
 
+extension ChangeRun {
+    init(_ administration: Administration) {
+        self.init(
+            change: { request, changes throws(CommandError) in
+                let patience = Duration.milliseconds(Self.millisecondsOfChange * changes.count)
+                return try await administration.call(.catalogueChange, request, atLeast: patience) { changes.told($0) }
+            },
+            applyOne: { change throws(CommandError) in
+                try await administration.reply(.catalogueApply, change.request) { [change].told($0) }
+            })
+    }
+}
+
 extension ChangeOutcome {
     /// Adds a node's answer about these changes. The first `known` of the answer were compared before.
-    mutating func take(_ answer: Document, _ changes: ArraySlice<ObjectChange>, behind known: Int = 0) {
-        let index = answer["index"] ?? .null
-        let answers = answer["objects"]?.array ?? []
-        for (object, change) in zip(answers.dropFirst(known), changes) {
-            let members = (object.members ?? []) + [.init("index", object["effect"] == "unchanged" ? .null : index)]
-            objects.append(Document.object(members).with(place: change.place))
+    mutating func take(_ answer: ChangeAnswer, _ changes: ArraySlice<ObjectChange>, behind known: Int = 0) {
+        for (object, change) in zip(answer.objects.dropFirst(known), changes) {
+            let index = object.isChanged ? answer.index : nil
+            let row = Document.object((object.document.members ?? []) + [.init("index", index.document)])
+            objects.append(Object(result: object, row: row.with(place: change.place)))
         }
-        let names = Set(answers.prefix(known).map(Self.name))
-        lines += (answer["lines"]?.array ?? []).filter { !names.contains(Self.name($0)) }
+        let names = Set(answer.objects.prefix(known).map(\.objectName))
+        lines += answer.lines.filter { !names.contains($0.objectName) }
     }
 
     /// Objects that are other than before.
-    var changed: Int { objects.count { $0["effect"] != "unchanged" } }
+    var changed: Int { objects.count { $0.result.isChanged } }
 
     /// What is said of the objects that stay as they are.
     fileprivate var unchanged: ChangeOutcome {
-        let objects = objects.filter { $0["effect"] == "unchanged" }
-        let names = Set(objects.map(Self.name))
-        return ChangeOutcome(objects: objects, lines: lines.filter { names.contains(Self.name($0)) })
+        let objects = objects.filter { !$0.result.isChanged }
+        let names = Set(objects.map(\.result.objectName))
+        return ChangeOutcome(objects: objects, lines: lines.filter { names.contains($0.objectName) })
     }
+}
 
-    /// Of an object, or of the object that a line is about.
-    static func name(_ document: Document) -> String {
-        "\(document["kind"]?.string ?? "") \(document["code"]?.string ?? "")"
-    }
+extension ChangedObject {
+    var objectName: String { "\(kind) \(code)" }
+}
+
+extension ChangeLine {
+    var objectName: String { "\(kind) \(code)" }
 }
 
 extension Document {

@@ -21,9 +21,8 @@ struct ObjectChange: Equatable, Sendable {
     }
 
     /// As the node takes it.
-    var request: Document {
-        let verb: [Document.Member] = verb == .apply ? [] : [.init("verb", .string(verb.rawValue))]
-        return .object([.init("kind", .string(kind.name))] + verb + [.init("document", document)])
+    var request: ApplyRequest {
+        ApplyRequest(kind: kind.name, verb: verb == .apply ? nil : verb.rawValue, object: document)
     }
 
     /// A change of the object with this code, which is `AGENCY/SYSTEM` for a principal.
@@ -75,7 +74,7 @@ extension [ObjectChange] {
         var bytes = 0
         let most = self[start...].prefix(Swift.max(1, changesMax))
         let end = most.indices.first { place in
-            bytes += self[place].request.encoded().count
+            bytes += self[place].request.document.encoded().count
             return bytes > bytesMax && place > start
         }
         return self[start..<(end ?? most.endIndex)]

@@ -12,19 +12,33 @@ struct Administration: Sendable {
     /// Milliseconds that one node may take to say how it is; a node that takes longer is shown as one that does not answer.
     static let lookMilliseconds: UInt64 = 3_000
 
-    /// Calls a method at whichever node can answer, until the deadline. `changes`: it must not be carried out twice. When no node with a quorum
-    /// answered, the error says what each node said. `patience`: the deadline is not nearer than that. `told`: says a node's error in the caller's words.
-    func call(
-        _ method: String, _ body: Document = .null, changes: Bool = false, target: Message? = nil, atLeast patience: Duration = .zero,
+    /// The same settings for one node.
+    func only(_ endpoint: Endpoint) -> Administration { Administration(endpoints: [endpoint], tls: tls, settings: settings) }
+
+    /// Calls a method at whichever node can answer, until the deadline. When no node with a quorum answered, the error says what each
+    /// node said. `patience`: the deadline is not nearer than that. `told`: says a node's error in the caller's words.
+    func call<Request, Answer>(
+        _ call: AdminCall<Request, Answer>, _ request: Request, target: Message? = nil, atLeast patience: Duration = .zero,
         told: (WireError) -> CommandError? = { _ in nil }
-    ) async throws(CommandError) -> Document {
+    ) async throws(CommandError) -> Answer { try await reply(call, request, target: target, atLeast: patience, told: told).answer }
+
+    /// Calls a method that takes nothing.
+    func call<Answer>(_ call: AdminCall<NoBody, Answer>, target: Message? = nil) async throws(CommandError) -> Answer {
+        try await self.call(call, NoBody(), target: target)
+    }
+
+    /// As `call`, with the answer's document. A command that prints the answer as it is prints that, and so shows what newer nodes add.
+    func reply<Request, Answer>(
+        _ call: AdminCall<Request, Answer>, _ request: Request, target: Message? = nil, atLeast patience: Duration = .zero,
+        told: (WireError) -> CommandError? = { _ in nil }
+    ) async throws(CommandError) -> AdminClient.Reply<Answer> {
         let failure: KhoError
         do throws(KhoError) {
             let client = try AdminClient(endpoints: endpoints.map(\.description), tls: tls, settings: settings)
             defer { client.close() }
             // One round over the endpoints: nobody there shows at once and not only at the deadline.
             _ = try await client.node()
-            return try await client.call(method, body, changes: changes, deadline: max(settings.deadline, patience))
+            return try await client.reply(call, request, deadline: max(settings.deadline, patience))
         } catch {
             failure = error
         }
@@ -38,7 +52,7 @@ struct Administration: Sendable {
     }
 
     /// What one node answers, for a look at each of several. Bounded by `lookMilliseconds`.
-    func ask(_ endpoint: Endpoint, _ method: String, _ body: Document = .null) async -> Result<Document, KhoError> {
+    func ask<Request, Answer>(_ endpoint: Endpoint, _ call: AdminCall<Request, Answer>, _ request: Request) async -> Result<Answer, KhoError> {
         var settings = settings
         settings.deadline = min(settings.deadline, .milliseconds(Self.lookMilliseconds))
         settings.connectTimeout = min(settings.connectTimeout, settings.deadline)
@@ -46,20 +60,25 @@ struct Administration: Sendable {
             let client = try AdminClient(endpoints: [endpoint.description], tls: tls, settings: settings)
             defer { client.close() }
             _ = try await client.node()
-            return .success(try await client.call(method, body))
+            return .success(try await client.call(call, request))
         } catch {
             return .failure(error)
         }
     }
 
     /// The same of several nodes at a time; answers in the order of the endpoints.
-    func askAll(_ endpoints: [Endpoint], _ method: String, _ body: Document = .null) async -> [Result<Document, KhoError>] {
-        await withTaskGroup(of: (Int, Result<Document, KhoError>).self) { group in
-            for (place, endpoint) in endpoints.enumerated() { group.addTask { (place, await ask(endpoint, method, body)) } }
-            var answers = [Result<Document, KhoError>](repeating: .failure(.cancelled), count: endpoints.count)
+    func askAll<Request, Answer>(_ endpoints: [Endpoint], _ call: AdminCall<Request, Answer>, _ request: Request) async -> [Result<Answer, KhoError>] {
+        await withTaskGroup(of: (Int, Result<Answer, KhoError>).self) { group in
+            for (place, endpoint) in endpoints.enumerated() { group.addTask { (place, await ask(endpoint, call, request)) } }
+            var answers = [Result<Answer, KhoError>](repeating: .failure(.cancelled), count: endpoints.count)
             for await (place, answer) in group { answers[place] = answer }
             return answers
         }
+    }
+
+    /// The same for a method that takes nothing.
+    func askAll<Answer>(_ endpoints: [Endpoint], _ call: AdminCall<NoBody, Answer>) async -> [Result<Answer, KhoError>] {
+        await askAll(endpoints, call, NoBody())
     }
 
     /// The error with how many voters answer, and why the others do not.

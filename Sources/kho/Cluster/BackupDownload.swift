@@ -23,8 +23,7 @@ struct BackupDownload: ~Copyable {
 
     /// What was written.
     struct Outcome {
-        var begun: Document
-        var appliedIndex: Document { begun["appliedIndex"] ?? .null }
+        var begun: BackupStart
         var bytes: UInt64
         var digest: String
     }
@@ -33,14 +32,12 @@ struct BackupDownload: ~Copyable {
     ///
     /// - Parameter progress: called with the entries of the state that are in the file, of how many.
     func run(_ client: AdminClient, node: String, progress: (Int, Int?) -> Void) async throws(CommandError) -> Outcome {
-        let begun: Document
+        let begun: BackupStart
         do throws(KhoError) {
             _ = try await client.node()
-            begun = try await client.call("node.backup", changes: true)
+            begun = try await client.call(.nodeBackup)
         } catch { throw CommandError(error, target: .verbatim(node)) }
-        guard let backup = begun["backup"] else { throw .bug("node.backup does not say its number") }
-        let total = begun["entries"]?.int.map { Int($0) }
-        let whole = try await pieces(of: backup, from: client) { progress($0, total) }
+        let whole = try await pieces(of: begun.backup, from: client) { progress($0, Int(begun.entries)) }
         guard fsync(file) == 0 else { throw .file(FileError(operation: "sync", path: part, code: errno)) }
         return Outcome(begun: begun, bytes: whole.0, digest: whole.1)
     }
@@ -61,24 +58,23 @@ struct BackupDownload: ~Copyable {
         do throws(FileError) { try FileAccess.syncFolder(of: path) } catch { throw .file(error) }
     }
 
-    private func pieces(of backup: Document, from client: AdminClient, _ progress: (Int) -> Void) async throws(CommandError) -> (UInt64, String) {
+    private func pieces(of backup: Int64, from client: AdminClient, _ progress: (Int) -> Void) async throws(CommandError) -> (UInt64, String) {
         let hash = SHA256()
         var bytes: UInt64 = 0
         var number: Int64 = 0
         while true {
-            let reply: (body: Document, bytes: [UInt8])
+            let reply: AdminClient.Reply<BackupPiece>
             do throws(KhoError) {
-                let answer = try await client.reply("node.backup.piece", ["backup": backup, "piece": .int(number)])
-                reply = (answer.body, answer.attachment)
+                reply = try await client.reply(.nodeBackupPiece, BackupPieceRequest(backup: backup, piece: number))
             } catch { throw CommandError(error) }
-            do throws(FileError) { try FileAccess.writeAll(reply.bytes, to: file, path: part) } catch { throw .file(error) }
-            hash.update(reply.bytes)
-            bytes += UInt64(reply.bytes.count)
+            do throws(FileError) { try FileAccess.writeAll(reply.attachment, to: file, path: part) } catch { throw .file(error) }
+            hash.update(reply.attachment)
+            bytes += UInt64(reply.attachment.count)
             number += 1
-            progress(Int(reply.body["entries"]?.int ?? 0))
-            guard let whole = reply.body["bytes"]?.int else { continue }
+            progress(Int(reply.answer.entries))
+            guard let whole = reply.answer.whole else { continue }
             let digest = hash.finish().description
-            guard UInt64(whole) == bytes, reply.body["sha256"]?.string == digest else {
+            guard whole.bytes == bytes, whole.sha256 == digest else {
                 throw CommandError(8010, "protocol error: the received backup does not match the checksum of the node", remedy: "repeat the command", status: .bug)
             }
             return (bytes, digest)

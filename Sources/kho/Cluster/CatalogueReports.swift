@@ -48,10 +48,3 @@ enum CatalogueReports {
             emphasis: { member, value in member == "effect" && value != "unchanged" ? .good : nil })
     }
 }
-
-/// What a node warns of, though it did what was asked: a line each on the standard error. The command succeeds.
-enum ObjectWarnings {
-    static func tell(_ answer: Document) {
-        for warning in (answer["warnings"]?.array ?? []).compactMap(\.string) { StandardStreams.warn(.relayed(warning)) }
-    }
-}

@@ -8,13 +8,12 @@ struct ClientCertificates {
     static func ends(_ administration: Administration) async throws(CommandError) -> ClientCertificates {
         let look = try await ClusterLook.take(administration)
         let queries = look.nodes.filter { $0.servesClients && $0.answer != nil }
-        let endpoints = queries.compactMap { $0.member["admin"]?.string.flatMap { Endpoint($0) } }
+        let endpoints = queries.compactMap(\.endpoint)
         var found = ClientCertificates()
-        for answer in await administration.askAll(endpoints, "node.certificates") {
-            for row in (try? answer.get())?.array ?? [] {
-                guard let name = row["principal"]?.string, let end = row["end"]?.string else { continue }
+        for answer in await administration.askAll(endpoints, .nodeCertificates) {
+            for row in (try? answer.get()) ?? [] {
                 // Times in this form stand in the order of their texts.
-                found.ends[name] = max(end, found.ends[name] ?? "")
+                found.ends[row.principal] = max(row.end, found.ends[row.principal] ?? "")
             }
         }
         return found

@@ -9,14 +9,14 @@ extension ClusterLook {
 
     func certificates(now: Int64 = WallClock.now()) -> Check {
         // Older nodes do not say.
-        func ends(_ member: String) -> [(name: String, days: Int64)] {
+        func ends(_ end: (NodeDescription) -> Int64?) -> [(name: String, days: Int64)] {
             nodes.compactMap { node in
-                node.answer?[member]?.int.map { (node.name, days: ($0 - now) / 86_400_000) }
+                node.identity.flatMap(end).map { (node.name, days: ($0 - now) / 86_400_000) }
             }.filter { $0.days < Self.warningDays }
         }
-        let own = ends("certificateEnd"), authorities = ends("authorityEnd")
+        let own = ends(\.certificateEnd), authorities = ends(\.authorityEnd)
         let faults = nodes.compactMap { node in
-            node.answer?["certificateFault"]?.string.map { "\(node.name) does not use its new files: \($0)" }
+            node.identity?.certificateFault.map { "\(node.name) does not use its new files: \($0)" }
         }
         func list(_ ends: [(name: String, days: Int64)]) -> String {
             ends.map { $0.days < 0 ? "\($0.name) has ended" : "\($0.name) in \(Self.counted(Int($0.days), "day"))" }
@@ -38,8 +38,11 @@ extension ClusterLook {
 
     /// What is left to do while the cluster goes over to another authority.
     private var authorityChange: [String] {
-        let newest = nodes.map { $0.number("authorityStart") }.max() ?? 0
-        let unaware = nodes.filter { 0 < $0.number("authorityStart") && $0.number("authorityStart") < newest }
+        guard let newest = nodes.compactMap({ $0.identity?.authorityStart }).max() else { return [] }
+        func nodesBefore(_ start: (NodeDescription) -> Int64?) -> [Node] {
+            nodes.filter { $0.identity.flatMap(start).map { $0 < newest } == true }
+        }
+        let unaware = nodesBefore(\.authorityStart)
         guard unaware.isEmpty else {
             let names = unaware.map(\.name).joined(separator: ", ")
             return [
@@ -47,7 +50,7 @@ extension ClusterLook {
             ]
         }
         // Whoever issues has no certificate begin before the authority.
-        let behind = nodes.filter { 0 < $0.number("certificateStart") && $0.number("certificateStart") < newest }
+        let behind = nodesBefore(\.certificateStart)
         guard !behind.isEmpty else { return oldAuthority }
         let names = behind.map(\.name).joined(separator: ", ")
         return ["\(names) \(behind.count == 1 ? "has" : "have") a certificate of the old authority: kho cert renew"]
@@ -55,9 +58,8 @@ extension ClusterLook {
 
     /// The change is at its end, and some nodes lack the last step.
     private var oldAuthority: [String] {
-        let counts = nodes.filter { $0.number("authorities") > 0 }
-        guard counts.contains(where: { $0.number("authorities") == 1 }) else { return [] }
-        let names = counts.filter { $0.number("authorities") > 1 }.map(\.name)
+        guard nodes.contains(where: { $0.identity?.authorities == 1 }) else { return [] }
+        let names = nodes.filter { $0.identity?.authorities.map { $0 > 1 } == true }.map(\.name)
         guard !names.isEmpty else { return [] }
         let verb = names.count == 1 ? "believes" : "believe"
         return ["\(names.joined(separator: ", ")) still \(verb) the old authority too: copy ca.crt there"]
@@ -66,10 +68,9 @@ extension ClusterLook {
     /// By the newest certificate that any query node has seen.
     private func endingClients(now: Int64) -> [(name: String, days: Int64)] {
         var ends: [String: Int64] = [:]
-        for row in nodes.flatMap({ $0.answer?["endingCertificates"]?.array ?? [] }) {
-            guard let name = row["principal"]?.string, let end = row["end"]?.string.flatMap({ TimestampText.parse($0) })
-            else { continue }
-            ends[name] = max(end, ends[name] ?? .min)
+        for row in nodes.flatMap({ $0.replica?.endingCertificates ?? [] }) {
+            guard let end = TimestampText.parse(row.end) else { continue }
+            ends[row.principal] = max(end, ends[row.principal] ?? .min)
         }
         return ends.sorted { $0.key < $1.key }.map { ($0.key, days: ($0.value - now) / 86_400_000) }
     }

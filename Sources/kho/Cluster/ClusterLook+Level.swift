@@ -4,13 +4,13 @@ import KhoClient
 /// The cluster's level: what entries of its log make, and so which releases can run its nodes.
 extension ClusterLook {
     /// The highest that a member names, since no level falls. Nodes of the first release name none and have level 0.
-    var level: Int64 { nodes.map { $0.number("level") }.max() ?? 0 }
+    var level: Int64 { nodes.compactMap { $0.identity?.level }.max() ?? 0 }
 
     /// The newest level that a member knows which answers.
-    var newestLevel: Int64 { nodes.map { $0.number("knownLevel") }.max() ?? 0 }
+    var newestLevel: Int64 { nodes.compactMap { $0.identity?.newestLevel }.max() ?? 0 }
 
     /// Members that answer and do not know the newest level.
-    var behindNewestLevel: [Node] { nodes.filter { $0.answer != nil && $0.number("knownLevel") < newestLevel } }
+    var behindNewestLevel: [Node] { nodes.filter { $0.identity.map { $0.newestLevel < newestLevel } == true } }
 
     /// For the heading of `kho cluster status`; nil while there is only one level.
     var levelText: String? {
@@ -42,7 +42,7 @@ extension ClusterLook {
         guard behind.isEmpty else {
             throw .checkFailed(
                 "not every member knows level \(newestLevel)",
-                details: behind.map { "\($0.name) runs khod \($0.answer?["version"]?.string ?? "?")" },
+                details: behind.map { "\($0.name) runs khod \($0.identity?.version ?? "?")" },
                 remedy: "upgrade khod on these nodes and restart them, then repeat the command")
         }
         return newestLevel

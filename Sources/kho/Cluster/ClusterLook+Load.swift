@@ -8,13 +8,13 @@ extension ClusterLook {
 
     /// How full the state and the disk of a node are, from 0 to 1; nil if it does not say.
     private func shares(of node: Node) -> (state: Double?, disk: Double?) {
-        func share(_ used: Int64?, _ all: String) -> Double? {
-            guard let used, let all = node.answer?["space"]?[all]?.int, all > 0 else { return nil }
+        guard let space = node.replica?.space else { return (nil, nil) }
+        func share(_ used: Int64?, of all: Int64?) -> Double? {
+            guard let used, let all, all > 0 else { return nil }
             return Double(used) / Double(all)
         }
-        func bytes(_ name: String) -> Int64? { node.answer?["space"]?[name]?.int }
-        let used = bytes("diskBytes").flatMap { all in bytes("diskFreeBytes").map { all - $0 } }
-        return (share(bytes("stateBytes"), "stateLimitBytes"), share(used, "diskBytes"))
+        let used = space.diskBytes.flatMap { all in space.diskFreeBytes.map { all - $0 } }
+        return (share(space.stateBytes, of: space.stateLimitBytes), share(used, of: space.diskBytes))
     }
 
     /// A warning long before writes are refused: the alarm `LOW_SPACE` tells of that.
@@ -58,19 +58,18 @@ extension ClusterLook {
             .init("usedPercent", used.map { .int(Int64($0 * 100)) } ?? .null)
         ]
         guard let before else { return members }
-        for (name, requests) in [("readsPerSecond", "reads"), ("writesPerSecond", "writes")] {
-            members.append(.init(name, rate(of: requests, node, since: before).map { .int($0) } ?? .null))
-        }
+        members.append(.init("readsPerSecond", rate(of: \.reads, node, since: before).document))
+        members.append(.init("writesPerSecond", rate(of: \.writes, node, since: before).document))
         return members
     }
 
     /// Requests that the node answers in a second; nil if it does not count them, or has begun anew.
-    private func rate(of requests: String, _ node: Node, since before: ClusterLook) -> Int64? {
+    private func rate(of count: (NodeStatus.Requests) -> Int64, _ node: Node, since before: ClusterLook) -> Int64? {
         let seconds = Double(taken.nanoseconds(since: before.taken)) / 1e9
-        guard seconds > 0, let now = node.answer?["requests"]?[requests]?.int,
-            let old = before.nodes.first(where: { $0.member["node"] == node.member["node"] })?.answer,
-            old["starts"] == node.answer?["starts"], let then = old["requests"]?[requests]?.int
+        guard seconds > 0, let now = node.replica?.requests,
+            let old = before.nodes.first(where: { $0.member.node == node.member.node }),
+            old.identity?.starts == node.identity?.starts, let then = old.replica?.requests
         else { return nil }
-        return Int64((Double(now - then) / seconds).rounded())
+        return Int64((Double(count(now) - count(then)) / seconds).rounded())
     }
 }

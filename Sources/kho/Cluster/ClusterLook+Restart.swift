@@ -1,17 +1,16 @@
 import Console
 import Core
+import KhoClient
 
 /// Whether nodes may restart one after the other, and whose turn it is.
 extension ClusterLook {
     /// Why a voter that restarts now could stop writes: who does not follow the leader. Empty if all do.
     var missingVoters: [String] {
         guard let leader else { return ["no node leads"] }
-        let followers = leader.answer?["followers"]?.array ?? []
         return voters.compactMap { voter in
             if let trouble = voter.trouble { return "\(voter.name): \(trouble)" }
             guard voter.name != leader.name else { return nil }
-            let heard = followers.first { $0["node"] == voter.member["node"] }
-            guard heard?["active"] == true else { return "\(voter.name) does not answer the leader" }
+            guard follower(voter)?.isActive == true else { return "\(voter.name) does not answer the leader" }
             let lag = lag(of: voter)
             return lag > Self.lagEntries ? "\(voter.name) is \(HumanText.grouped(lag)) entries behind" : nil
         }
@@ -27,7 +26,7 @@ extension ClusterLook {
     func isOnlyQueryNode(_ node: Node) -> Bool {
         func takesClients(_ other: Node) -> Bool {
             guard other.servesClients, let answer = other.answer else { return false }
-            return answer["draining"] != .bool(true) && answer["damage"]?.string == nil
+            return answer.replica?.isDraining != true && answer.damage == nil
         }
         return node.servesClients && !nodes.contains { $0.name != node.name && takesClients($0) }
     }

@@ -7,16 +7,19 @@ import KhoClient
 struct ClusterLook: Sendable {
     /// One member.
     struct Node: Sendable {
-        /// From the membership: `{node, name, voter, peer, admin, client, incarnation}`.
-        var member: Document
-        /// What `node.status` says, or why it says nothing.
-        var status: Result<Document, KhoError>
+        var member: ClusterMember
+        /// What it says of itself, or why it says nothing.
+        var status: Result<NodeStatus, KhoError>
 
-        var name: String { member["name"]?.string ?? "?" }
-        var isVoter: Bool { member["voter"]?.bool ?? false }
-        var servesClients: Bool { member["client"]?.string?.isEmpty == false }
-        var answer: Document? { try? status.get() }
-        func number(_ name: String) -> Int64 { answer?[name]?.int ?? 0 }
+        var name: String { member.name }
+        var isVoter: Bool { member.isVoter }
+        var servesClients: Bool { member.servesClients }
+        /// Its administration port; nil if that is not `host:port`.
+        var endpoint: Endpoint? { Endpoint(member.admin) }
+        var answer: NodeStatus? { try? status.get() }
+        var identity: NodeDescription? { answer?.identity }
+        /// Nil if it does not answer, or has lost its state.
+        var replica: NodeStatus.Replica? { answer?.replica }
 
         /// Why it does not answer, in a few words.
         var trouble: String? {
@@ -24,7 +27,7 @@ struct ClusterLook: Sendable {
             switch error {
             // The endpoint stands beside it anyway.
             case let .unreachable(reasons): return reasons.first.map { reason in
-                let admin = (member["admin"]?.string ?? "") + ": "
+                let admin = member.admin + ": "
                 return reason.hasPrefix(admin) ? String(reason.dropFirst(admin.count)) : reason
             } ?? "unreachable"
             case .timedOut: return "no answer"
@@ -44,44 +47,44 @@ struct ClusterLook: Sendable {
 
     /// Asks the nodes of the settings who belongs to the cluster, and each member how it is.
     static func take(_ administration: Administration) async throws(CommandError) -> ClusterLook {
-        let first = await administration.askAll(administration.endpoints, "node.status")
-        var asked: [String: Result<Document, KhoError>] = [:]
+        let first = await administration.askAll(administration.endpoints, .nodeStatus)
+        var asked: [String: Result<NodeStatus, KhoError>] = [:]
         for (endpoint, answer) in zip(administration.endpoints, first) { asked[endpoint.description] = answer }
         let answers = first.compactMap { try? $0.get() }
         // The membership of who has applied most is the newest.
-        guard let newest = answers.filter({ $0["members"]?.array?.isEmpty == false }).max(by: { applied($0) < applied($1) }),
-            let members = newest["members"]?.array
+        guard let newest = answers.filter({ $0.replica?.members.isEmpty == false }).max(by: { applied($0) < applied($1) }),
+            let members = newest.replica?.members, let clusterID = newest.identity.place?.clusterID
         else { throw nothing(first, administration.endpoints) }
 
-        let known = Dictionary(answers.compactMap { answer in answer["name"]?.string.map { ($0, answer) } }) { first, _ in first }
-        var statuses: [Result<Document, KhoError>?] = members.map { member in
-            if let name = member["name"]?.string, let answer = known[name] { return .success(answer) }
-            return member["admin"]?.string.flatMap { asked[$0] }.flatMap { if case .failure = $0 { $0 } else { nil } }
+        let known = Dictionary(answers.map { ($0.identity.name, $0) }) { first, _ in first }
+        var statuses: [Result<NodeStatus, KhoError>?] = members.map { member in
+            if let answer = known[member.name] { return .success(answer) }
+            return asked[member.admin].flatMap { if case .failure = $0 { $0 } else { nil } }
         }
         let missing = members.indices.filter { statuses[$0] == nil }
-        let addresses = missing.map { members[$0]["admin"]?.string.flatMap { Endpoint($0) } }
-        let rest = await administration.askAll(addresses.compactMap(\.self), "node.status")
+        let addresses = missing.map { Endpoint(members[$0].admin) }
+        let rest = await administration.askAll(addresses.compactMap(\.self), .nodeStatus)
         var next = rest.makeIterator()
         for (place, address) in zip(missing, addresses) {
             statuses[place] = address == nil ? .failure(.invalid("its administration address is not host:port")) : next.next()
         }
         return ClusterLook(
-            nodes: zip(members, statuses).map { Node(member: $0, status: checked($1 ?? .failure(.cancelled), $0, newest)) },
-            clusterName: newest["cluster"]?.string ?? "?", clusterID: newest["clusterID"]?.string ?? "?")
+            nodes: zip(members, statuses).map { Node(member: $0, status: checked($1 ?? .failure(.cancelled), $0, clusterID)) },
+            clusterName: newest.identity.clusterName, clusterID: clusterID)
     }
 
-    private static func applied(_ answer: Document) -> Int64 { answer["appliedIndex"]?.int ?? -1 }
+    private static func applied(_ answer: NodeStatus) -> Int64 { answer.replica?.appliedIndex ?? -1 }
 
     /// A node that answers at a member's address may be another one, or have lost its data directory.
-    private static func checked(_ status: Result<Document, KhoError>, _ member: Document, _ newest: Document) -> Result<Document, KhoError> {
+    private static func checked(_ status: Result<NodeStatus, KhoError>, _ member: ClusterMember, _ clusterID: String) -> Result<NodeStatus, KhoError> {
         guard let answer = try? status.get() else { return status }
-        guard answer["name"] == member["name"] else { return .failure(.invalid("node \(answer["name"]?.string ?? "?") answers at its address")) }
-        guard let cluster = answer["clusterID"]?.string else { return .failure(.invalid("it has an empty data directory; is its disk mounted?")) }
-        return cluster == newest["clusterID"]?.string ? status : .failure(.invalid("it belongs to cluster \(cluster)"))
+        guard answer.identity.name == member.name else { return .failure(.invalid("node \(answer.identity.name) answers at its address")) }
+        guard let cluster = answer.identity.place?.clusterID else { return .failure(.invalid("it has an empty data directory; is its disk mounted?")) }
+        return cluster == clusterID ? status : .failure(.invalid("it belongs to cluster \(cluster)"))
     }
 
     /// Nobody told who the members are.
-    private static func nothing(_ answers: [Result<Document, KhoError>], _ endpoints: [Endpoint]) -> CommandError {
+    private static func nothing(_ answers: [Result<NodeStatus, KhoError>], _ endpoints: [Endpoint]) -> CommandError {
         var reasons: [String] = []
         for (endpoint, answer) in zip(endpoints, answers) {
             switch answer {
@@ -116,27 +119,32 @@ struct ClusterLook: Sendable {
     var answering: String { "\(answeringVoters) of \(voters.count) voters \(answeringVoters == 1 ? "answers" : "answer")" }
     /// Who calls itself the leader in the newest term, if a majority answers at all.
     var leader: Node? {
-        nodes.filter { $0.answer?["raftRole"]?.string == "leader" }.max { $0.number("term") < $1.number("term") }
+        nodes.filter { $0.answer?.isLeader == true }.max { $0.replica?.term ?? 0 < $1.replica?.term ?? 0 }
     }
     /// Who can go on with most if the others are lost (kho node recover): the log of the newest term counts, then the longer one.
     var newestLog: Node? {
-        nodes.filter { $0.answer != nil }.max {
-            ($0.number("lastTerm"), $0.number("lastIndex")) < ($1.number("lastTerm"), $1.number("lastIndex"))
+        func end(_ node: Node) -> (term: Int64, index: Int64) {
+            guard let replica = node.replica else { return (0, 0) }
+            // Release 0.1.0 does not say the term.
+            return (replica.lastTerm ?? 0, replica.lastIndex)
         }
+        return nodes.filter { $0.answer != nil }.max { end($0) < end($1) }
     }
     /// The newest commit that any node knows of.
-    var commitIndex: Int64 { nodes.map { $0.number("commitIndex") }.max() ?? 0 }
+    var commitIndex: Int64 { nodes.compactMap { $0.replica?.commitIndex }.max() ?? 0 }
     /// What the node says that has applied most.
-    var newestAnswer: Document? { nodes.compactMap(\.answer).max { Self.applied($0) < Self.applied($1) } }
+    var newestReplica: NodeStatus.Replica? { nodes.compactMap(\.replica).max { $0.appliedIndex < $1.appliedIndex } }
     /// How queries are answered: `read-index` or `lease`.
-    var readMode: String? { newestAnswer?["readMode"]?.string }
-    /// Entries that a node is behind that.
-    func lag(of node: Node) -> Int64 { max(0, commitIndex - node.number("appliedIndex")) }
+    var readMode: String? { newestReplica?.readMode }
+    /// Entries that a node is behind that: all, if it has no state.
+    func lag(of node: Node) -> Int64 { max(0, commitIndex - (node.replica?.appliedIndex ?? 0)) }
+    /// The member as the leader sees it.
+    func follower(_ node: Node) -> NodeStatus.Follower? { leader?.replica?.followers.first { $0.node == node.member.node } }
 
     /// The same error said as what it is: no quorum, with who does not answer and why.
     func explanation(of error: CommandError) -> CommandError {
         guard !hasQuorum || leader == nil else { return error }
-        let silent = nodes.compactMap { node in node.trouble.map { "\(node.name)  \(node.member["admin"]?.string ?? "")  \($0)" } }
+        let silent = nodes.compactMap { node in node.trouble.map { "\(node.name)  \(node.member.admin)  \($0)" } }
         let message: Message = hasQuorum
             ? "no leader: \(answeringVoters) of \(voters.count) voters answer, but none of them is the leader"
             : "no quorum: \(answering)"

@@ -10,7 +10,7 @@ extension ClusterLook {
         let rows = nodes.map { row($0, since: before) }
         let queries = nodes.count { !$0.isVoter && $0.servesClients }
         let learners = nodes.count - voters.count - queries
-        let tolerated = max(0, voters.count { $0.number("leader") != 0 && !isDeaf($0) } - majority)
+        let tolerated = max(0, voters.count { $0.answer?.knowsLeader == true && !isDeaf($0) } - majority)
         let document: Document = [
             "cluster": .string(clusterName), "clusterID": .string(clusterID), "voters": .int(Int64(voters.count)),
             "queryNodes": .int(Int64(queries)), "learners": .int(Int64(learners)), "failuresTolerated": .int(Int64(tolerated)), "quorum": .bool(hasQuorum),
@@ -44,9 +44,9 @@ extension ClusterLook {
 
     private func row(_ node: Node, since before: ClusterLook?) -> Document {
         var members: [Document.Member] = [
-            .init("node", .string("n\(node.member["node"]?.int ?? 0)")), .init("name", .string(node.name)),
-            .init("address", .string(node.member["peer"]?.string ?? "")), .init("admin", .string(node.member["admin"]?.string ?? "")),
-            .init("client", .string(node.member["client"]?.string ?? "")), .init("role", .string(role(of: node))),
+            .init("node", .string("n\(node.member.node)")), .init("name", .string(node.name)),
+            .init("address", .string(node.member.peer)), .init("admin", .string(node.member.admin)),
+            .init("client", .string(node.member.client)), .init("role", .string(role(of: node))),
             .init("state", .string(state(of: node))),
         ]
         let alarms = alarmNames(of: node)
@@ -58,12 +58,18 @@ extension ClusterLook {
             ]
             return .object(members)
         }
-        for name in ["version", "term", "lastIndex", "appliedIndex", "readLease"] { members.append(.init(name, answer[name] ?? .null)) }
+        let replica = answer.replica
+        func figure(_ value: (NodeStatus.Replica) -> some AdminValue) -> Document { replica.map(value).document }
         members += [
-            .init("knownLevel", .int(node.number("knownLevel"))),
+            .init("version", .string(answer.identity.version)), .init("term", figure(\.term)), .init("lastIndex", figure(\.lastIndex)),
+            .init("appliedIndex", figure(\.appliedIndex)), .init("readLease", figure(\.hasReadLease)),
+        ]
+        let bytes = replica.map { $0.dataBytes + $0.logBytes } ?? 0
+        members += [
+            .init("knownLevel", .int(answer.identity.newestLevel)),
             .init("lag", node.name == leader?.name ? .null : .int(lag(of: node))),
-            .init("syncMilliseconds99", answer["syncMicroseconds99"]?.int.map { .double(Double($0) / 1_000) } ?? .null),
-            .init("dataBytes", .int(node.number("dataBytes") + node.number("logBytes"))), .init("alarms", .array(alarms.map { .string($0) })),
+            .init("syncMilliseconds99", replica?.syncMicroseconds99.map { .double(Double($0) / 1_000) } ?? .null),
+            .init("dataBytes", .int(bytes)), .init("alarms", alarms.document),
             .init("alarmText", alarms.isEmpty ? .null : .string(alarms.joined(separator: ", "))),
         ]
         return .object(members + load(of: node, since: before))
@@ -73,21 +79,19 @@ extension ClusterLook {
 
     private func state(of node: Node) -> String {
         guard let answer = node.answer else { return "unreachable" }
-        if (answer["alarms"]?.array ?? []).contains("DAMAGED") { return "damaged" }
-        if (answer["leader"]?.int ?? 0) == 0 { return "no leader" }
+        if answer.alarms.contains("DAMAGED") { return "damaged" }
+        if !answer.knowsLeader { return "no leader" }
         if isDeaf(node) { return "deaf" }
         if lag(of: node) > Self.lagEntries { return "lagging" }
-        return answer["draining"] == true ? "draining" : "healthy"
+        return answer.replica?.isDraining == true ? "draining" : "healthy"
     }
 
     /// Whether it has not answered the leader for 10 s, whatever it says of itself.
-    private func isDeaf(_ node: Node) -> Bool {
-        (leader?.answer?["followers"]?.array ?? []).contains { $0["deaf"] == true && $0["node"] == node.member["node"] }
-    }
+    private func isDeaf(_ node: Node) -> Bool { follower(node)?.isDeaf == true }
 
     /// The leader raises `DEAF` for others, so it is shown as theirs.
     private func alarmNames(of node: Node) -> [String] {
-        (node.answer?["alarms"]?.array ?? []).compactMap(\.string).filter { $0 != "DEAF" } + (isDeaf(node) ? ["DEAF"] : [])
+        (node.answer?.alarms ?? []).filter { $0 != "DEAF" } + (isDeaf(node) ? ["DEAF"] : [])
     }
 
     static func counted(_ number: Int, _ noun: String) -> String { "\(number) \(noun)\(number == 1 ? "" : "s")" }
@@ -112,9 +116,10 @@ extension ClusterLook {
             // It has a line of its own, and is a warning for weeks.
             alarmNames(of: node).filter { $0 != "CERTIFICATE" }.map { "\(node.name) \($0)" + Self.detail(of: $0, node) }
         }
-        let versions = Set(nodes.compactMap { $0.answer?["version"]?.string }).sorted()
+        let versions = Set(nodes.compactMap { $0.identity?.version }).sorted()
+        let leading = leader.flatMap { node in node.replica.map { "\(node.name), term \($0.term)" } }
         return [
-            Check(name: "leader", holds: leader != nil, finding: leader.map { "\($0.name), term \($0.number("term"))" } ?? "no node leads"),
+            Check(name: "leader", holds: leader != nil, finding: leading ?? "no node leads"),
             Check(name: "quorum", holds: hasQuorum, finding: "\(answeringVoters) of \(voters.count) voters answer, \(majority) are needed"),
             Check(name: "members", holds: silent.isEmpty, finding: silent.isEmpty ? "all \(nodes.count) answer" : "no answer: " + silent.joined(separator: ", ")),
             Check(
@@ -133,21 +138,21 @@ extension ClusterLook {
     private static func detail(of alarm: String, _ node: Node) -> String {
         switch alarm {
         case "TOKENS": refused(node)
-        case "DEAF" where node.answer != nil: " (answers here, but not the leader: is \(node.member["peer"]?.string ?? "its peer address") open?)"
+        case "DEAF" where node.answer != nil: " (answers here, but not the leader: is \(node.member.peer) open?)"
         default: ""
         }
     }
 
     /// Whose tokens are refused with an alarm, and by which rule.
     private static func refused(_ node: Node) -> String {
-        let rows = (node.answer?["refusedTokens"]?.array ?? []).filter { $0["alarm"] == true }
-        return " (" + rows.map { "issuer \($0["issuer"]?.string ?? "?"), rule \($0["rule"]?.int ?? 0)" }.joined(separator: "; ") + ")"
+        let rows = (node.replica?.refusedTokens ?? []).filter(\.isAlarm)
+        return " (" + rows.map { "issuer \($0.issuer ?? "?"), rule \($0.rule)" }.joined(separator: "; ") + ")"
     }
 
     /// Keys that check tokens: their issuers need others in time.
     private var keys: Check {
-        let ending = (newestAnswer?["endingKeys"]?.array ?? []).map { key in
-            "one of issuer \(key["issuer"]?.string ?? "?") ends in \(Self.counted(Int(key["days"]?.int ?? 0), "day"))"
+        let ending = (newestReplica?.endingKeys ?? []).map { key in
+            "one of issuer \(key.issuer) ends in \(Self.counted(Int(key.days), "day"))"
         }
         guard !ending.isEmpty else { return Check(name: "keys", holds: true, finding: "no issuer's key ends within 30 days") }
         return Check(

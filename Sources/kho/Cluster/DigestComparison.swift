@@ -7,8 +7,8 @@ struct DigestComparison: Sendable {
     /// The nodes' names.
     let nodes: [String]
     /// By node: what it said of what it was then, by index; and of marks before.
-    private var answers: [String: [Int64: [Document]]] = [:]
-    private var marks: [String: [Int64: [Document]]] = [:]
+    private var answers: [String: [Int64: [Digests.Dataset]]] = [:]
+    private var marks: [String: [Int64: [Digests.Dataset]]] = [:]
     /// Whether a mark will do, where the nodes were at no index at the same time.
     var takesMarks = false
 
@@ -16,13 +16,9 @@ struct DigestComparison: Sendable {
 
     /// Takes a node's answer to `cluster.figures`: what it is now, and what it was at its last marks, which are the same indexes on all nodes. (A node of a version before
     /// them tells none.)
-    mutating func take(_ answer: Document, from node: String) {
-        for mark in answer["marks"]?.array ?? [] { Self.add(mark, to: &marks[node, default: [:]]) }
-        Self.add(answer, to: &answers[node, default: [:]])
-    }
-
-    private static func add(_ look: Document, to looks: inout [Int64: [Document]]) {
-        if let index = look["appliedIndex"]?.int, let rows = look["datasets"]?.array { looks[index] = rows }
+    mutating func take(_ answer: NodeDigests, from node: String) {
+        for mark in answer.marks ?? [] { marks[node, default: [:]][mark.appliedIndex] = mark.datasets }
+        answers[node, default: [:]][answer.now.appliedIndex] = answer.now.datasets
     }
 
     /// The newest index at which every node was seen; otherwise, if that will do, the newest mark that all have passed.
@@ -30,36 +26,44 @@ struct DigestComparison: Sendable {
     /// Whether that is a mark.
     var isMark: Bool { common(answers) == nil && commonIndex != nil }
 
-    private func common(_ looks: [String: [Int64: [Document]]]) -> Int64? {
+    private func common(_ looks: [String: [Int64: [Digests.Dataset]]]) -> Int64? {
         guard let first = nodes.first, var common = looks[first].map({ Set($0.keys) }) else { return nil }
         for node in nodes.dropFirst() { common.formIntersection(looks[node].map { Set($0.keys) } ?? []) }
         return common.max()
     }
 
-    /// The datasets at that index: `{dataset, records, digest, equal, different: [node]}`. A dataset that a node does not know counts as a difference.
-    var rows: [Document] {
+    /// One dataset on all nodes.
+    struct Row: Equatable, Sendable {
+        var code: String
+        /// What most nodes say; nil if most do not know the dataset.
+        var usual: Digests.Dataset?
+        /// The nodes that say something else.
+        var different: [String]
+
+        var isEqual: Bool { different.isEmpty }
+
+        var document: Document {
+            [
+                "dataset": .string(code), "records": usual.map(\.records).document, "digest": usual.map(\.digest).document,
+                "equal": .bool(isEqual), "different": different.document,
+            ]
+        }
+    }
+
+    /// The datasets at that index. A dataset that a node does not know counts as a difference.
+    var rows: [Row] {
         guard let index = commonIndex else { return [] }
         let answers = isMark ? marks : answers
         var codes: [String] = []
-        var found: [String: [(node: String, row: Document?)]] = [:]
         for node in nodes {
-            for row in answers[node]?[index] ?? [] {
-                if let code = row["dataset"]?.string, !codes.contains(code) { codes.append(code) }
-            }
-        }
-        for code in codes {
-            found[code] = nodes.map { node in (node, answers[node]?[index]?.first { $0["dataset"]?.string == code }) }
+            for row in answers[node]?[index] ?? [] where !codes.contains(row.code) { codes.append(row.code) }
         }
         return codes.map { code in
-            let all = found[code] ?? []
+            let all: [(node: String, row: Digests.Dataset?)] = nodes.map { node in (node, answers[node]?[index]?.first { $0.code == code }) }
             // What most nodes say is taken for right.
             let votes = all.map { entry in all.filter { $0.row == entry.row }.count }
-            let best = votes.indices.max { (votes[$0], $1) < (votes[$1], $0) }.map { all[$0].row } ?? nil
-            let different = all.filter { $0.row != best }.map(\.node)
-            return [
-                "dataset": .string(code), "records": best?["records"] ?? .null, "digest": best?["digest"] ?? .null,
-                "equal": .bool(different.isEmpty), "different": .array(different.map { .string($0) }),
-            ]
+            let best = votes.indices.max { (votes[$0], $1) < (votes[$1], $0) }.flatMap { all[$0].row }
+            return Row(code: code, usual: best, different: all.filter { $0.row != best }.map(\.node))
         }
     }
 }

@@ -2,51 +2,16 @@ import Console
 import KhoClient
 
 /// A node as it says of itself on its administration port (`node.identify`).
-struct IdentifiedNode: Equatable, Sendable {
+@dynamicMemberLookup struct IdentifiedNode: Equatable, Sendable {
     /// Where it was asked.
-    var endpoint: String
-    var name: String
-    var role: String
-    var version: String
-    /// The cluster's name in its certificate.
-    var clusterName: String
-    var incarnation: String
-    var peer: String, admin: String, client: String
-    /// The newest level that it knows; 0 of the first release.
-    var knownLevel: Int64
-    /// The cluster that it belongs to, and its number there; nil of a node that waits for a place.
-    var place: Place?
+    var endpoint: Endpoint
+    var identity: NodeDescription
 
-    struct Place: Equatable, Sendable {
-        var clusterID: String
-        var number: Int64
-    }
+    subscript<Value>(dynamicMember member: KeyPath<NodeDescription, Value>) -> Value { identity[keyPath: member] }
 
-    /// Nil if the document is not what `node.identify` answers.
-    init?(_ document: Document, endpoint: String) {
-        func text(_ name: String) -> String? { document[name]?.string }
-        guard let name = text("name"), let role = text("role"), let clusterName = text("cluster"), let incarnation = text("incarnation"),
-            let peer = text("peer"), let admin = text("admin")
-        else { return nil }
-        self.endpoint = endpoint
-        self.name = name
-        self.role = role
-        version = text("version") ?? "?"
-        self.clusterName = clusterName
-        self.incarnation = incarnation
-        self.peer = peer
-        self.admin = admin
-        client = text("client") ?? ""
-        knownLevel = document["knownLevel"]?.int ?? 0
-        if let clusterID = text("clusterID"), let number = document["node"]?.int { place = Place(clusterID: clusterID, number: number) }
-    }
-
-    /// As `cluster.form` takes a member, with its number in the cluster.
-    func member(number: Int64) -> Document {
-        [
-            "node": .int(number), "name": .string(name), "peer": .string(peer), "admin": .string(admin), "client": .string(client),
-            "incarnation": .string(incarnation),
-        ]
+    /// As a first member of a cluster, with its number there.
+    func member(number: Int64) -> FormRequest.Member {
+        .init(node: number, name: identity.name, isVoter: nil, peer: identity.peer, admin: identity.admin, client: identity.client, incarnation: identity.incarnation)
     }
 }
 
@@ -54,7 +19,7 @@ struct IdentifiedNode: Equatable, Sendable {
 struct FormationPlan: Equatable, Sendable {
     var clusterID: String
     /// As `cluster.form` takes them, by number.
-    var members: [Document]
+    var members: [FormRequest.Member]
     /// Voters that have no place yet, with their numbers.
     var waiting: [(node: IdentifiedNode, number: Int64)]
 
@@ -67,7 +32,7 @@ struct FormationPlan: Equatable, Sendable {
     /// - Parameters:
     ///   - newID: the id of a cluster that nothing is there of yet.
     ///   - begun: the members that a placed node knows, nil if none is placed.
-    init(voters: [IdentifiedNode], newID: String, begun: [Document]?) throws(CommandError) {
+    init(voters: [IdentifiedNode], newID: String, begun: [ClusterMember]?) throws(CommandError) {
         try Self.check(voters)
         let placed = voters.filter { $0.place != nil }
         guard let first = placed.first, let place = first.place else {
@@ -79,8 +44,8 @@ struct FormationPlan: Equatable, Sendable {
         for other in placed where other.place?.clusterID != place.clusterID {
             throw Self.refused("\(first.name) and \(other.name) belong to different clusters: \(place.clusterID) and \(other.place?.clusterID ?? "")")
         }
-        let known = (begun ?? []).filter { $0["voter"]?.bool == true }
-        let names = known.compactMap { $0["name"]?.string }
+        let known = (begun ?? []).filter(\.isVoter)
+        let names = known.map(\.name)
         guard Set(names) == Set(voters.map(\.name)) else {
             throw Self.refused(
                 "\(first.name) already belongs to cluster \(place.clusterID), whose voters are \(names.joined(separator: ", "))",
@@ -90,8 +55,9 @@ struct FormationPlan: Equatable, Sendable {
         waiting = []
         members = []
         for member in known {
-            guard let name = member["name"]?.string, let number = member["node"]?.int, let node = voters.first(where: { $0.name == name }) else { continue }
-            guard member["incarnation"]?.string == node.incarnation else {
+            let (name, number) = (member.name, member.node)
+            guard let node = voters.first(where: { $0.name == name }) else { continue }
+            guard member.incarnation == node.incarnation else {
                 throw Self.refused(
                     "\(name) has lost the data directory with which cluster \(place.clusterID) was formed",
                     remedy: "replace it with kho member add and kho member replace; if the cluster was never used, start all nodes with empty data directories")

@@ -8,33 +8,32 @@ enum NodeDraining {
     static func change(_ node: String, isOn: Bool, _ cluster: ClusterOptions) async throws -> Report {
         let administration = try await NodeCommand.only(node, cluster)
         let look = try? await ClusterLook.take(try cluster.administration())
-        let name = try await administration.call("node.status", target: .verbatim(node))["name"]?.string ?? node
+        let name = try await administration.call(.nodeStatus, target: .verbatim(node)).identity.name
         let member = look?.nodes.first { $0.name.utf8.elementsEqual(name.utf8) }
         let sendsClientsAway = isOn && member.map { $0.servesClients && look?.isOnlyQueryNode($0) == false } ?? false
         if isOn, member?.servesClients == true, !sendsClientsAway {
             StandardStreams.warn("no other query node answers, so \(name) keeps its clients")
         }
         let answer = try await administration.call(
-            "node.drain", ["on": .bool(isOn), "clients": .bool(sendsClientsAway)], changes: true,
-            target: .verbatim(node))
+            .nodeDrain, DrainRequest(isOn: isOn, sendsClientsAway: sendsClientsAway), target: .verbatim(node))
         let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
-        var status = try await administration.call("node.status", target: .verbatim(node))
+        var status = try await administration.call(.nodeStatus, target: .verbatim(node))
         func hasOffice() -> Bool {
-            status["raftRole"]?.string == "leader" || sendsClientsAway && (status["connections"]?.int ?? 0) > 0
+            status.isLeader || sendsClientsAway && status.replica.map { $0.connections > 0 } == true
         }
         while isOn, hasOffice(), MonotonicTime.now() < end {
             try await Task.sleep(for: .milliseconds(20))
-            status = try await administration.call("node.status", target: .verbatim(node))
+            status = try await administration.call(.nodeStatus, target: .verbatim(node))
         }
-        if isOn, status["raftRole"]?.string == "leader" {
+        if isOn, status.isLeader {
             throw CommandError.checkFailed(
                 "\(node) is still the leader: no other voter can take over", remedy: "kho cluster status")
         }
         return Report(
             schema: "kho.node.drain/1",
             body: [
-                "name": answer["name"] ?? .string(node), "draining": .bool(isOn), "role": status["raftRole"] ?? .null,
-                "connections": status["connections"] ?? .null,
+                "name": .string(answer.name), "draining": .bool(isOn), "role": status.replica.map(\.raftRole).document,
+                "connections": status.replica.map(\.connections).document,
             ], words: ["role"])
     }
 }

@@ -66,12 +66,12 @@ struct RollingRestart {
     /// Asks every node whether it would, before the first one does.
     private func checkAll(_ names: [String], _ look: ClusterLook) async throws {
         let nodes = look.nodes.filter { names.contains($0.name) }
-        let answers = await administration.askAll(try nodes.map(endpoint), "node.restart", ["dryRun": true])
+        let answers = await administration.askAll(try nodes.map(endpoint), .nodeRestart, RestartRequest(isDryRun: true))
         let refusals = zip(nodes, answers).compactMap { node, answer -> String? in
             guard case let .failure(error) = answer else { return nil }
             if case let .node(wire) = error {
                 if wire.code == .unsupported {
-                    return "\(node.name): khod \(node.answer?["version"]?.string ?? "?") does not know this command"
+                    return "\(node.name): khod \(node.identity?.version ?? "?") does not know this command"
                 }
                 if !wire.detail.isEmpty { return "\(node.name): \(wire.detail)" }
             }
@@ -88,7 +88,7 @@ struct RollingRestart {
 
     private func restart(_ node: ClusterLook.Node, _ look: ClusterLook) async throws -> Row {
         let endpoint = try endpoint(node)
-        let only = Administration(endpoints: [endpoint], tls: administration.tls, settings: administration.settings)
+        let only = administration.only(endpoint)
         let role = node.isVoter ? "storage" : node.servesClients ? "query" : "learner"
         if look.isOnlyQueryNode(node) { tell("\(node.name) is the only query node: clients wait until it is back") }
         if node.name == look.leader?.name, look.voters.count > 1 { try await handOver(node, only) }
@@ -97,7 +97,7 @@ struct RollingRestart {
         try await order(node, only)
         var last = "it does not answer"
         while true {
-            if let reason = await missing(node, endpoint, since: node.number("starts")) { last = reason } else { break }
+            if let reason = await missing(node, endpoint, since: node.identity?.starts) { last = reason } else { break }
             guard MonotonicTime.now().milliseconds(since: begin) < Double(patience) else {
                 throw CommandError.checkFailed(
                     "\(node.name) is not back after \(TimeSpan(milliseconds: patience))", details: [.relayed(last)],
@@ -106,12 +106,12 @@ struct RollingRestart {
             try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
         }
         let seconds = (MonotonicTime.now().milliseconds(since: begin) / 100).rounded() / 10
-        let version = (try? await administration.ask(endpoint, "node.identify").get())?["version"]
-        let from = node.answer?["version"] ?? .null
-        let change = version == from ? "" : ", now khod \(version?.string ?? "?")"
+        let version = (try? await administration.ask(endpoint, .nodeIdentify, NoBody()).get())?.version
+        let from = node.identity?.version
+        let change = version == from ? "" : ", now khod \(version ?? "?")"
         tell("\(node.name) is back after \(seconds) s\(change)")
         return [
-            "name": .string(node.name), "role": .string(role), "from": from, "version": version ?? .null,
+            "name": .string(node.name), "role": .string(role), "from": from.document, "version": version.document,
             "seconds": .double(seconds),
         ]
     }
@@ -119,17 +119,17 @@ struct RollingRestart {
     /// Has the node end. One that ended before its answer was there did what it was told.
     private func order(_ node: ClusterLook.Node, _ only: Administration) async throws {
         do throws(CommandError) {
-            _ = try await only.call("node.restart", changes: true, target: .verbatim(node.name))
+            _ = try await only.call(.nodeRestart, RestartRequest(), target: .verbatim(node.name))
         } catch {
             guard error.number == WireError(.outcomeUnknown).number else { throw error }
         }
     }
 
     /// Why the node is not back yet; nil if it answers in another process than before, and every voter follows.
-    private func missing(_ node: ClusterLook.Node, _ endpoint: Endpoint, since before: Int64) async -> String? {
-        switch await administration.ask(endpoint, "node.restart", ["dryRun": true]) {
+    private func missing(_ node: ClusterLook.Node, _ endpoint: Endpoint, since before: Int64?) async -> String? {
+        switch await administration.ask(endpoint, .nodeRestart, RestartRequest(isDryRun: true)) {
         case let .failure(error): return CommandError(error).headline.description
-        case let .success(answer) where answer["starts"]?.int == before: return "it has not ended yet"
+        case let .success(answer) where answer.starts == before: return "it has not ended yet"
         case .success: break
         }
         guard let look = try? await ClusterLook.take(administration) else { return "no node answers" }
@@ -139,13 +139,13 @@ struct RollingRestart {
     /// Has the leader drain, and waits until another voter leads.
     private func handOver(_ node: ClusterLook.Node, _ only: Administration) async throws {
         tell("\(node.name) hands leadership over")
-        _ = try await only.call("node.drain", ["on": true], changes: true, target: .verbatim(node.name))
+        _ = try await only.call(.nodeDrain, DrainRequest(isOn: true), target: .verbatim(node.name))
         let begin = MonotonicTime.now()
         while true {
             let look = try await ClusterLook.take(administration)
             if let leader = look.leader, leader.name != node.name { return }
             guard MonotonicTime.now().milliseconds(since: begin) < Double(min(patience, 20_000)) else {
-                _ = try await only.call("node.drain", ["on": false], changes: true, target: .verbatim(node.name))
+                _ = try await only.call(.nodeDrain, DrainRequest(isOn: false), target: .verbatim(node.name))
                 throw CommandError.checkFailed(
                     "\(node.name) is still the leader: no other voter takes over", remedy: "kho cluster health")
             }
@@ -154,7 +154,7 @@ struct RollingRestart {
     }
 
     private func endpoint(_ node: ClusterLook.Node) throws(CommandError) -> Endpoint {
-        guard let endpoint = node.member["admin"]?.string.flatMap({ Endpoint($0) }) else {
+        guard let endpoint = node.endpoint else {
             throw .bug("\(node.name) has no administration address")
         }
         return endpoint

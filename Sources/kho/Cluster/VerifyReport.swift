@@ -11,7 +11,7 @@ struct VerifyReport: Sendable {
         let index = comparison.commonIndex
         let nodes = comparison.nodes
         var body: [Document.Member] = [
-            .init("index", index.map { .int($0) } ?? .null), .init("mark", .bool(comparison.isMark)), .init("nodes", .array(nodes.map { .string($0) })), .init("datasets", .array(comparison.rows)),
+            .init("index", index.map { .int($0) } ?? .null), .init("mark", .bool(comparison.isMark)), .init("nodes", .array(nodes.map { .string($0) })), .init("datasets", .array(comparison.rows.map(\.document))),
         ]
         if let rescans { body.append(.init("rescans", .array(rescans.rows))) }
         var heading = index.map { "\(ClusterLook.counted(nodes.count, "node")) compared at log index \(HumanText.grouped($0))" + (comparison.isMark ? ", an earlier index, because writes never paused" : "") }
@@ -30,22 +30,22 @@ struct VerifyReport: Sendable {
 
     /// What is wrong, a line each; empty if nothing is.
     var findings: [String] {
-        let different = comparison.rows.filter { $0["equal"] == .bool(false) }.map { row in
-            "\(row["dataset"]?.string ?? "")  differs on \((row["different"]?.array ?? []).compactMap(\.string).joined(separator: ", "))"
+        let different = comparison.rows.filter { !$0.isEqual }.map { row in
+            "\(row.code)  differs on \(row.different.joined(separator: ", "))"
         }
         return different + (rescans?.unsound ?? []).flatMap { node, damage in damage.map { "\(node)  \($0)" } }
     }
 
     /// What is to be done about it: a node whose stored records are damaged rebuilds itself; one that only differs has to be told.
     var remedy: String {
-        let different = comparison.rows.flatMap { ($0["different"]?.array ?? []).compactMap(\.string) }
+        let different = comparison.rows.flatMap(\.different)
         guard let node = different.first, different.allSatisfy({ $0 == node }) else { return "kho cluster status" }
         return "kho node rebuild \(node) --yes"
     }
 
     /// In one sentence.
     var verdict: String {
-        let count = comparison.rows.filter { $0["equal"] == .bool(false) }.count
+        let count = comparison.rows.filter { !$0.isEqual }.count
         var parts: [String] = []
         if count > 0 { parts.append("\(ClusterLook.counted(count, "dataset")) \(count == 1 ? "differs" : "differ") between nodes") }
         let damaged = (rescans?.unsound ?? []).map(\.node)

@@ -39,34 +39,31 @@ struct AccessCommand: ParsableCommand {
         func run() async throws {
             let reach = Reach(adminEndpoints: ReachOptions.split(adminEndpoints), certificate: cert, key: certKey, ca: ca)
             let access = ClusterAccess(reach: reach, contextName: context.context, timeout: timeout)
-            var members: [Document.Member] = [.init("as", .string(principal)), .init("dataset", .string(dataset))]
-            if let key { members.append(.init("key", .string(key))) }
-            if let action { members.append(.init("action", .string(action.rawValue))) }
-            let answer: Document
-            do throws(CommandError) {
-                answer = try await access.administration().call("access.explain", .object(members))
-            } catch {
-                var error = error
-                if error.number == ErrorCode.notFound.rawValue { error.remedy = error.message.description.hasPrefix("dataset") ? "kho dataset list" : "kho principal list" }
-                throw error
+            let request = ExplainRequest(principal: principal, dataset: dataset, key: key, action: action?.rawValue)
+            let reply = try await access.administration().reply(.accessExplain, request) { refusal in
+                guard refusal.code == .notFound else { return nil }
+                var error = CommandError(refusal)
+                error.remedy = refusal.path == "dataset" ? "kho dataset list" : "kho principal list"
+                return error
             }
             // A node of release 0.1.0 answers as if no action had been named.
-            guard answer["action"]?.string == action?.rawValue else {
+            guard reply.answer.action == action?.rawValue else {
                 throw CommandError(
                     ErrorCode.unsupported.rawValue, "the node that answered is too old to explain one action",
                     remedy: "kho cluster status for the nodes' versions, or the command without --action", status: .failure)
             }
-            ObjectWarnings.tell(answer)
-            output.print(Self.report(answer, principal: principal, key: key))
+            for warning in reply.answer.warnings { StandardStreams.warn(.relayed(warning)) }
+            output.print(Self.report(reply, principal: principal, key: key))
         }
 
-        static func report(_ answer: Document, principal: String, key: String?) -> Report {
-            var heading = "\(principal) in \(answer["dataset"]?.string ?? ""): \(rights(answer))"
-            if let key { heading += "; record \(key) is \(answer["record"]?.string ?? "unknown")" }
-            for agreement in answer["notInForce"]?.array ?? [] { heading += "\n  \(agreement.string ?? "")" }
+        static func report(_ reply: AdminClient.Reply<AccessExplanation>, principal: String, key: String?) -> Report {
+            let answer = reply.answer
+            var heading = "\(principal) in \(answer.dataset): \(rights(answer))"
+            if let key { heading += "; record \(key) is \(answer.record ?? "unknown")" }
+            for agreement in answer.notInForce ?? [] { heading += "\n  \(agreement)" }
             return Report(
                 schema: "kho.access.explain/1",
-                body: .object([.init("principal", .string(principal)), .init("key", key.map { .string($0) } ?? .null)] + (answer.members ?? [])), rows: "fields",
+                body: .object([.init("principal", .string(principal)), .init("key", key.map { .string($0) } ?? .null)] + (reply.document.members ?? [])), rows: "fields",
                 columns: [.init("FIELD", "field"), .init("SENSITIVITY", "sensitivity"), .init("ACCESS", "access", .words), .init("REASON", "because", .words)],
                 heading: heading,
                 emphasis: { member, value in
@@ -75,13 +72,10 @@ struct AccessCommand: ParsableCommand {
                 })
         }
 
-        private static func rights(_ answer: Document) -> String {
-            guard let action = answer["action"]?.string else {
-                let actions = (answer["actions"]?.array ?? []).compactMap(\.string)
-                return actions.isEmpty ? "no rights" : actions.joined(separator: ", ")
-            }
-            guard answer["fields"]?.array?.contains(where: { $0["access"] != "denied" }) == true else { return "no right to \(action)" }
-            return answer["wholeRecords"] == false ? "\(action), but only to update fields of records" : action
+        private static func rights(_ answer: AccessExplanation) -> String {
+            guard let action = answer.action else { return answer.actions.isEmpty ? "no rights" : answer.actions.joined(separator: ", ") }
+            guard answer.fields.contains(where: { $0.access != "denied" }) else { return "no right to \(action)" }
+            return answer.allowsWholeRecords == false ? "\(action), but only to update fields of records" : action
         }
 
         /// The actions that agreements name.

@@ -69,7 +69,7 @@ struct ListObjects<Noun: CatalogueNoun>: AsyncParsableCommand {
 
     func run() async throws {
         let administration = try cluster.administration()
-        var objects = try await administration.call("catalogue.list", ["kind": .string(Noun.kind.name)]).array ?? []
+        var objects = try await administration.call(.catalogueList, ListRequest(kind: Noun.kind.name))
         if Noun.kind == .principal { objects = try await ClientCertificates.ends(administration).added(to: objects) }
         output.print(CatalogueReports.list(objects, kind: Noun.kind, columns: Noun.columns))
     }
@@ -89,7 +89,7 @@ struct ShowObject<Noun: CatalogueNoun>: AsyncParsableCommand {
     func run() async throws {
         let document: Document
         do throws(CommandError) {
-            document = try await cluster.administration().call("catalogue.show", ["kind": .string(Noun.kind.name), "code": .string(code)])
+            document = try await cluster.administration().call(.catalogueShow, ShowRequest(kind: Noun.kind.name, code: code))
         } catch {
             var error = error
             if error.number == ErrorCode.notFound.rawValue { error.remedy = "kho \(Noun.kind.name) list" }
@@ -181,11 +181,10 @@ struct AgreementCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func set(_ verb: CatalogueChange.Verb) async throws {
-            let result = try await cluster.administration().call(
-                "catalogue.apply", ["kind": "agreement", "verb": .string(verb.rawValue), "document": ["code": .string(code)]], changes: true,
-                target: "agreement \(code)")
-            ObjectWarnings.tell(result)
-            output.print(CatalogueReports.applied([result]))
+            let request = ApplyRequest(kind: "agreement", verb: verb.rawValue, object: ["code": .string(code)])
+            let reply = try await cluster.administration().reply(.catalogueApply, request, target: "agreement \(code)")
+            for warning in reply.answer.object.warnings ?? [] { StandardStreams.warn(.relayed(warning)) }
+            output.print(CatalogueReports.applied([reply.document]))
         }
     }
 }

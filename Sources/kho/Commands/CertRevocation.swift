@@ -42,21 +42,20 @@ extension CertCommand {
             let administration = try cluster.administration()
             if name.role == "node" { try await expectInUse(info, by: name.system, administration) }
             let time = TimestampText.write(info.notBefore)
-            let change: Document = [
-                "kind": "revocation", "document": ["code": .string(name.description), "before": .string(time)],
-            ]
-            let answer = try await administration.call("catalogue.apply", change, changes: true) { error in
+            let change = ApplyRequest(
+                kind: "revocation", object: ["code": .string(name.description), "before": .string(time)])
+            let answer = try await administration.call(.catalogueApply, change) { error in
                 // The node's words say what to do.
                 error.code == .refused ? CommandError(error.number, .relayed(error.detail)) : nil
             }
             StandardStreams.note("certificates of \(name) issued before \(time) are revoked; \(olderThan) stays valid")
-            await waitForAll(answer["index"]?.int ?? 0, administration)
+            if let index = answer.index { await waitForAll(index, administration) }
             output.print(
                 Report(
                     schema: "kho.cert.revoke/1",
                     body: [
                         "name": .string(name.description), "before": .string(time),
-                        "effect": answer["effect"] ?? .null,
+                        "effect": .string(answer.object.effect),
                     ]))
         }
 
@@ -69,7 +68,9 @@ extension CertCommand {
             var behind = ["query nodes"]
             repeat {
                 if let look = try? await ClusterLook.take(administration) {
-                    behind = look.nodes.filter { $0.servesClients && $0.number("policyIndex") < index }.map(\.name)
+                    behind = look.nodes.filter {
+                        $0.servesClients && $0.replica.map { $0.policyIndex >= index } != true
+                    }.map(\.name)
                     if behind.isEmpty { return }
                 }
                 try? await Task.sleep(for: .milliseconds(100))
@@ -85,7 +86,7 @@ extension CertCommand {
         ) async throws(CommandError) {
             let look = try await ClusterLook.take(administration)
             guard let node = look.nodes.first(where: { $0.name.utf8.elementsEqual(name.utf8) }) else { return }
-            guard let begin = node.answer?["certificateStart"]?.int else {
+            guard let begin = node.identity?.certificateStart else {
                 if yes { return }
                 throw .usage(
                     "\(name) cannot be asked which certificate it uses: \(node.trouble ?? "it runs an older khod")",
@@ -106,7 +107,7 @@ extension CertCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let rows = try await cluster.administration().call("catalogue.list", ["kind": "revocation"]).array ?? []
+            let rows = try await cluster.administration().call(.catalogueList, ListRequest(kind: "revocation"))
             output.print(
                 Report(
                     schema: "kho.revocation.list/1", body: ["revocations": .array(rows)], rows: "revocations",

@@ -25,9 +25,9 @@ extension ClusterCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let answer = try await cluster.administration().call(
-                "cluster.configure", ["readMode": .string(readMode.rawValue)], changes: true, atLeast: .seconds(15))
-            output.print(Report(schema: "kho.cluster.configure/1", body: answer))
+            let reply = try await cluster.administration().reply(
+                .clusterConfigure, ConfigureRequest(readMode: readMode.rawValue), atLeast: .seconds(15))
+            output.print(Report(schema: "kho.cluster.configure/1", body: reply.document))
         }
     }
 }

@@ -35,16 +35,10 @@ extension ClusterCommand {
                 return output.print(Self.report(["from": .int(level), "level": .int(level)]))
             }
             if !yes { try Self.confirm(look.clusterName, from: level, to: next) }
-            var body: [Document.Member] = [.init("level", .int(next))]
-            if !without.isEmpty { body.append(.init("without", .array(without.map { .string($0) }))) }
+            let request = UpgradeRequest(level: next, without: without.isEmpty ? nil : without)
             // Only the leader knows why not. Others would say no more than that they do not lead.
-            var leading = administration
-            if let leader = look.leader?.member["admin"]?.string.flatMap({ Endpoint($0) }) {
-                leading = Administration(
-                    endpoints: [leader], tls: administration.tls, settings: administration.settings)
-            }
-            let answer = try await leading.call("cluster.upgrade", .object(body), changes: true, told: Self.told)
-            output.print(Self.report(answer))
+            let leading = look.leader?.endpoint.map(administration.only) ?? administration
+            output.print(Self.report(try await leading.reply(.clusterUpgrade, request, told: Self.told).document))
         }
 
         private static func confirm(_ cluster: String, from level: Int64, to next: Int64) throws(CommandError) {

@@ -23,7 +23,7 @@ extension ClusterCommand {
             let administration = try cluster.administration()
             let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
             let look = try await everyNode(administration, until: end)
-            let addresses = look.nodes.compactMap { $0.member["admin"]?.string.flatMap { Endpoint($0) } }
+            let addresses = look.nodes.compactMap(\.endpoint)
             var result = VerifyReport(comparison: try await compared(look.nodes.map(\.name), addresses, administration, until: end))
             if !quick { result.rescans = await rescanned(look.nodes.map(\.name), addresses, administration) }
             output.print(result.report)
@@ -40,7 +40,7 @@ extension ClusterCommand {
             let silent = look.nodes.filter { $0.answer == nil }
             guard silent.isEmpty else {
                 throw CommandError.checkFailed(
-                    "not every node answers", details: silent.map { "\($0.name)  \($0.member["admin"]?.string ?? "")  \(Message.relayed($0.trouble ?? ""))" },
+                    "not every node answers", details: silent.map { "\($0.name)  \($0.member.admin)  \(Message.relayed($0.trouble ?? ""))" },
                     remedy: "kho cluster status")
             }
             return look
@@ -57,7 +57,7 @@ extension ClusterCommand {
             let begin = MonotonicTime.now()
             while true {
                 comparison.takesMarks = MonotonicTime.now().milliseconds(since: begin) > Self.patienceMilliseconds
-                for (node, answer) in zip(nodes, await administration.askAll(addresses, "cluster.figures")) {
+                for (node, answer) in zip(nodes, await administration.askAll(addresses, .clusterFigures)) {
                     if let figures = try? answer.get() { comparison.take(figures, from: node) }
                 }
                 if comparison.commonIndex != nil { return comparison }
@@ -75,10 +75,10 @@ extension ClusterCommand {
             var heard = [MonotonicTime](repeating: .now(), count: nodes.count)
             var progress: Progress?
             var waiting = Array(nodes.indices)
-            var body: Document = ["begin": true]
+            var request = RescanRequest(begins: true)
             while !waiting.isEmpty {
-                let answers = await administration.askAll(waiting.map { addresses[$0] }, "cluster.rescan", body)
-                body = .null
+                let answers = await administration.askAll(waiting.map { addresses[$0] }, .clusterRescan, request)
+                request.begins = false
                 for (place, answer) in zip(waiting, answers) {
                     guard let answer = try? answer.get() else { continue }
                     heard[place] = .now()

@@ -135,7 +135,7 @@ struct DemoScript {
     private func applyCatalogue() async throws {
         try await report.step("Catalogue: agencies, principals, datasets and agreements") {
             for (kind, document) in catalogue.changes + gateway.changes(for: DemoComparison.parties) {
-                _ = try await cluster.administration.call("catalogue.apply", ["kind": .string(kind), "document": document])
+                _ = try await cluster.administration.call(.catalogueApply, ApplyRequest(kind: kind, object: document))
             }
             return ((), [
                 "cuc-thong-ke (statistics) can see name, district, commune and status of every household;",
@@ -208,7 +208,7 @@ struct DemoScript {
                 if !same { wrong += 1 }
             }
             let (_, rows, equal) = try await cluster.compared(living)
-            let records = rows.first { $0["dataset"]?.string == DemoCatalogue.households }?["records"]?.int ?? 0
+            let records = rows.first { $0.code == DemoCatalogue.households }?.usual?.records ?? 0
             return ((found, wrong, Int(records), equal), [])
         }
         try report.check(

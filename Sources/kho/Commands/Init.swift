@@ -45,7 +45,7 @@ struct InitCommand: AsyncParsableCommand {
         let name = voters.first?.clusterName ?? ""
         formation.tell(begun ? "cluster \(name) formed; your certificate is its first administrator" : "cluster \(name) was formed before")
 
-        let forming = try cluster.access.administration(at: voters.compactMap { Endpoint($0.endpoint) }, settings)
+        let forming = try cluster.access.administration(at: voters.map(\.endpoint), settings)
         // Before the query nodes join, so that the leader has fewer to hear of; they know the level too.
         let level = try await Formation(forming).raiseLevel(for: voters + learners)
         for learner in learners {

@@ -44,8 +44,8 @@ struct LocalBackup {
         let outcome: BackupDownload.Outcome
         do throws(CommandError) {
             outcome = try await download.run(client, node: configuration.name) { _, _ in }
-            guard outcome.begun["name"]?.string == configuration.name else {
-                let other = outcome.begun["name"]?.string ?? "?"
+            guard outcome.begun.name == configuration.name else {
+                let other = outcome.begun.name
                 throw .usage("node \(other) answers at \(configuration.listen.admin), not \(configuration.name)")
             }
         } catch {
@@ -71,7 +71,7 @@ struct LocalBackup {
             }
         }
         return NodeCommand.Backup.report(
-            outcome, node: configuration.name, file: path,
+            outcome, file: path,
             [.init("verified", .bool(isFirst)), .init("deleted", .array(deleted.map { .string($0) }))])
     }
 

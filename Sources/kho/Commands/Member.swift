@@ -47,21 +47,20 @@ struct MemberCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let members = try await cluster.administration().call("member.list").array ?? []
+            let members = try await cluster.administration().call(.memberList)
             output.print(Self.report(members))
         }
 
-        static func report(_ members: [Document]) -> Report {
+        static func report(_ members: [ClusterMember]) -> Report {
             Report(
                 schema: "kho.member.list/1",
                 body: [
                     "members": .array(members.map { member in
                         [
-                            "node": .string("n\(member["node"]?.int ?? 0)"), "name": member["name"] ?? .null,
-                            "role": member["voter"]?.bool == true ? "voter" : member["client"]?.string?.isEmpty == false ? "query" : "learner", "peer": member["peer"] ?? .null,
-                            "admin": member["admin"] ?? .null,
-                            "client": member["client"]?.string.flatMap { $0.isEmpty ? nil : .string($0) } ?? .null,
-                            "incarnation": member["incarnation"] ?? .null,
+                            "node": .string("n\(member.node)"), "name": .string(member.name),
+                            "role": member.isVoter ? "voter" : member.servesClients ? "query" : "learner", "peer": .string(member.peer),
+                            "admin": .string(member.admin), "client": member.servesClients ? .string(member.client) : .null,
+                            "incarnation": .string(member.incarnation),
                         ]
                     }),
                 ],

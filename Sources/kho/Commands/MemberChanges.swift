@@ -17,7 +17,7 @@ extension MemberCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            output.print(try await MemberChange.carryOut("member.promote", ["name": .string(name)], cluster))
+            output.print(try await MemberChange.carryOut(.memberPromote, MemberRequest(name: name), of: name, cluster))
         }
     }
 
@@ -43,7 +43,7 @@ extension MemberCommand {
                     guard !member.isVoter || look.voters.count > 1 else { throw .usage("\(name) is the only voter") }
                 }
             }
-            output.print(try await MemberChange.carryOut("member.remove", ["name": .string(name)], cluster))
+            output.print(try await MemberChange.carryOut(.memberRemove, MemberRequest(name: name), of: name, cluster))
         }
     }
 
@@ -73,7 +73,7 @@ extension MemberCommand {
                     guard !new.servesClients else { throw .usage("\(by) is a query node; only storage nodes vote", remedy: "kho member list") }
                 }
             }
-            output.print(try await MemberChange.carryOut("member.replace", ["name": .string(name), "by": .string(by)], cluster))
+            output.print(try await MemberChange.carryOut(.memberReplace, ReplaceMemberRequest(name: name, by: by), of: name, cluster))
         }
     }
 
@@ -89,13 +89,12 @@ extension MemberCommand {
 
         func run() async throws {
             if let name, let look = try? await ClusterLook.take(try cluster.administration()),
-                look.nodes.contains(where: { $0.name.utf8.elementsEqual(name.utf8) && $0.answer?["draining"] == true })
+                look.nodes.contains(where: { $0.name.utf8.elementsEqual(name.utf8) && $0.replica?.isDraining == true })
             {
                 throw CommandError.usage("\(name) is draining, and would hand leadership back at once", remedy: "kho node resume \(name)")
             }
-            let body: Document = name.map { ["name": .string($0)] } ?? .null
-            let answer = try await cluster.administration().call("member.transfer", body, changes: true, target: name.map(Message.verbatim))
-            output.print(Report(schema: "kho.member.transfer/1", body: answer))
+            let reply = try await cluster.administration().reply(.memberTransfer, TransferRequest(name: name), target: name.map(Message.verbatim))
+            output.print(Report(schema: "kho.member.transfer/1", body: reply.document))
         }
     }
 }
@@ -103,9 +102,9 @@ extension MemberCommand {
 /// What the changes of members have in common.
 enum MemberChange {
     /// Has the leader carry the change out; the members after it.
-    static func carryOut(_ method: String, _ body: Document, _ cluster: ClusterOptions) async throws -> Report {
-        let answer = try await cluster.administration().call(method, body, changes: true, target: body["name"]?.string.map(Message.verbatim), atLeast: .seconds(15))
-        return MemberCommand.List.report(answer["members"]?.array ?? [])
+    static func carryOut<Request>(_ call: AdminCall<Request, MembersAnswer>, _ request: Request, of member: String, _ cluster: ClusterOptions) async throws -> Report {
+        let answer = try await cluster.administration().call(call, request, target: .verbatim(member), atLeast: .seconds(15))
+        return MemberCommand.List.report(answer.members)
     }
 
     /// The error of a change that was not confirmed, with how the cluster is; or why there can be no such change, by `check`.

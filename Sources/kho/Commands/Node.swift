@@ -19,8 +19,8 @@ struct NodeCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let status = try await NodeCommand.only(node, cluster).call("node.status", target: .verbatim(node))
-            output.print(Report(schema: "kho.node.status/1", body: status, words: ["role", "raftRole", "damage"]))
+            let status = try await NodeCommand.only(node, cluster).reply(.nodeStatus, NoBody(), target: .verbatim(node))
+            output.print(Report(schema: "kho.node.status/1", body: status.document, words: ["role", "raftRole", "damage"]))
         }
     }
 
@@ -71,15 +71,15 @@ struct NodeCommand: ParsableCommand {
             guard yes else {
                 throw CommandError.usage("\(node) would serve no clients until its records are replaced by another node's", remedy: "kho node rebuild \(node) --yes")
             }
-            let answer = try await administration.call("node.rebuild", changes: true, target: .verbatim(node))
+            let answer = try await administration.call(.nodeRebuild, target: .verbatim(node))
             let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
             while true {
-                let status = try await administration.call("node.status", target: .verbatim(node))
-                let isDone = status["damage"] == .null
+                let status = try await administration.call(.nodeStatus, target: .verbatim(node))
+                let isDone = status.isSound
                 if isDone || MonotonicTime.now() >= end {
                     let report = Report(
                         schema: "kho.node.rebuild/1",
-                        body: ["name": answer["name"] ?? .string(node), "rebuilt": .bool(isDone), "appliedIndex": status["appliedIndex"] ?? .null])
+                        body: ["name": .string(answer.name), "rebuilt": .bool(isDone), "appliedIndex": status.replica.map(\.appliedIndex).document])
                     output.print(report)
                     guard isDone else { throw CommandError.checkFailed("\(node) is not rebuilt yet; the rebuild continues", remedy: "kho node status \(node)") }
                     return
@@ -92,14 +92,11 @@ struct NodeCommand: ParsableCommand {
     /// The administration port of one node, by its name in the cluster or by its address.
     static func only(_ node: String, _ cluster: ClusterOptions) async throws -> Administration {
         let administration = try cluster.administration()
-        func at(_ endpoint: Endpoint) -> Administration {
-            Administration(endpoints: [endpoint], tls: administration.tls, settings: administration.settings)
-        }
         if node.utf8.contains(UInt8(ascii: ":")) {
             guard let endpoint = Endpoint(node, defaultPort: Reach.adminPort) else { throw CommandError.usage("\"\(node)\" is neither a member name nor HOST:PORT") }
-            return at(endpoint)
+            return administration.only(endpoint)
         }
-        guard let endpoint = try await ClusterLook.take(administration).member(node).member["admin"]?.string.flatMap({ Endpoint($0) }) else { throw CommandError.bug("\(node) has no administration address") }
-        return at(endpoint)
+        guard let endpoint = try await ClusterLook.take(administration).member(node).endpoint else { throw CommandError.bug("\(node) has no administration address") }
+        return administration.only(endpoint)
     }
 }

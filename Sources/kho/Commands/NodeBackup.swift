@@ -67,15 +67,15 @@ extension NodeCommand {
             }
             bar?.finish()
             try download.name(file)
-            output.print(Self.report(outcome, node: node, file: file))
+            output.print(Self.report(outcome, file: file))
         }
 
-        static func report(_ outcome: BackupDownload.Outcome, node: String, file: String, _ more: [Document.Member] = []) -> Report {
+        static func report(_ outcome: BackupDownload.Outcome, file: String, _ more: [Document.Member] = []) -> Report {
             Report(
                 schema: "kho.node.backup/1",
                 body: .object([
-                    .init("name", outcome.begun["name"] ?? .string(node)), .init("file", .string(file)), .init("appliedIndex", outcome.appliedIndex),
-                    .init("entries", outcome.begun["entries"] ?? .null), .init("bytes", .int(Int64(outcome.bytes))), .init("sha256", .string(outcome.digest)),
+                    .init("name", .string(outcome.begun.name)), .init("file", .string(file)), .init("appliedIndex", .int(outcome.begun.appliedIndex)),
+                    .init("entries", .int(outcome.begun.entries)), .init("bytes", .int(Int64(outcome.bytes))), .init("sha256", .string(outcome.digest)),
                 ] + more))
         }
     }

@@ -48,7 +48,7 @@ struct DeleteObject<Noun: CatalogueNoun>: AsyncParsableCommand {
             // Refused before somebody is asked, who also sees what goes with the object.
             if Confirmation.isPossible {
                 let outcome = try await run.preview(change)
-                for line in outcome.lines.compactMap({ $0["detail"]?.string }) where !line.isEmpty {
+                for line in outcome.lines.map(\.detail) where !line.isEmpty {
                     StandardStreams.warn(.relayed(line))
                 }
             }

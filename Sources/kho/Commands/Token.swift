@@ -36,29 +36,33 @@ struct TokenCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            var members: [Document.Member] = [.init("token", .string(try token())), .init("issuer", .string(issuer))]
-            if let gateway { members.append(.init("gateway", .string(gateway))) }
-            let answer: Document
+            let request = TokenCheckRequest(token: try token(), issuer: issuer, gateway: gateway)
+            let administration = try cluster.administration()
+            let reply: AdminClient.Reply<TokenCheckAnswer>
             do throws(CommandError) {
-                answer = try await cluster.administration().call("token.check", .object(members))
+                reply = try await administration.reply(.tokenCheck, request)
             } catch {
                 var error = error
                 if error.number == ErrorCode.notFound.rawValue {
-                    error.remedy =
-                        error.message.description.contains("issuer") ? "kho issuer list" : "kho principal list"
+                    error.remedy = await isGatewayUnknown(administration) ? "kho principal list" : "kho issuer list"
                 }
                 throw error
             }
-            output.print(Self.report(answer))
-            let refused = (answer["rules"]?.array ?? []).filter { $0["outcome"] == "refused" }
+            output.print(Self.report(reply))
+            let refused = reply.answer.rules.filter { $0.outcome == "refused" }
             guard refused.isEmpty else {
                 throw CommandError.checkFailed(
                     "the token is refused",
-                    details: refused.dropFirst().compactMap { $0["remedy"]?.string }.map {
-                        "then: \(Message.relayed($0))"
-                    },
-                    remedy: refused[0]["remedy"]?.string.map(Message.relayed))
+                    details: refused.dropFirst().compactMap(\.remedy).map { "then: \(Message.relayed($0))" },
+                    remedy: refused[0].remedy.map(Message.relayed))
             }
+        }
+
+        /// A node answers `NOT_FOUND` for an unknown issuer and for an unknown gateway. It looks for the issuer first.
+        private func isGatewayUnknown(_ administration: Administration) async -> Bool {
+            guard gateway != nil else { return false }
+            let issuers = try? await administration.call(.catalogueList, ListRequest(kind: "issuer"))
+            return issuers?.contains { $0["code"]?.string?.utf8.elementsEqual(issuer.utf8) == true } == true
         }
 
         /// What the file holds, without the line's end that editors and `echo` put there.
@@ -83,11 +87,12 @@ struct TokenCommand: ParsableCommand {
         /// More than any token, so that the node can say of a long one how long it is.
         private static let fileBytes = 1 << 18
 
-        static func report(_ answer: Document) -> Report {
-            var heading = "issuer \(answer["issuer"]?.string ?? "") at \(answer["time"]?.string ?? "")"
-            if let principal = answer["principal"]?.string { heading += ": the token stands for \(principal)" }
+        static func report(_ reply: AdminClient.Reply<TokenCheckAnswer>) -> Report {
+            let answer = reply.answer
+            var heading = "issuer \(answer.issuer) at \(answer.time)"
+            if let principal = answer.principal { heading += ": the token stands for \(principal)" }
             return Report(
-                schema: "kho.token.check/1", body: answer, rows: "rules",
+                schema: "kho.token.check/1", body: reply.document, rows: "rules",
                 columns: [
                     .init("RULE", "rule", .count), .init("NAME", "name", .words),
                     .init("OUTCOME", "outcome", .words, shown: { $0["outcome"] == "notChecked" ? "not checked" : nil }),

@@ -75,9 +75,9 @@ final class DemoCluster {
     }
 
     /// Asks every node that runs, in the order of the names; nil for one that does not answer.
-    func ask(_ method: String) async -> [(node: String, answer: Document?)] {
+    func ask<Answer>(_ call: AdminCall<NoBody, Answer>) async -> [(node: String, answer: Answer?)] {
         let running = local.nodes.filter { local.isRunning($0.name) }
-        let answers = await administration.askAll(running.compactMap { Endpoint($0.adminAddress) }, method)
+        let answers = await administration.askAll(running.compactMap { Endpoint($0.adminAddress) }, call)
         return zip(running, answers).map { ($0.name, try? $1.get()) }
     }
 
@@ -107,7 +107,7 @@ final class DemoCluster {
     }
 
     /// Connections that the query nodes have now.
-    func connections() async -> Int64 { await ask("node.status").reduce(0) { $0 + ($1.answer?["connections"]?.int ?? 0) } }
+    func connections() async -> Int64 { await ask(.nodeStatus).compactMap { $0.answer?.replica?.connections }.reduce(0, +) }
 
     // MARK: Certificates
 
@@ -165,18 +165,18 @@ extension DemoCluster {
     /// The leader of the newest term.
     func leader() async throws -> String {
         try await wait(for: "a leader") {
-            let leaders = await ask("node.status").filter { $0.answer?["raftRole"]?.string == "leader" }
-            return leaders.max { ($0.answer?["term"]?.int ?? 0) < ($1.answer?["term"]?.int ?? 0) }?.node
+            let leaders = await ask(.nodeStatus).filter { $0.answer?.isLeader == true }
+            return leaders.max { ($0.answer?.replica?.term ?? 0) < ($1.answer?.replica?.term ?? 0) }?.node
         }
     }
 
     /// Waits until these nodes have applied the same index, and compares what they hold. The index and each dataset's records, and whether all are equal.
-    func compared(_ names: [String]) async throws -> (index: Int64, rows: [Document], equal: Bool) {
+    func compared(_ names: [String]) async throws -> (index: Int64, rows: [DigestComparison.Row], equal: Bool) {
         var comparison = DigestComparison(nodes: names)
         let index = try await wait(for: "an index that \(names.joined(separator: ", ")) have in common") {
-            for (node, answer) in await ask("cluster.figures") { if let answer { comparison.take(answer, from: node) } }
+            for (node, answer) in await ask(.clusterFigures) { if let answer { comparison.take(answer, from: node) } }
             return comparison.commonIndex
         }
-        return (index, comparison.rows, comparison.rows.allSatisfy { $0["equal"] == .bool(true) })
+        return (index, comparison.rows, comparison.rows.allSatisfy(\.isEqual))
     }
 }

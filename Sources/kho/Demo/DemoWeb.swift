@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Harness
+import KhoClient
 
 /// The repository over HTTP: one `kho-http` for everybody, and one that takes the bus's tokens.
 struct DemoWeb {
@@ -41,7 +42,7 @@ struct DemoWeb {
         try cluster.local.issue(
             .client(role: "gateway", agency: party.agency, system: party.system, name: party.identity))
         for (kind, document) in Self.changes {
-            _ = try await cluster.administration.call("catalogue.apply", ["kind": .string(kind), "document": document])
+            _ = try await cluster.administration.call(.catalogueApply, ApplyRequest(kind: kind, object: document))
         }
         open = try Self.start(party, nil, cluster)
         bus = try Self.start(DemoGateway.party, "X-JWT-Assertion", cluster)

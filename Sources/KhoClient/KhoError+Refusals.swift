@@ -1,0 +1,26 @@
+extension KhoError {
+    /// For `unreachable`, one element an endpoint: the number of the error with which its node refused the connection,
+    /// or nil if no node spoke there. Empty for any other error.
+    ///
+    /// The public case holds texts, `host:port: KHO-5001: …`. This is the only place that reads them.
+    package var refusalNumbers: [UInt16?] {
+        guard case .unreachable(let reasons) = self else { return [] }
+        return reasons.map { reason in
+            // An endpoint has no space in it.
+            let text = reason.utf8.drop { $0 != UInt8(ascii: " ") }
+            let mark = " KHO-".utf8
+            guard text.starts(with: mark) else { return nil }
+            return UInt16(
+                String(decoding: text.dropFirst(mark.count).prefix { $0 != UInt8(ascii: ":") }, as: UTF8.self))
+        }
+    }
+
+    /// Whether every endpoint has a node that refused the connection with this error.
+    package func isRefusedEverywhere(with code: ErrorCode) -> Bool {
+        let numbers = refusalNumbers
+        return !numbers.isEmpty && numbers.allSatisfy { $0 == code.rawValue }
+    }
+
+    /// Whether no connection could be made although a node answered.
+    package var isRefusedByANode: Bool { refusalNumbers.contains { $0 != nil } }
+}
