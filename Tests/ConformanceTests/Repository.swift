@@ -65,8 +65,7 @@ struct ConformanceFailure: Error, CustomStringConvertible {
             endpoints: cluster.nodes.map(\.adminAddress), tls: tls, settings: KhoSettings(deadline: .seconds(30)))
         defer { client.close() }
         for change in try DemoCatalogue().changes {
-            let arguments: Document = ["kind": .string(change.kind), "document": change.document]
-            _ = try await client.call("catalogue.apply", arguments, changes: true)
+            _ = try await client.call(.catalogueApply, ApplyRequest(kind: change.kind, object: change.document))
         }
         try cluster.command(["apply", "-f", Self.checkout + "/Sources/Clients/Conformance/catalogue.yaml"])
     }

@@ -1,19 +1,18 @@
 import Configuration
 import Core
+import KhoClient
 import Scenarios
 import Testing
 
 /// When a voter that was away has come back, and that a run in which none had to be sent a state proves nothing.
 @Suite struct CatchUpTests {
-    private func node(_ number: Int64, applied: Int64, committed: Int64 = 0, snapshots: Int64 = 0, term: Int64 = 1, followers: [(Int64, String, Bool)]? = nil) -> (node: String, answer: Document) {
-        let list: [Document] = (followers ?? []).map { ["node": .int($0.0), "state": .string($0.1), "active": .bool($0.2)] }
-        return (
-            "n\(number)",
-            [
-                "node": .int(number), "appliedIndex": .int(applied), "commitIndex": .int(committed), "snapshotsInstalled": .int(snapshots), "term": .int(term),
-                "raftRole": .string(followers == nil ? "follower" : "leader"), "followers": .array(list),
-            ]
-        )
+    private func node(_ number: Int64, applied: Int64, committed: Int64 = 0, snapshots: Int64 = 0, term: Int64 = 1, followers: [(Int64, String, Bool)]? = nil) -> (node: String, answer: NodeStatus) {
+        var (identity, replica) = (NodeDescription(), NodeStatus.Replica())
+        identity.place = .init(clusterID: "7c", number: number)
+        (replica.appliedIndex, replica.commitIndex, replica.snapshotsInstalled, replica.term) = (applied, committed, snapshots, term)
+        replica.raftRole = followers == nil ? "follower" : "leader"
+        replica.followers = (followers ?? []).map { .init(node: $0.0, matchIndex: 0, state: $0.1, isActive: $0.2, isDeaf: false) }
+        return ("n\(number)", NodeStatus(identity: identity, replica: replica))
     }
     private let names = ["n1", "n2", "n3"]
 
