@@ -46,7 +46,7 @@ let package = Package(
         .executableTarget(
             name: "kho",
             dependencies: [
-                "Console", "Messages", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Wire", "Catalogue", "Records", "DemoData", "Cryptography", "Core", arguments,
+                "Console", "Messages", "OpenAPI", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Wire", "Catalogue", "Records", "DemoData", "Cryptography", "JSON", "Core", arguments,
             ],
             // Commands wait for nodes and people; their loops over records are in lower rooms. Optimising them would take a tenth of a first build.
             swiftSettings: common + [.unsafeFlags(["-Onone"], .when(configuration: .release))]),
@@ -54,21 +54,23 @@ let package = Package(
         // The repository over HTTP: records for programs, open data for everybody.
         .target(
             name: "Web",
-            dependencies: ["Messages", "Imports", "Files", "Configuration", "KhoClient", "Wire", "Transport", "Records", "Core", http1] + nio,
+            dependencies: ["Messages", "OpenAPI", "Imports", "Files", "Configuration", "KhoClient", "Wire", "Transport", "Records", "Prometheus", "JSON", "Core", http1] + nio,
             swiftSettings: common),
+        // A dataset's HTTP interface as a document.
+        .target(name: "OpenAPI", dependencies: ["Files", "Records", "Core"], swiftSettings: common),
         // The records of a file, sent to a dataset.
         .target(name: "Imports", dependencies: ["Files", "KhoClient", "Core"], swiftSettings: common),
         .target(
-            name: "Console", dependencies: ["Messages", "Files", "Configuration", "Catalogue", "Records", "Core", "CKhoPlatform", yams], swiftSettings: common),
+            name: "Console", dependencies: ["Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core", "CKhoPlatform", yams], swiftSettings: common),
         // What people are told, in English and Vietnamese.
         .target(name: "Messages", dependencies: ["Core", "CTranslations"], swiftSettings: common),
         // Records as files of other programs.
-        .target(name: "Files", dependencies: ["Catalogue", "Records", "Core", "CExpat", "CZlib"], swiftSettings: common),
+        .target(name: "Files", dependencies: ["Wire", "Catalogue", "Records", "JSON", "Core", "CExpat", "CZlib"], swiftSettings: common),
         .executableTarget(name: "khod", dependencies: ["Node", "Configuration", "Core", arguments], swiftSettings: common),
 
         // Whole clusters of processes on one machine, for the demonstration, the tests and the benchmark; and what can go wrong with them.
         .executableTarget(
-            name: "kho-scenario", dependencies: ["Scenarios", "Harness", "Console", "Files", "Configuration", "KhoClient", "Core", arguments],
+            name: "kho-scenario", dependencies: ["Scenarios", "Harness", "Console", "Configuration", "KhoClient", "JSON", "Core", arguments],
             path: "Cluster/Runner", swiftSettings: common),
         .target(
             name: "Scenarios", dependencies: ["Faults", "Harness", "Console", "Configuration", "KhoClient", "Core"], path: "Cluster/Scenarios",
@@ -78,14 +80,14 @@ let package = Package(
 
         // Judging what clients of a cluster were told.
         .executableTarget(name: "kho-check", dependencies: ["Checks"], path: "Cluster/CheckTool", swiftSettings: common),
-        .target(name: "Checks", dependencies: ["Core"], path: "Cluster/Checks", swiftSettings: common),
+        .target(name: "Checks", dependencies: ["JSON", "Core"], path: "Cluster/Checks", swiftSettings: common),
 
         // The composition root: configuration, services, life cycle.
         .target(
             name: "Node",
             dependencies: [
                 "Backup", "Configuration", "QueryService", "Tokens", "Reads", "Wire", "Peers", "Admission", "Transport", "Replica", "SegmentLog", "Raft", "Store", "Access",
-                "Catalogue", "Records", "Cryptography", "Core", "CKhoPlatform", log, http1,
+                "Catalogue", "Records", "Cryptography", "Prometheus", "JSON", "Core", "CKhoPlatform", log, http1,
             ] + nio,
             swiftSettings: common),
         // A state in a sealed file.
@@ -129,6 +131,8 @@ let package = Package(
         // The ground.
         .target(name: "LMDB", dependencies: ["Core", "CKhoPlatform", "CLMDB"], exclude: ["Pages/README.md"], swiftSettings: strict),
         .target(name: "Cryptography", dependencies: ["Core", "COpenSSL"], swiftSettings: common),
+        .target(name: "Prometheus", dependencies: ["Core"], swiftSettings: common),
+        .target(name: "JSON", dependencies: ["Core"], swiftSettings: common),
         .target(name: "Core", dependencies: ["CKhoPlatform"], swiftSettings: common),
         .target(
             name: "CDemoData", exclude: ["administrative-units.csv", "ATTRIBUTION.md"],
@@ -190,7 +194,7 @@ let package = Package(
             name: "ManualTests", dependencies: ["kho", "khod", "Harness", "Core"], path: "Tests/ManualTests",
             exclude: ["apart", "session", "systemctl"], swiftSettings: common),
         .testTarget(
-            name: "ReleasedTests", dependencies: ["kho", "khod", "Console", "Files", "Harness", "KhoClient", "Wire", "Records", "Core"],
+            name: "ReleasedTests", dependencies: ["kho", "khod", "Console", "Files", "Harness", "KhoClient", "Wire", "Records", "JSON", "Core"],
             path: "Tests/ReleasedTests", exclude: ["Clients"], swiftSettings: common),
         // Programs that were written against releases of KhoClient see what their authors saw.
         .testTarget(
@@ -199,8 +203,8 @@ let package = Package(
         .testTarget(
             name: "FuzzTests",
             dependencies: [
-                "Checks", "Console", "Files", "Backup", "Configuration", "QueryService", "Tokens", "Wire", "Peers", "Admission", "Replica", "SegmentLog", "Raft", "Store", "Catalogue", "Records",
-                "LMDB", "Cryptography", "Core",
+                "Checks", "Web", "Files", "Backup", "Configuration", "QueryService", "Tokens", "Wire", "Peers", "Admission", "Replica", "SegmentLog", "Raft", "Store", "Catalogue", "Records",
+                "LMDB", "Cryptography", "JSON", "Core",
             ] + nio, path: "Tests/Fuzz", exclude: ["README.md", "run", "Driver", "Cases"], swiftSettings: common),
         .testTarget(
             name: "BenchTests", dependencies: ["TestSupport", "kho-bench", "BenchProfile", "BenchTargets", "BenchLoad", "BenchMeasure", "Configuration", "Wire", "Records", "Core"] + nio,
@@ -225,13 +229,13 @@ let package = Package(
             name: "FaultTests", dependencies: ["Scenarios", "Faults", "Harness", "Checks", "Configuration", "Core"], path: "Tests/FaultTests", swiftSettings: common),
         // Clients of every language are given the same steps; this is the Swift one's program.
         .executableTarget(
-            name: "kho-steps", dependencies: ["Files", "KhoClient", "Core"], path: "Tests/ConformanceTests/kho-steps", swiftSettings: common),
+            name: "kho-steps", dependencies: ["Files", "KhoClient", "JSON", "Core"], path: "Tests/ConformanceTests/kho-steps", swiftSettings: common),
         .testTarget(
-            name: "ConformanceTests", dependencies: ["kho", "khod", "kho-steps", "Files", "Harness", "KhoClient", "DemoData", "Core"],
+            name: "ConformanceTests", dependencies: ["kho", "khod", "kho-steps", "Files", "Harness", "KhoClient", "DemoData", "JSON", "Core"],
             path: "Tests/ConformanceTests", exclude: ["kho-steps"], swiftSettings: common),
-        .testTarget(name: "KhoTests", dependencies: ["kho", "Console", "Messages", "Files", "KhoClient", "Records", "Core", arguments], path: "Tests/KhoTests", swiftSettings: common),
+        .testTarget(name: "KhoTests", dependencies: ["kho", "Console", "Messages", "Files", "KhoClient", "Records", "JSON", "Core", arguments], path: "Tests/KhoTests", swiftSettings: common),
         .testTarget(
-            name: "ConsoleTests", dependencies: ["Console", "Messages", "Files", "Configuration", "Catalogue", "Records", "Core"], path: "Tests/ConsoleTests",
+            name: "ConsoleTests", dependencies: ["Console", "Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core"], path: "Tests/ConsoleTests",
             swiftSettings: common),
         .testTarget(name: "MessagesTests", dependencies: ["Messages", "Files", "Records", "Core"], path: "Tests/MessagesTests", swiftSettings: common),
         .testTarget(
@@ -242,11 +246,11 @@ let package = Package(
             ], path: "Tests/NodeTests",
             swiftSettings: common),
         .testTarget(
-            name: "WebTests", dependencies: ["kho-http", "Web", "Imports", "Files", "Harness", "TestSupport", "KhoClient", "Wire", "Records", "Core", http1] + nio,
+            name: "WebTests", dependencies: ["kho-http", "Web", "OpenAPI", "Imports", "Files", "Harness", "TestSupport", "KhoClient", "Wire", "Records", "JSON", "Core", http1] + nio,
             path: "Tests/WebTests", swiftSettings: common),
         .testTarget(name: "ImportsTests", dependencies: ["Imports", "Files", "KhoClient", "Core"], path: "Tests/ImportsTests", swiftSettings: common),
         .testTarget(
-            name: "FilesTests", dependencies: ["TestSupport", "Files", "Configuration", "Records", "Core"], path: "Tests/FilesTests", exclude: ["Samples"],
+            name: "FilesTests", dependencies: ["TestSupport", "Files", "Configuration", "Wire", "Records", "JSON", "Core"], path: "Tests/FilesTests", exclude: ["Samples"],
             swiftSettings: common),
         .testTarget(name: "TokensTests", dependencies: ["TestSupport", "Tokens", "Catalogue", "Cryptography", "Core"], path: "Tests/TokensTests", swiftSettings: common),
         .testTarget(name: "BackupTests", dependencies: ["Backup", "Core"], path: "Tests/BackupTests", swiftSettings: common),
@@ -273,6 +277,8 @@ let package = Package(
         .testTarget(name: "DemoDataTests", dependencies: ["DemoData", "Records"], path: "Tests/DemoDataTests", swiftSettings: common),
         .testTarget(name: "LMDBTests", dependencies: ["LMDB", "Core"], path: "Tests/LMDBTests", swiftSettings: common),
         .testTarget(name: "CryptographyTests", dependencies: ["TestSupport", "Cryptography", "Core"], path: "Tests/CryptographyTests", swiftSettings: common),
+        .testTarget(name: "PrometheusTests", dependencies: ["Prometheus", "Core"], path: "Tests/PrometheusTests", swiftSettings: common),
+        .testTarget(name: "JSONTests", dependencies: ["JSON", "Core"], path: "Tests/JSONTests", swiftSettings: common),
         .testTarget(name: "CoreTests", dependencies: ["Core"], path: "Tests/CoreTests", swiftSettings: common),
     ]
 )

@@ -1,5 +1,6 @@
 import Catalogue
 import Core
+import JSON
 import Records
 import Testing
 

@@ -1,5 +1,6 @@
 import Files
 import Imports
+import OpenAPI
 import Testing
 
 @testable import Web

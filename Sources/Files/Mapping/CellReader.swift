@@ -1,4 +1,5 @@
 import Core
+import JSON
 import Records
 
 /// Makes a value of a cell, as the reading of its file says.

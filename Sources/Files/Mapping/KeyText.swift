@@ -1,4 +1,5 @@
 import Core
+import JSON
 import Records
 
 /// Makes a record's key of a text that somebody wrote.

@@ -1,4 +1,5 @@
 import Core
+import JSON
 import Records
 
 /// Records as JSON lines, each an object with the key and every field, as `JSONWriter` has it; made from their bytes
@@ -22,8 +23,8 @@ package struct JSONRecords: Sendable {
     package func write(record: RawSpan, key: RawSpan, into out: inout [UInt8]) throws(RecordError) {
         let view = try RecordView(record)
         try view.verify(key: key)
-        // An escape takes six bytes for one.
-        let most = 6 * (record.byteCount + key.byteCount) + namesBytes + (fields.count + 2) * CellContent.fixedTextBytes
+        let texts = JSONEscaping.growthMax * (record.byteCount + key.byteCount)
+        let most = texts + namesBytes + (fields.count + 2) * CellContent.fixedTextBytes
         try out.append(addingCapacity: most) { (output: inout OutputSpan<UInt8>) throws(RecordError) in
             try output.withUnsafeMutableBufferPointer { (room, count) throws(RecordError) in
                 guard let start = room.baseAddress else { return }
@@ -86,48 +87,5 @@ extension TextOutput {
         write(UInt8(ascii: "\""))
         body(&self)
         write(UInt8(ascii: "\""))
-    }
-
-    /// - Parameter text: well-formed UTF-8.
-    private mutating func writeJSON(text: UnsafeRawBufferPointer) {
-        write(UInt8(ascii: "\""))
-        var i = 0
-        while i < text.count {
-            let byte = text[i]
-            if byte < 0x80 {
-                write(ascii: byte)
-                i += 1
-                continue
-            }
-            let count = byte < 0xE0 ? 2 : byte < 0xF0 ? 3 : 4
-            let scalar = text[i + 1..<i + count].reduce(UInt32(byte) & (0x7F >> UInt32(count))) {
-                $0 << 6 | UInt32($1 & 0x3F)
-            }
-            if let scalar = Unicode.Scalar(scalar), scalar.isHidden {
-                for unit in Character(scalar).utf16 { write(escaped: unit) }
-            } else {
-                write(UnsafeRawBufferPointer(rebasing: text[i..<i + count]))
-            }
-            i += count
-        }
-        write(UInt8(ascii: "\""))
-    }
-
-    @inline(__always)
-    private mutating func write(ascii byte: UInt8) {
-        if byte >= 0x20 && byte < 0x7F && byte != 0x22 && byte != 0x5C { return write(byte) }
-        switch byte {
-        case 0x22: write(#"\""#)
-        case 0x5C: write(#"\\"#)
-        case 0x0A: write(#"\n"#)
-        case 0x0D: write(#"\r"#)
-        case 0x09: write(#"\t"#)
-        default: write(escaped: UInt16(byte))
-        }
-    }
-
-    private mutating func write(escaped unit: UInt16) {
-        write(#"\u"#)
-        withUnsafeBytes(of: unit.bigEndian) { write(hexadecimal: $0) }
     }
 }

@@ -1,4 +1,5 @@
 import Core
+import JSON
 
 /// A list in one cell: `a|b`, or an array of JSON where an import would read that as something else.
 enum ListText {

@@ -1,4 +1,5 @@
 import Core
+import JSON
 
 /// Makes cells of an object of JSON (RFC 8259): a column for each name that any object has had.
 struct JSONObjectCells {

@@ -1,4 +1,5 @@
 import Core
+import JSON
 
 /// How the cells of CSV are written.
 package struct CSVDialect: Equatable, Sendable {

@@ -1,3 +1,4 @@
+import JSON
 import Records
 
 /// Writes text into memory that the caller has made large enough for its longest form: nothing here looks for room, which
@@ -28,6 +29,9 @@ struct TextOutput {
         UnsafeMutableRawPointer(end).copyMemory(from: start, byteCount: bytes.count)
         end += bytes.count
     }
+
+    /// A JSON string: at most `JSONEscaping.growthMax` bytes a byte, and two quotation marks.
+    mutating func writeJSON(text: UnsafeRawBufferPointer) { JSONEscaping.terminal.quote(text, at: &end) }
 
     /// Takes back what was written from there on.
     mutating func rewind(to start: UnsafeMutablePointer<UInt8>) { end = start }

@@ -1,6 +1,7 @@
 import Core
 import Dispatch
 import Glibc
+import JSON
 import Records
 import Synchronization
 
@@ -125,13 +126,12 @@ package final class AuditFile: Sendable {
     }
 
     private func line(_ event: String, _ members: [(String, Document)]) -> [UInt8] {
-        var line: [UInt8] = []
         let all: [(String, Document)] = [
             ("time", .string(TimestampText.write(WallClock.now(), alwaysInMilliseconds: true))), ("node", .string(node)), ("event", .string(event)),
         ] + members
-        JSONLine.append(.object(all.map { Document.Member($0.0, $0.1) }), to: &line)
-        line.append(UInt8(ascii: "\n"))
-        return line
+        var json = JSONText(.audit)
+        json.document(.object(all.map { Document.Member($0.0, $0.1) }))
+        return json.bytes + [UInt8(ascii: "\n")]
     }
 
     /// On the queue only.

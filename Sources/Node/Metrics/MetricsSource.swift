@@ -1,5 +1,6 @@
 import Core
 import NIOCore
+import Prometheus
 
 /// What the port for metrics and probes has to say.
 struct MetricsSource: Sendable {

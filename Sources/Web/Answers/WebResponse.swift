@@ -1,5 +1,5 @@
 import Core
-import Files
+import JSON
 import NIOCore
 import NIOHTTP1
 
@@ -53,7 +53,7 @@ package struct WebResponse: Sendable {
     package static func json(
         _ status: HTTPResponseStatus = .ok, _ body: (inout JSONText) throws(Problem) -> Void
     ) throws(Problem) -> WebResponse {
-        var json = JSONText()
+        var json = JSONText(.http)
         try body(&json)
         return WebResponse(status: status, type: "application/json", bytes: json.bytes)
     }

@@ -1,3 +1,6 @@
+import Core
+import JSON
+
 /// A statement of the Resource Description Framework (RDF 1.1). Predicates and types are written with the prefixes of
 /// `Vocabulary`.
 struct Triple: Equatable, Sendable {
@@ -122,48 +125,38 @@ enum Turtle {
 /// JSON-LD 1.1 with its context inside, so that nothing has to be fetched to read it.
 enum JSONLD {
     static func write(_ triples: [Triple]) -> String {
-        let context = Vocabulary.prefixes.map { "\(quoted($0.prefix)):\(quoted($0.address))" }.joined(separator: ",")
-        var out = "{\"@context\":{\(context)},\"@graph\":["
-        for (place, subject) in Subjects(triples).all.enumerated() {
-            out += (place == 0 ? "\n" : ",\n") + "{\"@id\":\(quoted(subject.name))"
-            for statement in subject.statements {
-                let isType = statement.predicate == "rdf:type"
-                out += ",\(quoted(isType ? "@type" : statement.predicate)):["
-                out += statement.objects.map { isType ? type($0) : object($0) }.joined(separator: ",") + "]"
+        var json = JSONText(.script)
+        json.begin()
+        json.name("@context")
+        json.document(.object(Vocabulary.prefixes.map { .init($0.prefix, .string($0.address)) }))
+        json.name("@graph")
+        json.beginArray()
+        for subject in Subjects(triples).all {
+            let statements: [Document.Member] = subject.statements.map { predicate, objects in
+                predicate == "rdf:type"
+                    ? .init("@type", .array(objects.map(type))) : .init(predicate, .array(objects.map(object)))
             }
-            out += "}"
+            json.lineBeforeValue()
+            json.document(.object([.init("@id", .string(subject.name))] + statements))
         }
-        return out + "\n]}\n"
+        json.lineBeforeEnd()
+        json.endArray()
+        json.end()
+        return String(decoding: json.bytes, as: UTF8.self) + "\n"
     }
 
-    private static func type(_ object: Triple.Object) -> String {
+    private static func type(_ object: Triple.Object) -> Document {
         switch object {
-        case let .term(name), let .resource(name), let .text(name, _), let .literal(name, _): quoted(name)
+        case let .term(name), let .resource(name), let .text(name, _), let .literal(name, _): .string(name)
         }
     }
 
-    private static func object(_ object: Triple.Object) -> String {
+    private static func object(_ object: Triple.Object) -> Document {
         switch object {
-        case let .resource(name), let .term(name): "{\"@id\":\(quoted(name))}"
-        case let .text(text, nil): "{\"@value\":\(quoted(text))}"
-        case let .text(text, language?): "{\"@value\":\(quoted(text)),\"@language\":\(quoted(language.rawValue))}"
-        case let .literal(text, type): "{\"@value\":\(quoted(text)),\"@type\":\(quoted(type))}"
+        case let .resource(name), let .term(name): ["@id": .string(name)]
+        case let .text(text, nil): ["@value": .string(text)]
+        case let .text(text, language?): ["@value": .string(text), "@language": .string(language.rawValue)]
+        case let .literal(text, type): ["@value": .string(text), "@type": .string(type)]
         }
-    }
-
-    private static func quoted(_ text: String) -> String {
-        var out = "\""
-        for scalar in text.unicodeScalars {
-            switch scalar {
-            case "\"": out += "\\\""
-            case "\\": out += "\\\\"
-            // A page that holds the text in a script must not end there.
-            case "<": out += "\\u003C"
-            case "\u{0}"..<" ":
-                out += "\\u00" + (scalar.value < 16 ? "0" : "") + String(scalar.value, radix: 16, uppercase: true)
-            default: out.unicodeScalars.append(scalar)
-            }
-        }
-        return out + "\""
     }
 }

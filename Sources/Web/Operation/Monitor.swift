@@ -1,6 +1,7 @@
 import Core
 import KhoClient
 import NIOHTTP1
+import Prometheus
 
 /// Answers the machine's own supervisors, on a port of their own.
 package final class Monitor: Responder {
@@ -20,7 +21,7 @@ package final class Monitor: Responder {
             do throws(KhoError) {
                 return Self.text("ok: connected to \(try await client.identity().node)\n")
             } catch { return Self.text("no query node answers: \(error)\n", status: .serviceUnavailable) }
-        case ["metrics"]: return Self.text(figures.text(), type: "text/plain; version=0.0.4; charset=utf-8")
+        case ["metrics"]: return Self.text(figures.text(), type: MetricsText.contentType)
         default: return refuse(.nothingHere)
         }
     }

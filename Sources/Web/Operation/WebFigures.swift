@@ -1,4 +1,5 @@
 import Core
+import Prometheus
 import Synchronization
 
 /// Counts of a process, as Prometheus reads them.
@@ -8,7 +9,7 @@ package final class WebFigures: Sendable {
         var bytes = 0
         var cut = 0
         /// By upper bound, the last without one.
-        var durations = [Int](repeating: 0, count: WebFigures.bounds.count + 1)
+        var durations = [UInt64](repeating: 0, count: WebFigures.bounds.count + 1)
         var microseconds: UInt64 = 0
     }
 
@@ -32,30 +33,16 @@ package final class WebFigures: Sendable {
     /// In the text format of Prometheus, version 0.0.4.
     package func text() -> String {
         let state = state.withLock { $0 }
-        var lines = [
-            "# HELP kho_http_answers_total Answers, by status.", "# TYPE kho_http_answers_total counter",
-        ]
-        for (status, count) in state.answers.sorted(by: { $0.key < $1.key }) {
-            lines.append("kho_http_answers_total{status=\"\(status)\"} \(count)")
-        }
-        lines += [
-            "# HELP kho_http_body_bytes_total Bytes of answers' bodies.", "# TYPE kho_http_body_bytes_total counter",
-            "kho_http_body_bytes_total \(state.bytes)",
-            "# HELP kho_http_cut_answers_total Answers whose reader went before the end.",
-            "# TYPE kho_http_cut_answers_total counter", "kho_http_cut_answers_total \(state.cut)",
-            "# HELP kho_http_seconds Time from a request's head to the end of its answer.",
-            "# TYPE kho_http_seconds histogram",
-        ]
-        var sum = 0
-        for (place, bound) in Self.bounds.enumerated() {
-            sum += state.durations[place]
-            lines.append("kho_http_seconds_bucket{le=\"\(bound)\"} \(sum)")
-        }
-        sum += state.durations[Self.bounds.count]
-        lines += [
-            "kho_http_seconds_bucket{le=\"+Inf\"} \(sum)", "kho_http_seconds_sum \(Double(state.microseconds) / 1e6)",
-            "kho_http_seconds_count \(sum)",
-        ]
-        return lines.joined(separator: "\n") + "\n"
+        var page = MetricsText()
+        page.add(
+            "kho_http_answers_total", .counter, "Answers, by status.",
+            state.answers.sorted { $0.key < $1.key }.map { ([("status", "\($0.key)")], $0.value) }, evenIfEmpty: true)
+        page.add("kho_http_body_bytes_total", .counter, "Bytes of answers' bodies.", state.bytes)
+        page.add("kho_http_cut_answers_total", .counter, "Answers whose reader went before the end.", state.cut)
+        let cumulative = state.durations.reduce(into: [UInt64]()) { $0.append(($0.last ?? 0) + $1) }
+        page.add(
+            "kho_http_seconds", "Time from a request's head to the end of its answer.",
+            bounds: Self.bounds.map { "\($0)" }, [([], cumulative, Double(state.microseconds) / 1e6)])
+        return page.text
     }
 }

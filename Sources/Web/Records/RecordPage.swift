@@ -1,11 +1,12 @@
 import Core
+import JSON
 import KhoClient
 import Wire
 
 /// A page of records that was found.
 struct RecordPage: Sendable {
     /// The records as a JSON array.
-    var records = JSONText(capacity: 4_096)
+    var records = JSONText(.http, capacity: 4_096)
     var count = 0
     /// The last record's key if there are more behind it.
     var next: String?

@@ -1,4 +1,5 @@
 import Core
+import JSON
 import KhoClient
 import Records
 
@@ -72,11 +73,13 @@ struct RecordText {
             content.withUnsafeBytes { out.string(utf8: $0) }
         case .int64: out.int(content.int64())
         case .bool: content.byteCount == 1 && content.byte() != 0 ? out.bool(true) : out.bool(false)
-        case .date: out.date(CalendarDate(day: content.int32()))
+        case .date:
+            let (year, month, day) = CalendarDate(day: content.int32()).components
+            out.date(year: year, month: month, day: day)
         case .timestamp: out.string(TimestampText.write(content.int64()))
         case .double, .decimal, .bytes, .list:
             switch try Value(kind: kind, content: content) {
-            case let .double(value): out.raw(written: "\(value)".utf8)
+            case let .double(value): out.double(value)
             case let .list(texts):
                 out.beginArray()
                 for text in texts { out.string(text) }
@@ -84,22 +87,6 @@ struct RecordText {
             case let value: out.string(value.text ?? "")
             }
         }
-    }
-}
-
-extension JSONText {
-    /// `"YYYY-MM-DD"`.
-    mutating func date(_ date: CalendarDate) {
-        let (year, month, day) = date.components
-        var text: [UInt8] = [UInt8(ascii: "\"")]
-        text.reserveCapacity(12)
-        text.appendDigits(of: UInt64(clamping: year), width: 4)
-        text.append(UInt8(ascii: "-"))
-        text.appendDigits(of: UInt64(clamping: month), width: 2)
-        text.append(UInt8(ascii: "-"))
-        text.appendDigits(of: UInt64(clamping: day), width: 2)
-        text.append(UInt8(ascii: "\""))
-        raw(written: text)
     }
 }
 

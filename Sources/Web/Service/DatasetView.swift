@@ -1,4 +1,5 @@
 import Core
+import JSON
 import KhoClient
 
 /// A dataset as a caller sees it, with what is needed again and again to write its records.
@@ -21,10 +22,9 @@ package final class DatasetView: Sendable {
         self.description = description
         self.policy = policy
         columns = description.schema.fields.map { field in
-            var text: [UInt8] = []
-            var name = field.name
-            name.withUTF8 { text.appendQuoted(UnsafeRawBufferPointer($0)) }
-            return Column(id: field.id, name: text + [UInt8(ascii: ":")], text: text)
+            var text = JSONText(.http, capacity: 0)
+            text.string(field.name)
+            return Column(id: field.id, name: text.bytes + [UInt8(ascii: ":")], text: text.bytes)
         }
     }
 

@@ -1,6 +1,7 @@
 import Core
-import Files
+import JSON
 import KhoClient
+import OpenAPI
 
 extension WebService {
     /// `GET /v1/datasets/D/openapi.json`: the dataset's interface with the fields that the caller sees.

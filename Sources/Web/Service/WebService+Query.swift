@@ -1,4 +1,5 @@
 import Core
+import JSON
 import KhoClient
 
 extension WebService {
@@ -64,7 +65,7 @@ extension Caller {
             let fields = try names.map { names throws(Problem) in try view.fields(named: names) }
             let options = ReadOptions(fields: fields, consistency: self.consistency, context: context)
             let text = RecordText(view, fields: fields)
-            var json = JSONText(capacity: 4_096)
+            var json = JSONText(.http, capacity: 4_096)
             json.beginArray()
             var done = 0
             while done < bytes.count {

@@ -1,4 +1,5 @@
 import Core
+import JSON
 import KhoClient
 import Records
 
@@ -21,7 +22,7 @@ extension WebService {
         }
         guard let place = found.answer.place else { throw Problem(.notFound) }
         let record = found.answer.body.span.bytes.extracting(place)
-        var json = JSONText(capacity: 1_024)
+        var json = JSONText(.http, capacity: 1_024)
         do throws(RecordError) {
             try RecordText(view, fields: found.fields).write(key: bytes.span.bytes, record: record, into: &json)
         } catch { throw Problem(.unavailable, detail: "the record was damaged on its way") }

@@ -1,8 +1,9 @@
 import ArgumentParser
 import Console
 import Core
-import Files
+import JSON
 import KhoClient
+import OpenAPI
 
 extension OpenAPIDocument.Edition: ExpressibleByArgument {}
 

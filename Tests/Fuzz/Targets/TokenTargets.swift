@@ -1,6 +1,6 @@
 import Core
-import Files
 @testable import QueryService
+import JSON
 import Records
 @testable import Tokens
 import Wire

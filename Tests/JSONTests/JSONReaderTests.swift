@@ -1,7 +1,7 @@
 import Core
 import Testing
 
-@testable import Files
+@testable import JSON
 
 @Suite struct JSONReaderTests {
     func read(_ text: String) throws -> Document { try JSONReader.document(Array(text.utf8), file: "f.json") }

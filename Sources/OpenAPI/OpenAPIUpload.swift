@@ -1,4 +1,5 @@
 import Core
+import Files
 
 // A file that is sent, and what is said of it.
 extension OpenAPIDocument {
