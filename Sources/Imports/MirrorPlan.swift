@@ -9,6 +9,9 @@ package struct MirrorPlan: Sendable {
         package var key: [UInt8]
         /// The record's last change when it was looked at. One that changed since is spared.
         var modifiedAt: LogIndex
+
+        /// The key as text; `0x` and hexadecimal digits if it is not UTF-8.
+        package var text: String { String(validating: key, as: UTF8.self) ?? "0x" + Hex.encode(key) }
     }
 
     package private(set) var surplus: [Surplus] = []
@@ -29,6 +32,9 @@ package struct MirrorPlan: Sendable {
             surplus.append(Surplus(key: record.key, modifiedAt: modifiedAt))
         }
     }
+
+    /// The keys of the surplus, as an array of texts.
+    package var keys: Document { .array(surplus.map { .string($0.text) }) }
 
     private static let needsAll = "only who sees every field of every record can mirror a file"
 

@@ -42,9 +42,7 @@ struct RecordOperations: Sendable {
 
     /// Fields that the record does not name and that keep their values.
     private func kept(_ record: MappedRecord) -> [FieldID] {
-        guard dataset.knowsItsRecords else { return [] }
-        let kept = isWhole ? dataset.writeOnly : dataset.schema.fields.map(\.id)
-        return kept.filter { field in !record.values.contains { $0.0 == field } }
+        dataset.fieldsKept(isWhole: isWhole).filter { field in !record.values.contains { $0.0 == field } }
     }
 
     /// Those of the keys that have records which the caller sees.
@@ -79,4 +77,10 @@ struct RecordOperations: Sendable {
 extension DatasetDescription {
     /// Whether the caller can ask which records there are. One that cannot writes whole ones.
     package var knowsItsRecords: Bool { !actions.isDisjoint(with: [.get, .scan]) }
+
+    /// The fields that keep their values in an existing record if a file does not name them.
+    func fieldsKept(isWhole: Bool) -> [FieldID] {
+        guard knowsItsRecords else { return [] }
+        return isWhole ? writeOnly : schema.fields.map(\.id)
+    }
 }

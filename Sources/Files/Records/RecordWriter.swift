@@ -1,5 +1,6 @@
 import Core
 import Records
+import Wire
 
 /// The forms in which records are written as a file.
 package enum RecordFormat: Equatable, Sendable {
@@ -53,6 +54,18 @@ package struct RecordWriter: ~Copyable {
             }
         } catch { throw .record(error) }
         if case let .workbook(records) = form { try records.write(record: record, key: key, into: &out) }
+    }
+
+    /// Appends records from the front of a scan's batch, until none is left or `out` has `bytes` bytes or more. At least one
+    /// is written, if there is one. `rows` loses those that were written, also if this throws.
+    package mutating func write(
+        _ rows: inout ArraySlice<ScanBatch.Row>, into out: inout [UInt8], until bytes: Int
+    ) throws(RecordWriterError) {
+        while let row = rows.first {
+            try write(record: row.record.span.bytes, key: row.key.span.bytes, into: &out)
+            rows.removeFirst()
+            if out.count >= bytes { return }
+        }
     }
 
     /// Appends some of what stands behind the last record, 256 KB at most. False: that was all of it.

@@ -111,9 +111,9 @@ private struct FileDownload: Sendable {
         try writer.begin(into: &piece)
         var batches = scan.steadyBatches(behind: token).makeAsyncIterator()
         var rows: [ScanBatch.Row]? = first
-        while let batch = rows {
-            for row in batch {
-                try writer.write(record: row.record.span.bytes, key: row.key.span.bytes, into: &piece)
+        while var batch = rows?[...] {
+            while !batch.isEmpty {
+                try writer.write(&batch, into: &piece, until: Self.pieceBytes)
                 if piece.count >= Self.pieceBytes { try await Self.hand(&piece, to: body) }
             }
             rows = token.isEmpty ? nil : try await batches.next()

@@ -11,17 +11,13 @@ struct FileUpload: Sendable {
     let arguments: ImportArguments
     let context: RequestContext
 
-    /// What was found out about the file before anything is written.
-    private struct Input {
-        let records: FileRecords
-        var assumed: [OptionText] = []
-        /// Fields that the file does not name.
-        var missing: [FieldDefinition] = []
-    }
-
     func write(_ file: InputFile) async throws(Problem) -> WebResponse {
-        let input: Input
-        do throws(FileRefusal) { input = try await read(file) } catch { throw Problem(error, written: 0) }
+        let input: OpenedFile
+        do throws(FileRefusal) {
+            input = try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
+                await CodeDigits(of: view.description, by: caller.client)
+            }
+        } catch { throw Problem(error, written: 0) }
         var options = ImportOptions()
         (options.isDryRun, options.isWhole, options.context) = (arguments.isDryRun, arguments.isWhole, context)
         options.timeout = .seconds(Limits.webRequestSeconds)
@@ -31,26 +27,6 @@ struct FileUpload: Sendable {
                 input.records, into: view.description, by: caller.client, options, journal: progress)
             return answer(try await importer.run(), input)
         } catch { throw problem(error, written: progress.written) }
-    }
-
-    private func read(_ file: InputFile) async throws(FileRefusal) -> Input {
-        let dataset = view.description, hints = arguments.hints
-        let names = ColumnNames(dataset)
-        // Who cannot ask which records there are writes whole ones.
-        let requiresAll = arguments.isWhole || !dataset.knowsItsRecords
-        guard !hints.isExact else {
-            // An export begins with the key's name, or as JSON with this sign.
-            let isJSON = try file.bytes(at: 0, count: 1) == [UInt8(ascii: "{")]
-            return Input(
-                records: try FileRecords.exact(
-                    TextBlocks(file), hints.format ?? (isJSON ? .json : .csv), names: names,
-                    normalises: hints.normalises, requiresAll: requiresAll))
-        }
-        let surveyed = try SurveyedFile(
-            file, names: names, hints, codeDigits: await CodeDigits(of: dataset, by: caller.client))
-        return Input(
-            records: try surveyed.records(requiresAll: requiresAll), assumed: surveyed.assumptions,
-            missing: surveyed.missing)
     }
 
     /// What an import that ends too early has written.
@@ -63,26 +39,19 @@ struct FileUpload: Sendable {
     // MARK: Answering
 
     /// Also where records were rejected: the others are written, and who sees an error would take none for written.
-    private func answer(_ summary: ImportSummary, _ input: Input) -> WebResponse {
+    private func answer(_ summary: ImportSummary, _ input: OpenedFile) -> WebResponse {
         let progress = summary.progress
         var members: [Document.Member] = [
             .init("read", .int(Int64(progress.read))), .init("written", .int(Int64(progress.written))),
             .init("rejected", .int(Int64(progress.rejected))),
         ]
         if arguments.isDryRun { members.append(.init("dryRun", true)) }
-        members.append(.init("assumed", .array(input.assumed.map { .string($0.form) })))
-        for (name, fields) in [("kept", input.missing.filter(keeps)), ("cleared", input.missing.filter { !keeps($0) })]
-        where !fields.isEmpty {
+        members.append(.init("assumed", .array(input.assumptions.map { .string($0.form) })))
+        for (name, fields) in [("kept", input.kept), ("cleared", input.cleared)] where !fields.isEmpty {
             members.append(.init(name, .array(fields.map { .string($0.name) })))
         }
         members.append(.init("rejects", .array(Self.rejects(summary.rejects))))
         return WebResponse(type: "application/json", lines: .object(members))
-    }
-
-    /// Whether a field that the file does not name has its value still.
-    private func keeps(_ field: FieldDefinition) -> Bool {
-        view.description.knowsItsRecords
-            && (!arguments.isWhole || view.description.writeOnly.contains(field.id))
     }
 
     private static func rejects(_ rejects: RejectGroups) -> [Document] {

@@ -82,12 +82,7 @@ struct ExportCommand: AsyncParsableCommand {
             if last == nil { try Self.write { () throws(RecordWriterError) in try writer.begin(into: &output.pending) } }
             while let batch = try await Self.next(&batches) {
                 // A range begins with its first key.
-                for row in batch where row.key != last {
-                    try Self.write { () throws(RecordWriterError) in
-                        try writer.write(record: row.record.span.bytes, key: row.key.span.bytes, into: &output.pending)
-                    }
-                    try output.wrote(key: row.key)
-                }
+                try output.write(batch.dropFirst(batch.first?.key == last ? 1 : 0), by: &writer)
                 progress.update(output.records - old)
             }
             while try Self.write({ () throws(RecordWriterError) in try writer.end(into: &output.pending) }) { try output.flushMany() }

@@ -66,15 +66,15 @@ struct ImportCommand: AsyncParsableCommand {
         let client = try await transfer.client()
         defer { client.close() }
         let dataset = try await client.dataset(named: dataset)
-        let fingerprint = ImportState.Fingerprint(of: file)
+        let fingerprint = FileFingerprint(of: file)
         var state = ImportState(dataset: dataset.code, file: fingerprint ?? .init(size: 0, modified: 0, prefix: 0))
         state.options = reading.options
         state.options.format = format
         state.isWhole = whole
         let statePath = try place(of: &state, isRegular: fingerprint != nil)
 
-        let input = try await ImportInput(file, state, dataset, client)
-        input.say()
+        let input = try await OpenedFile.at(file, state, dataset, client)
+        input.say(isWhole: state.isWhole)
         let removal = mirror ? try await Mirroring(input, dataset, client, self) : nil
         var options = ImportOptions()
         (options.batchRecords, options.concurrency, options.timeout) = (batch, concurrency, transfer.timeout.duration)
@@ -172,7 +172,7 @@ struct ImportCommand: AsyncParsableCommand {
     }
 
     private func report(
-        _ summary: ImportSummary, _ dataset: DatasetDescription, _ input: ImportInput, _ removal: Mirroring?, _ removed: Int?
+        _ summary: ImportSummary, _ dataset: DatasetDescription, _ input: OpenedFile, _ removal: Mirroring?, _ removed: Int?
     ) {
         let progress = summary.progress
         var members: [Document.Member] = [

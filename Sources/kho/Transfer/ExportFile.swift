@@ -2,6 +2,8 @@ import Console
 import Core
 import Files
 import Glibc
+import JSON
+import Wire
 
 /// Where an export goes: the standard output, or a file with its state beside it (`FILE.kho-export`), so that an interrupted export can go on behind the
 /// last record that is surely in the file. Closes the file at its end of life.
@@ -88,16 +90,29 @@ struct ExportFile: ~Copyable {
         return document
     }
 
-    /// A whole record of this key was appended to `pending`.
-    mutating func wrote(key: [UInt8]) throws(CommandError) {
+    /// Writes the records of a scan's batch. The loop over records is in `Files`, since this module is not optimised.
+    mutating func write(_ rows: ArraySlice<ScanBatch.Row>, by writer: inout RecordWriter) throws(CommandError) {
+        var rest = rows
+        while !rest.isEmpty {
+            let first = rest.startIndex
+            var failure: RecordWriterError?
+            do throws(RecordWriterError) { try writer.write(&rest, into: &pending, until: Self.pendingMax) } catch { failure = error }
+            // The records before a failure are pending too, so the state must count them.
+            if rest.startIndex > first { try wrote(key: rows[rest.startIndex - 1].key, count: rest.startIndex - first) }
+            if let failure { throw failure.commandError }
+        }
+    }
+
+    /// Whole records were appended to `pending`, the last one with this key.
+    mutating func wrote(key: [UInt8], count: Int = 1) throws(CommandError) {
         lastKey = key
-        records += 1
+        records += count
         if try flushMany(), MonotonicTime.now() > savedAt.adding(milliseconds: Self.saveMilliseconds) { try save() }
     }
 
     /// Writes what is pending if it is much; whether it was.
     @discardableResult mutating func flushMany() throws(CommandError) -> Bool {
-        guard pending.count > Self.pendingMax else { return false }
+        guard pending.count >= Self.pendingMax else { return false }
         try flush()
         return true
     }

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Console
 import Files
+import Imports
 import KhoClient
 
 /// The forms in which an export writes records.
@@ -19,11 +20,13 @@ extension ExportFormat {
     static func format(_ given: ExportFormat?, file: String?) throws(CommandError) -> ExportFormat {
         if let given { return given }
         guard let file else { return .csv }
-        if file.hasSuffix(".xlsx") { return .xlsx }
-        guard let format = TransferFormat.guessed(file) else {
+        switch FileFormat(fileName: file) {
+        case .csv?: return .csv
+        case .json?: return .jsonl
+        case .workbook?: return .xlsx
+        case nil:
             throw .usage("the name \(file) does not show the file's format", remedy: "--format csv, jsonl or xlsx")
         }
-        return format == .csv ? .csv : .jsonl
     }
 }
 
@@ -38,16 +41,5 @@ extension RecordWriterError {
             .badData(.relayed(description), remedy: "write fewer records (--where) or fields (--fields), or CSV")
         case let .temporaryFile(error): .file(error)
         }
-    }
-}
-
-/// The forms of a file of records as text.
-enum TransferFormat: String, CaseIterable, Sendable {
-    case csv, jsonl
-
-    /// By the file's name.
-    static func guessed(_ path: String) -> TransferFormat? {
-        if path.hasSuffix(".csv") { return .csv }
-        return path.hasSuffix(".jsonl") || path.hasSuffix(".ndjson") ? .jsonl : nil
     }
 }

@@ -3,23 +3,15 @@ import Core
 import Files
 import Glibc
 import Imports
+import JSON
 
 /// How far an import has come, durably, and how it reads its file: in `FILE.kho-import`, or in the user's folder for such states.
 ///
 /// A line, and no place in the file: the import that goes on reads the file from its beginning, since only so does it find a key that comes
 /// twice; what is settled is not sent again.
 struct ImportState: Equatable, Sendable {
-    /// What the file is known by.
-    struct Fingerprint: Equatable, Sendable {
-        var size: Int
-        /// Nanoseconds since 1970.
-        var modified: Int64
-        /// CRC-32C of the first bytes.
-        var prefix: UInt32
-    }
-
     var dataset: String
-    var file: Fingerprint
+    var file: FileFingerprint
     var options = ReadingHints()
     /// Fields that the file does not name become null.
     var isWhole = false
@@ -27,7 +19,7 @@ struct ImportState: Equatable, Sendable {
     /// Bytes of the file of rejects that belong to what is settled.
     var rejectsBytes = 0
 
-    init(dataset: String, file: Fingerprint) {
+    init(dataset: String, file: FileFingerprint) {
         self.dataset = dataset
         self.file = file
     }
@@ -47,7 +39,7 @@ struct ImportState: Equatable, Sendable {
     }
 
     /// Reads the state of an earlier import of the same file into the same dataset; throws if it is of another.
-    init(_ path: String, dataset: String, file: Fingerprint) throws(CommandError) {
+    init(_ path: String, dataset: String, file: FileFingerprint) throws(CommandError) {
         let anew: Message = "repeat the command without --resume"
         let bytes: [UInt8]
         do throws(FileError) {
@@ -63,7 +55,7 @@ struct ImportState: Equatable, Sendable {
         }
         guard document["schema"]?.string == Self.schema else { throw .badData("\(path) is not the progress file of an import", remedy: anew) }
         self.dataset = document["dataset"]?.string ?? ""
-        self.file = Fingerprint(size: try number("size"), modified: Int64(try number("modified")), prefix: UInt32(clamping: try number("prefix")))
+        self.file = FileFingerprint(size: try number("size"), modified: Int64(try number("modified")), prefix: UInt32(clamping: try number("prefix")))
         progress.line = try number("line")
         progress.read = try number("read")
         progress.written = try number("written")
@@ -82,24 +74,5 @@ struct ImportState: Equatable, Sendable {
             throw .badData("the interrupted import was into dataset \(self.dataset), not \(dataset)", remedy: anew)
         }
         guard self.file == file else { throw .badData("the file has changed since its import was interrupted", remedy: anew) }
-    }
-}
-
-extension ImportState.Fingerprint {
-    private static let prefixBytes = 1 << 16
-
-    /// Of the file as it is; nil if the path names no regular file, whose import cannot be resumed.
-    init?(of path: String) {
-        let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
-        guard descriptor >= 0 else { return nil }
-        defer { close(descriptor) }
-        var status = stat()
-        guard fstat(descriptor, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
-        var bytes = [UInt8](repeating: 0, count: Self.prefixBytes)
-        let count = pread(descriptor, &bytes, bytes.count, 0)
-        guard count >= 0 else { return nil }
-        size = Int(status.st_size)
-        modified = Int64(status.st_mtim.tv_sec) * 1_000_000_000 + Int64(status.st_mtim.tv_nsec)
-        prefix = CRC32C.of(Array(bytes[..<count]))
     }
 }

@@ -14,7 +14,7 @@ struct Mirroring {
 
     private static let shownMax = 10
 
-    init(_ input: ImportInput, _ dataset: DatasetDescription, _ client: KhoClient, _ command: ImportCommand)
+    init(_ input: OpenedFile, _ dataset: DatasetDescription, _ client: KhoClient, _ command: ImportCommand)
         async throws
     {
         (self.dataset, self.client, timeout) = (dataset, client, command.transfer.timeout.duration)
@@ -31,7 +31,7 @@ struct Mirroring {
         let (records, total) = (HumanText.grouped(count), HumanText.grouped(plan.records))
         StandardStreams.note("the file does not have \(records) of \(total) records of \(dataset.code):")
         for surplus in plan.surplus.prefix(Self.shownMax) {
-            StandardStreams.writeError(asItIs: "  \(HumanText.escaped(Self.text(surplus.key)))\n")
+            StandardStreams.writeError(asItIs: "  \(HumanText.escaped(surplus.text))\n")
         }
         if count > Self.shownMax {
             StandardStreams.tell("  \(Message("and \(HumanText.grouped(count - Self.shownMax)) more"))")
@@ -55,7 +55,7 @@ struct Mirroring {
     }
 
     /// The keys that the file does not have.
-    var keys: Document { .array(plan.surplus.map { .string(Self.text($0.key)) }) }
+    var keys: Document { plan.keys }
 
     /// Removes them, if every record of the file was taken. Gives how many went.
     func finish(_ summary: ImportSummary, isDryRun: Bool) async throws -> Int? {
@@ -72,9 +72,5 @@ struct Mirroring {
             }
             return removed
         } catch { throw CommandError(error) }
-    }
-
-    private static func text(_ key: [UInt8]) -> String {
-        String(validating: key, as: UTF8.self) ?? "0x" + Hex.encode(key)
     }
 }

@@ -1,0 +1,92 @@
+import Files
+import KhoClient
+
+/// A file that is ready to be imported: its records, and what is known of it before anything is written.
+package struct OpenedFile {
+    /// The records, to be read once.
+    package let records: FileRecords
+    /// The options that were assumed because the caller gave none.
+    package private(set) var assumptions: [OptionText] = []
+    /// The keys of the file. Nil with the hint `isExact`, since the file is then read only once.
+    package private(set) var keys: KeyHashes?
+    /// The line of the last record. Nil with the hint `isExact`.
+    package private(set) var lastLine: Int?
+    /// Fields that the file does not name and that keep their values in existing records. Empty with the hint `isExact`.
+    package private(set) var kept: [FieldDefinition] = []
+    /// Fields that the file does not name and that become null. Empty with the hint `isExact`.
+    package private(set) var cleared: [FieldDefinition] = []
+
+    /// Reads the whole file once to find out how it is written. With the hint `isExact` it reads only the beginning.
+    ///
+    /// - Parameters:
+    ///   - file: its name counts only with the hint `isExact`, to tell the format.
+    ///   - hints: what the caller says of the file.
+    ///   - dataset: as the caller sees it.
+    ///   - isWhole: fields that the file does not name are to be cleared.
+    ///   - codeDigits: asks the cluster how long codes are. Not called with the hint `isExact`.
+    /// - Throws: if the file cannot be read, or can be read in two ways.
+    package init(
+        _ file: InputFile, _ hints: ReadingHints, for dataset: DatasetDescription, isWhole: Bool,
+        codeDigits: () async -> CodeDigits
+    ) async throws(FileRefusal) {
+        guard !hints.isExact else {
+            let format = if let given = hints.format { given } else { try Self.exactFormat(of: file) }
+            try self.init(exact: TextBlocks(file), format, hints, for: dataset, isWhole: isWhole)
+            return
+        }
+        let surveyed = try SurveyedFile(file, names: ColumnNames(dataset), hints, codeDigits: await codeDigits())
+        try self.init(surveyed, for: dataset, isWhole: isWhole)
+    }
+
+    /// Opens a text in the form of an export, which may come from a pipe.
+    package init(
+        exact text: consuming TextBlocks, _ format: FileFormat, _ hints: ReadingHints, for dataset: DatasetDescription,
+        isWhole: Bool
+    ) throws(FileRefusal) {
+        records = try FileRecords.exact(
+            text, format, names: ColumnNames(dataset), normalises: hints.normalises,
+            requiresAll: dataset.takesWholeRecords(isWhole))
+    }
+
+    private init(_ surveyed: SurveyedFile, for dataset: DatasetDescription, isWhole: Bool) throws(FileRefusal) {
+        records = try surveyed.records(requiresAll: dataset.takesWholeRecords(isWhole))
+        (assumptions, keys, lastLine) = (surveyed.assumptions, surveyed.keys, surveyed.lastLine)
+        let keeping = dataset.fieldsKept(isWhole: isWhole)
+        kept = surveyed.missing.filter { keeping.contains($0.id) }
+        cleared = surveyed.missing.filter { !keeping.contains($0.id) }
+    }
+
+    /// The format of an export, by the file's name or else by its first character: CSV never begins with `{`.
+    private static func exactFormat(of file: InputFile) throws(FileRefusal) -> FileFormat {
+        if let named = FileFormat(fileName: file.name) {
+            guard named != .workbook else { throw .formatUnknown(file.name) }
+            return named
+        }
+        let start = try file.bytes(at: 0, count: 4_096)
+        let text = start.dropFirst(start.starts(with: "\u{FEFF}".utf8) ? 3 : 0)
+        return text.first { !" \t\r\n".utf8.contains($0) } == UInt8(ascii: "{") ? .json : .csv
+    }
+}
+
+extension DatasetDescription {
+    /// Whether a record replaces the existing one, and so needs every required field.
+    fileprivate func takesWholeRecords(_ isWhole: Bool) -> Bool { isWhole || !knowsItsRecords }
+}
+
+extension FileFormat {
+    /// The format that the extension of a file's name shows, if it is one that an export has.
+    package init?(fileName: String) {
+        let endings: [(String, FileFormat)] = [
+            (".csv", .csv), (".jsonl", .json), (".ndjson", .json), (".xlsx", .workbook),
+        ]
+        guard let (_, format) = endings.first(where: { fileName.hasSuffix($0.0) }) else { return nil }
+        self = format
+    }
+}
+
+extension FileRefusal {
+    /// An exact import cannot tell whether its input is CSV or JSON lines.
+    package static func formatUnknown(_ name: String) -> FileRefusal {
+        FileRefusal("the name \(name) does not show the file's format", remedy: "--format csv or --format jsonl")
+    }
+}

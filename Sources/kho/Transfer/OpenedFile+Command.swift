@@ -1,0 +1,77 @@
+import Console
+import Core
+import Files
+import Glibc
+import Imports
+import KhoClient
+
+extension OpenedFile {
+    /// Opens the file that `kho import` was given; `-` is the standard input.
+    static func at(_ path: String, _ state: ImportState, _ dataset: DatasetDescription, _ client: KhoClient)
+        async throws(CommandError) -> OpenedFile
+    {
+        do throws(FileRefusal) {
+            if path == "-", state.options.isExact {
+                guard let format = state.options.format else { throw .formatUnknown(path) }
+                let text = TextBlocks(stream: STDIN_FILENO, name: "standard input")
+                return try OpenedFile(exact: text, format, state.options, for: dataset, isWhole: state.isWhole)
+            }
+            return try await OpenedFile(try file(path), state.options, for: dataset, isWhole: state.isWhole) {
+                state.progress.line > 0 ? CodeDigits() : await CodeDigits(of: dataset, by: client)
+            }
+        } catch { throw CommandError(error, file: path) }
+    }
+
+    /// Tells a person how the file is read, if that is not as an own export.
+    func say(isWhole: Bool) {
+        if !assumptions.isEmpty {
+            StandardStreams.note("read with \(assumptions.map(\.commandLine).joined(separator: ", "))")
+        }
+        if let missing = missingFields(isWhole: isWhole) { StandardStreams.note(.relayed(missing)) }
+    }
+
+    /// What becomes of the fields that the file does not name.
+    private func missingFields(isWhole: Bool) -> String? {
+        func fields(_ count: Int) -> String { count == 1 ? "1 field is" : "\(count) fields are" }
+        guard cleared.isEmpty else {
+            return "\(fields(cleared.count)) not in the file and will be cleared in records that exist"
+        }
+        // With --whole only write-only fields are kept, and no option clears those.
+        guard !kept.isEmpty, !isWhole else { return nil }
+        return
+            "\(fields(kept.count)) not in the file and will stay as they are in records that exist (--whole clears them)"
+    }
+
+    /// A regular file, or a copy of what a pipe gives.
+    private static func file(_ path: String) throws(FileRefusal) -> InputFile {
+        var status = stat()
+        if path != "-", stat(path, &status) != 0 || status.st_mode & S_IFMT == S_IFREG {
+            return try InputFile(path: path)
+        }
+        let begun = MonotonicTime.now()
+        var isTold = false
+        let (stream, name) = path == "-" ? (STDIN_FILENO, "standard input") : (open(path, O_RDONLY | O_CLOEXEC), path)
+        guard stream >= 0 else { return try InputFile(path: path) }
+        defer { if path != "-" { close(stream) } }
+        return try InputFile(copying: stream, name: name) { _ in
+            guard !isTold, MonotonicTime.now().milliseconds(since: begun) > 10_000 else { return }
+            isTold = true
+            StandardStreams.note("\(name) is read to its end before anything is written (--exact writes at once)")
+        }
+    }
+}
+
+extension CommandError {
+    init(_ refusal: FileRefusal, file: String) {
+        if let cause = refusal.cause {
+            self = .file(cause)
+            return
+        }
+        let mending: Message? =
+            refusal.line > 0 ? "correct line \(refusal.line) of \(file), then repeat the command" : nil
+        self = .badData(.relayed(refusal.message), remedy: refusal.remedy.map { .relayed($0.commandLine) } ?? mending)
+        place = refusal.line > 0 ? "\(file):\(refusal.line)" : file
+        object = refusal.column.map(Message.verbatim)
+        if refusal.line > 0 { line = refusal.line }
+    }
+}
