@@ -9,7 +9,7 @@ import Testing
         var known: Set<String> = ["Swift", "Glibc", "Synchronization"]
         known.formUnion(["CKhoPlatform", "CLMDB", "COpenSSL", "CZlib", "CExpat"])
         let modules = try modules()
-        #expect(modules.map(\.name).contains("Core") && modules.map(\.name).contains("Peers"))
+        #expect(Set(modules.map(\.name)).isSuperset(of: ["Core", "Peers", "Web", "Fuzz"]))
         for (name, files) in modules {
             for file in files {
                 for (line, module) in file.imports {
@@ -20,16 +20,17 @@ import Testing
         }
     }
 
-    /// The modules of the script in its order, each with those of its files that are below Sources.
+    /// The modules of the script in its order, each with its files.
     private func modules() throws -> [(name: String, files: [SourceFile])] {
         var modules: [(name: String, files: [SourceFile])] = []
         for line in try package.text("Tests/Fuzz/run").split(separator: "\n") {
-            if let rooms = line.firstMatch(of: /for name in ([\w ]+); do module/)?.1
-                ?? line.firstMatch(of: /module (\w+) \$\(room\s/)?.1
-            {
+            if let rooms = line.firstMatch(of: /for name in ([\w ]+); do room/)?.1 {
                 for room in rooms.split(separator: " ") {
                     modules.append((String(room), try package.swiftFiles(below: "Sources/\(room)")))
                 }
+            } else if let match = line.firstMatch(of: /^ +folders (\w+) (.*)/) {
+                let files = try match.2.split(separator: " ").flatMap { try swiftFiles(in: String($0)) }
+                modules.append((String(match.1), files))
             } else if let match = line.firstMatch(of: /module (\w+) (Sources\/.*)/) {
                 let names = Set(match.2.matches(of: /\w+/).map { "\($0.0).swift" })
                 let files = try package.swiftFiles(below: "Sources/\(match.1)")
@@ -39,5 +40,11 @@ import Testing
             }
         }
         return modules
+    }
+
+    private func swiftFiles(in folder: String) throws -> [SourceFile] {
+        try FileManager.default.subpathsOfDirectory(atPath: package.root.appendingPathComponent(folder).path)
+            .filter { $0.hasSuffix(".swift") }
+            .map { SourceFile(path: "\(folder)/\($0)", bytes: Array(try package.text("\(folder)/\($0)").utf8)) }
     }
 }

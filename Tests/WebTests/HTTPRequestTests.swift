@@ -30,9 +30,13 @@ import Testing
         #expect(same(try RequestTarget(text).query.flatMap { [$0.name, $0.value] }, query))
     }
 
-    @Test(arguments: ["", "a", "*", "/%", "/%1", "/%1g", "/%FF", "/%C0%AF", "/?%E1%BA", "evil.example:443"])
+    @Test(arguments: [
+        "", "a", "*", "/%", "/%1", "/%1g", "/%FF", "/%C0%AF", "/?%E1%BA", "evil.example:443", "://a/b", "*://a/b",
+        "a?b=http://c/d",
+    ])
     func whatIsNoURLIsRefused(_ text: String) {
-        #expect(throws: Problem.self) { try RequestTarget(text) }
+        let fault = #expect(throws: RequestFault.self) { try RequestTarget(text) }
+        #expect(fault.map { Problem($0).status } == .badRequest)
     }
 
     @Test(arguments: ["", "a/b?c=d&e#f%g+h i", "Đất ở", "'=\"\\", "\u{0}\u{7F}", "~-._(),*:@!"])

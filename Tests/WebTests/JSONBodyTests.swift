@@ -11,7 +11,7 @@ import Testing
     }
 
     private func read(_ body: [UInt8]) throws(Problem) -> JSONBody {
-        let target = try RequestTarget("/v1/batch")
+        let target = try Problem.parsing { () throws(RequestFault) in try RequestTarget("/v1/batch") }
         return try JSONBody(
             WebRequest(
                 method: .POST, target: target, headers: ["Content-Type": "application/json"],

@@ -15,7 +15,7 @@ import Testing
     /// - Parameter blocks: the sizes of the blocks, again and again.
     static func parts(
         _ body: [UInt8], boundary: String = "b", blocks: () -> Int = { 7 }
-    ) throws(Problem) -> [Part] {
+    ) throws(RequestFault) -> [Part] {
         var reader = try MultipartReader(try HeaderParameters("multipart/form-data; boundary=\(boundary)".utf8))
         var parts: [Part] = [], isOpen = false
         var rest = body[...]
@@ -71,7 +71,7 @@ import Testing
             let read = try Self.parts(body, boundary: quoted) { 1 + below(40) }
             #expect(read == parts, "seed \(seed)")
             let cut = Array(body.prefix(body.firstRange(of: Array("--\(boundary)--".utf8))?.lowerBound ?? 0))
-            #expect(throws: Problem.self, "seed \(seed)") { try Self.parts(cut, boundary: quoted) }
+            #expect(throws: RequestFault.self, "seed \(seed)") { try Self.parts(cut, boundary: quoted) }
         }
     }
 
@@ -101,6 +101,8 @@ import Testing
         "", "a", "--b", "--b\r\n", "--bc\r\n\r\n\r\n--b--", "--b\n\n\n--b--",
         "--b\r\nContent-Disposition: form-data; name=a\r\n\r\na\r\n--b",
         "--b\r\n\r\na\r\n--b--", "--b\r\nContent-Disposition: form-data\r\n\r\na\r\n--b--",
+        "--b\r\nContent-Disposition: form-data; na me=a\r\n\r\na\r\n--b--",
+        "--b\r\nContent-Disposition: form -data; name=a\r\n\r\na\r\n--b--",
         "--b\r\nContent-Disposition: attachment; name=a\r\n\r\na\r\n--b--",
         "--b\r\nContent-Disposition: form-data; name=a; name=b\r\n\r\na\r\n--b--",
         "--b\r\nContent-Disposition: form-data; name=\"a\r\n\r\na\r\n--b--",
@@ -108,13 +110,20 @@ import Testing
         "--b\r\nContent-Disposition: form-data; name=a\r\nContent-Disposition: form-data; name=b\r\n\r\na\r\n--b--",
     ])
     func whatIsNoFormIsRefused(_ body: String) {
-        let problem = #expect(throws: Problem.self) { try Self.parts(Array(body.utf8)) }
-        #expect(problem?.status == .badRequest)
+        let fault = #expect(throws: RequestFault.self) { try Self.parts(Array(body.utf8)) }
+        #expect(fault.map { Problem($0).status } == .badRequest)
     }
 
     @Test(arguments: ["multipart/form-data", "multipart/form-data; boundary=", "multipart/form-data; boundary=\"é\""])
     func aFormNeedsABoundary(_ type: String) {
-        #expect(throws: Problem.self) { try MultipartReader(try HeaderParameters(type.utf8)) }
+        #expect(throws: RequestFault.self) { try MultipartReader(try HeaderParameters(type.utf8)) }
+    }
+
+    /// Searching the whole line again for each byte would take minutes.
+    @Test(.timeLimit(.minutes(1))) func longHeadsMayComeByteByByte() throws {
+        let long = String(repeating: "a", count: Limits.webPartHeadBytes - 100)
+        let part = "--b\r\nX: \(long)\r\nContent-Disposition: form-data; name=a\r\n\r\n\r\n"
+        #expect(try Self.parts(Array((String(repeating: part, count: 20) + "--b--").utf8)) { 1 }.count == 20)
     }
 
     /// Neither many parts nor long heads gather in memory.
@@ -124,8 +133,8 @@ import Testing
         let long = Array("--b\r\nX: ".utf8) + [UInt8](repeating: 97, count: Limits.webPartHeadBytes)
         let lines = Array("--b\r\n".utf8) + (0..<Limits.webPartHeadBytes / 4).flatMap { _ in Array("X:\r\n".utf8) }
         for body in [many, long, lines + lines] {
-            let problem = #expect(throws: Problem.self) { try Self.parts(body) { 1_000 } }
-            #expect(problem?.status == .payloadTooLarge)
+            let fault = #expect(throws: RequestFault.self) { try Self.parts(body) { 1_000 } }
+            #expect(fault.map { Problem($0).status } == .payloadTooLarge)
         }
     }
 }

@@ -6,7 +6,7 @@ struct HeaderParameters {
     private var parameters: [(name: String, value: [UInt8])] = []
 
     /// Throws if a parameter has no value or no end, or is there twice: others could take the other one.
-    init(_ text: some Sequence<UInt8>) throws(Problem) {
+    init(_ text: some Sequence<UInt8>) throws(RequestFault) {
         var rest = Array(text)[...]
         value = Self.word(rest.prefix { $0 != UInt8(ascii: ";") })
         while let start = rest.firstIndex(of: UInt8(ascii: ";")) {
@@ -26,7 +26,7 @@ struct HeaderParameters {
 
     subscript(name: String) -> [UInt8]? { parameters.first { $0.name == name }?.value }
 
-    private static func parameter(_ rest: inout ArraySlice<UInt8>) throws(Problem) -> [UInt8] {
+    private static func parameter(_ rest: inout ArraySlice<UInt8>) throws(RequestFault) -> [UInt8] {
         guard rest.first == UInt8(ascii: "\"") else {
             var value = rest.prefix { $0 != UInt8(ascii: ";") }
             rest = rest[value.endIndex...]
@@ -50,12 +50,15 @@ struct HeaderParameters {
         throw malformed
     }
 
+    /// Without the blanks around it, and with ASCII letters in lower case.
     private static func word(_ text: ArraySlice<UInt8>) -> String {
-        String(decoding: text.filter { !isSpace($0) }, as: UTF8.self).lowercased()
+        var word = text.drop(while: isSpace)
+        while let last = word.last, isSpace(last) { word.removeLast() }
+        return String(decoding: word.map(\.lowercased), as: UTF8.self)
     }
 
     private static func isSpace(_ byte: UInt8) -> Bool { byte == 0x20 || byte == 0x09 }
 
-    private static let malformed = Problem.invalid(
+    private static let malformed = RequestFault.invalid(
         "a header field has a parameter that is none, as name=\"file\", or the same one twice")
 }

@@ -35,10 +35,12 @@ struct MultipartReader {
     private var place = Place.preamble
     private var part: Part?
     private var headBytes = 0
+    /// Bytes from `start` on at which no line ends.
+    private var searched = 0
     private var parts = 0
 
     /// - Parameter type: the header field `Content-Type`, which names the boundary.
-    init(_ type: HeaderParameters) throws(Problem) {
+    init(_ type: HeaderParameters) throws(RequestFault) {
         guard let boundary = type["boundary"], (1...70).contains(boundary.count),
             boundary.allSatisfy({ $0 >= 0x20 && $0 < 0x7F })
         else { throw .invalid("Content-Type must name the form's boundary, of 1 to 70 letters, digits and signs") }
@@ -52,7 +54,7 @@ struct MultipartReader {
     }
 
     /// What comes next; nil if that needs another block.
-    mutating func next() throws(Problem) -> Event? {
+    mutating func next() throws(RequestFault) -> Event? {
         while true {
             switch place {
             case .preamble:
@@ -84,7 +86,7 @@ struct MultipartReader {
     }
 
     /// To be called behind the last block.
-    func finish() throws(Problem) {
+    func finish() throws(RequestFault) {
         guard place == .epilogue else { throw .invalid("the form has no end: its last boundary is missing") }
     }
 
@@ -105,7 +107,7 @@ struct MultipartReader {
     }
 
     /// Goes to the part behind a boundary, or to the epilogue. False if that needs another block.
-    private mutating func skipBoundary() throws(Problem) -> Bool {
+    private mutating func skipBoundary() throws(RequestFault) -> Bool {
         guard bytes.count - start >= 2 else { return false }
         switch (bytes[start], bytes[start + 1]) {
         case (UInt8(ascii: "-"), UInt8(ascii: "-")): place = .epilogue
@@ -121,15 +123,28 @@ struct MultipartReader {
         return true
     }
 
+    /// Where the next CR LF is. Goes on where the last search ended, so that small blocks cost no more than large ones.
+    private mutating func lineEnd() -> Int? {
+        while start + searched + 1 < bytes.count {
+            let place = start + searched
+            if bytes[place] == 13, bytes[place + 1] == 10 {
+                searched = 0
+                return place
+            }
+            searched += 1
+        }
+        return nil
+    }
+
     /// The part that the lines up to an empty one tell of.
-    private mutating func head() throws(Problem) -> Part? {
+    private mutating func head() throws(RequestFault) -> Part? {
         while true {
-            guard let end = bytes[start...].firstRange(of: [13, 10]) else {
+            guard let end = lineEnd() else {
                 guard headBytes + bytes.count - start <= Limits.webPartHeadBytes else { throw .formTooLarge }
                 return nil
             }
-            let line = bytes[start..<end.lowerBound]
-            start = end.upperBound
+            let line = bytes[start..<end]
+            start = end + 2
             headBytes += line.count + 2
             guard headBytes <= Limits.webPartHeadBytes else { throw .formTooLarge }
             guard !line.isEmpty else {
@@ -156,10 +171,8 @@ extension Limits {
     package static let webFormBytes = 1 << 20
 }
 
-extension Problem {
-    static let formTooLarge = Problem(
-        .tooLarge,
-        detail:
-            "the form has more than \(Limits.webFormParts) parts, or one whose header fields have more than \(Limits.webPartHeadBytes) bytes"
+extension RequestFault {
+    fileprivate static let formTooLarge = tooLarge(
+        "the form has more than \(Limits.webFormParts) parts, or one whose header fields have more than \(Limits.webPartHeadBytes) bytes"
     )
 }

@@ -16,11 +16,11 @@ package struct RequestTarget: Equatable, Sendable {
 
     /// Throws if it does not begin with a slash (or with a scheme and a host), if an escape is none, or if what the
     /// escapes stand for is not UTF-8.
-    package init(_ text: String) throws(Problem) {
+    package init(_ text: String) throws(RequestFault) {
         var rest = Array(text.utf8)[...]
         // A proxy may send the whole URL. Who it was sent to does not matter.
-        if rest.first != UInt8(ascii: "/"), let end = rest.firstRange(of: Array("://".utf8))?.upperBound {
-            rest = rest[end...]
+        if let authority = Self.afterScheme(rest) {
+            rest = authority
             rest = rest[(rest.firstIndex { $0 == UInt8(ascii: "/") || $0 == UInt8(ascii: "?") } ?? rest.endIndex)...]
             if rest.first != UInt8(ascii: "/") { rest = Array("/".utf8 + Array(rest))[...] }
         }
@@ -44,7 +44,15 @@ package struct RequestTarget: Equatable, Sendable {
         self.query = query
     }
 
-    private static func decoded(_ part: ArraySlice<UInt8>, plusIsSpace: Bool) throws(Problem) -> String {
+    /// What follows `scheme://` (RFC 3986, 3.1); nil if the text does not begin with that.
+    private static func afterScheme(_ text: ArraySlice<UInt8>) -> ArraySlice<UInt8>? {
+        func isLetter(_ byte: UInt8) -> Bool { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(byte.lowercased) }
+        guard let first = text.first, isLetter(first) else { return nil }
+        let rest = text.drop { isLetter($0) || "0123456789+-.".utf8.contains($0) }
+        return rest.starts(with: "://".utf8) ? rest.dropFirst(3) : nil
+    }
+
+    private static func decoded(_ part: ArraySlice<UInt8>, plusIsSpace: Bool) throws(RequestFault) -> String {
         guard let text = PercentEncoding.decoded(part, plusIsSpace: plusIsSpace) else {
             throw .invalid(
                 "the URL must be UTF-8, and each % in it followed by two hexadecimal digits; write %25 for %")

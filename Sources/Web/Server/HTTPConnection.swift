@@ -158,11 +158,11 @@ final class HTTPConnection: ChannelDuplexHandler {
         guard let head, let context else { return }
         let own = NIOLoopBound(self, eventLoop: context.eventLoop)
         var request: WebRequest
-        do throws(Problem) {
+        do throws(RequestFault) {
             request = WebRequest(
                 method: head.method, target: try RequestTarget(head.uri), headers: head.headers, body: body,
                 began: since)
-        } catch { return write(responder.refuse(error)) }
+        } catch { return write(responder.refuse(Problem(error))) }
         if incoming != nil { request.incoming = BodyReader(connection: own) }
         task = Task { [responder, request] in
             let response = await responder.respond(to: request)

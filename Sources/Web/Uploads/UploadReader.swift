@@ -21,9 +21,11 @@ struct UploadReader {
     init(_ request: WebRequest, in room: UploadRoom) throws(Problem) {
         self.room = room
         for option in request.target.query { try set(option.name, option.value) }
-        let type = try HeaderParameters((try request.header("Content-Type") ?? "").utf8)
+        let field = try request.header("Content-Type") ?? ""
+        let type = try Problem.parsing { () throws(RequestFault) in try HeaderParameters(field.utf8) }
         switch type.value {
-        case "multipart/form-data": form = try MultipartReader(type)
+        case "multipart/form-data":
+            form = try Problem.parsing { () throws(RequestFault) in try MultipartReader(type) }
         // What curl says of a body if nobody says anything; with -d it has changed the file, too.
         case "application/x-www-form-urlencoded": throw .notAForm
         default: guard !type.value.hasPrefix("multipart/") else { throw .notAForm }
@@ -46,9 +48,9 @@ struct UploadReader {
                 continue
             }
             form?.add(piece.readableBytesView)
-            while let event = try form?.next() { try take(event) }
+            while let event = try Problem.parsing({ () throws(RequestFault) in try form?.next() }) { try take(event) }
         }
-        try form?.finish()
+        try Problem.parsing { () throws(RequestFault) in try form?.finish() }
         guard let file else { throw form == nil ? .noFile : .noFilePart }
         return file
     }

@@ -1,7 +1,7 @@
 import Configuration
-import Console
 import Core
 import Files
+import JSON
 import Records
 
 /// What people write: names in certificates, configurations, files to import.
