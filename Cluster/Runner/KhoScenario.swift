@@ -3,9 +3,9 @@ import Configuration
 import Console
 import Core
 import Dispatch
-import Files
 import Glibc
 import Harness
+import JSON
 import KhoClient
 import Scenarios
 

@@ -1,7 +1,7 @@
 import Configuration
 import Core
-import Files
 import Glibc
+import JSON
 import Messages
 
 /// How a command ends. The numbers from 64 on are those of BSD's sysexits.

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Console
-import Files
 import Glibc
+import JSON
 import Messages
 
 /// How the process ends after an error, with the words and the status of `CommandError`.

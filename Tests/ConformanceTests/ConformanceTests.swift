@@ -1,6 +1,6 @@
 import Core
-import Files
 import Harness
+import JSON
 import Testing
 
 /// The clients of all languages find the same, whatever happens to the nodes.

@@ -1,8 +1,8 @@
 import Core
 import DemoData
-import Files
 import Glibc
 import Harness
+import JSON
 import KhoClient
 
 @testable import kho

@@ -1,6 +1,6 @@
 import Core
-import Files
 import Harness
+import JSON
 
 /// A line of `steps.jsonl`, to be done by one program.
 struct Step {

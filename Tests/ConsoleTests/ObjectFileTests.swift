@@ -1,6 +1,6 @@
 import Catalogue
 import Core
-import Files
+import JSON
 import Testing
 
 @testable import Console

@@ -1,5 +1,5 @@
 import Core
-import Files
+import JSON
 import Testing
 
 @testable import Console

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Console
-import Files
+import JSON
 import Testing
 
 @testable import kho

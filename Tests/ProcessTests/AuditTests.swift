@@ -1,8 +1,8 @@
 import Console
 import Core
 import DemoData
-import Files
 import Harness
+import JSON
 import KhoClient
 import Testing
 

@@ -1,9 +1,9 @@
 import Console
 import Core
 import DemoData
-import Files
 import Glibc
 import Harness
+import JSON
 import KhoClient
 import Synchronization
 import Testing

@@ -1,7 +1,7 @@
 import Console
 import Core
 import DemoData
-import Files
+import JSON
 import KhoClient
 import Testing
 

@@ -1,6 +1,6 @@
 import Core
-import Files
 import Harness
+import JSON
 import Testing
 
 extension ProcessTests {

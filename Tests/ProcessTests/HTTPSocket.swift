@@ -1,6 +1,6 @@
 import Core
-import Files
 import Glibc
+import JSON
 
 /// A connection to a port of this machine that sends bytes as they are given and reads answers. Blocks, for at most
 /// 30 s at a time.

@@ -1,7 +1,7 @@
 import Console
 import Core
-import Files
 import Harness
+import JSON
 import KhoClient
 import Testing
 

@@ -1,8 +1,8 @@
 import Console
 import Core
-import Files
 import Glibc
 import Harness
+import JSON
 import KhoClient
 import Testing
 

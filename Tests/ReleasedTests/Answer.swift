@@ -1,6 +1,7 @@
 import Console
 import Core
 import Files
+import JSON
 
 /// Reads answers, by their files' names.
 enum Answer {

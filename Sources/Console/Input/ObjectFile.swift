@@ -1,6 +1,7 @@
 import Catalogue
 import Core
 import Files
+import JSON
 import Records
 
 /// An object of the catalogue as somebody wrote it, and where it stands.

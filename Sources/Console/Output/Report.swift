@@ -1,5 +1,6 @@
 import Core
 import Files
+import JSON
 import Messages
 
 /// `-o`.

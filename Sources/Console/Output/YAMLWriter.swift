@@ -1,5 +1,5 @@
 import Core
-import Files
+import JSON
 
 /// Documents as YAML 1.2 in block style, as `apply` reads them again.
 package enum YAMLWriter {

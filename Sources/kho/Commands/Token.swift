@@ -2,7 +2,7 @@ import ArgumentParser
 import Console
 import Core
 import Cryptography
-import Files
+import JSON
 import KhoClient
 import Records
 import Tokens

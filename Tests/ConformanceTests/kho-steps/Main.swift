@@ -1,6 +1,6 @@
 import Core
-import Files
 import Glibc
+import JSON
 import KhoClient
 
 /// Does the conformance steps through `KhoClient`.
