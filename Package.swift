@@ -221,7 +221,7 @@ let package = Package(
             name: "PeersTests", dependencies: ["TestSupport", "Harness", "Peers", "Admission", "Transport", "Core", log] + nio, path: "Tests/PeersTests", swiftSettings: common),
         .testTarget(
             name: "ProcessTests",
-            dependencies: ["TestSupport", "kho", "Console", "Messages", "Imports", "Files", "Harness", "Faults", "KhoClient", "Wire", "Transport", "DemoData", "Core"], path: "Tests/ProcessTests",
+            dependencies: ["TestSupport", "kho", "Console", "Messages", "Imports", "Files", "Harness", "Faults", "KhoClient", "Wire", "Transport", "DemoData", "JSON", "Core"], path: "Tests/ProcessTests",
             swiftSettings: common),
         .testTarget(
             name: "ScenarioTests", dependencies: ["kho", "khod", "kho-check", "Scenarios", "Harness", "Core"], path: "Tests/ScenarioTests", swiftSettings: common),
