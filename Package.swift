@@ -61,7 +61,7 @@ let package = Package(
         // The records of a file, sent to a dataset.
         .target(name: "Imports", dependencies: ["Files", "KhoClient", "Core"], swiftSettings: common),
         .target(
-            name: "Console", dependencies: ["Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core", "CKhoPlatform", yams], swiftSettings: common),
+            name: "Console", dependencies: ["Messages", "Files", "Configuration", "Wire", "Catalogue", "Records", "JSON", "Core", "CKhoPlatform", yams], swiftSettings: common),
         // What people are told, in English and Vietnamese.
         .target(name: "Messages", dependencies: ["Core", "CTranslations"], swiftSettings: common),
         // Records as files of other programs.
@@ -191,10 +191,10 @@ let package = Package(
         .testTarget(name: "SearchTests", dependencies: ["Search"], path: "Tests/SearchTests", swiftSettings: common),
         .testTarget(name: "TidyTests", path: "Tests/TidyTests", swiftSettings: common),
         .testTarget(
-            name: "ManualTests", dependencies: ["kho", "khod", "Harness", "Core"], path: "Tests/ManualTests",
+            name: "ManualTests", dependencies: ["kho", "khod", "kho-http", "kho-steps", "Harness", "Core"], path: "Tests/ManualTests",
             exclude: ["apart", "session", "systemctl"], swiftSettings: common),
         .testTarget(
-            name: "ReleasedTests", dependencies: ["kho", "khod", "Console", "Files", "Harness", "KhoClient", "Wire", "Records", "JSON", "Core"],
+            name: "ReleasedTests", dependencies: ["kho", "khod", "kho-http", "Console", "Files", "Harness", "KhoClient", "Wire", "Records", "JSON", "Core"],
             path: "Tests/ReleasedTests", exclude: ["Clients"], swiftSettings: common),
         // Programs that were written against releases of KhoClient see what their authors saw.
         .testTarget(
@@ -226,7 +226,7 @@ let package = Package(
         .testTarget(
             name: "ScenarioTests", dependencies: ["kho", "khod", "kho-check", "Scenarios", "Harness", "Core"], path: "Tests/ScenarioTests", swiftSettings: common),
         .testTarget(
-            name: "FaultTests", dependencies: ["Scenarios", "Faults", "Harness", "Checks", "Configuration", "Core"], path: "Tests/FaultTests", swiftSettings: common),
+            name: "FaultTests", dependencies: ["Scenarios", "Faults", "Harness", "Checks", "Configuration", "KhoClient", "Core"], path: "Tests/FaultTests", swiftSettings: common),
         // Clients of every language are given the same steps; this is the Swift one's program.
         .executableTarget(
             name: "kho-steps", dependencies: ["Files", "KhoClient", "JSON", "Core"], path: "Tests/ConformanceTests/kho-steps", swiftSettings: common),

@@ -1,4 +1,5 @@
 import Core
+import JSON
 
 /// A line of a history: a JSON object whose members are texts, whole numbers from 0 up, and true. No more of JSON is read or written.
 struct FlatObject: Equatable {
@@ -22,31 +23,18 @@ struct FlatObject: Equatable {
 
     /// The object's bytes without a line feed.
     func encoded() -> [UInt8] {
-        var out = Array("{".utf8)
-        for (place, member) in members.enumerated() {
-            if place > 0 { out.append(UInt8(ascii: ",")) }
-            Self.write(member.name, into: &out)
-            out.append(UInt8(ascii: ":"))
+        var json = JSONText(.minimal)
+        json.begin()
+        for member in members {
+            json.name(member.name)
             switch member.value {
-            case let .number(number): out += Array(String(number).utf8)
-            case let .text(text): Self.write(text, into: &out)
-            case .yes: out += Array("true".utf8)
+            case let .number(number): json.unsigned(number)
+            case let .text(text): json.string(text)
+            case .yes: json.bool(true)
             }
         }
-        out.append(UInt8(ascii: "}"))
-        return out
-    }
-
-    private static func write(_ text: String, into out: inout [UInt8]) {
-        out.append(UInt8(ascii: "\""))
-        for byte in text.utf8 {
-            switch byte {
-            case UInt8(ascii: "\""), UInt8(ascii: "\\"): out += [UInt8(ascii: "\\"), byte]
-            case ..<0x20: out += Array("\\u00".utf8) + Array(Hex.encode([byte]).utf8)
-            default: out.append(byte)
-            }
-        }
-        out.append(UInt8(ascii: "\""))
+        json.end()
+        return json.bytes
     }
 
     // MARK: Reading

@@ -1,7 +1,7 @@
 import Core
 import Wire
 
-extension Message {
+extension WireMessage {
     /// The body's bytes.
     var encodedBody: [UInt8] {
         var out = ByteWriter()
@@ -12,7 +12,7 @@ extension Message {
 
 extension Answer {
     /// The answer as the message that it must be.
-    func decoded<M: Message>(as type: M.Type, _ expected: Opcode) throws(KhoError) -> M {
+    func decoded<M: WireMessage>(as type: M.Type, _ expected: Opcode) throws(KhoError) -> M {
         guard opcode == expected else { throw .brokenAnswer("an answer of the kind \(opcode) where \(expected) was expected") }
         do throws(DecodingError) { return try M(decoding: body) } catch { throw .brokenAnswer("\(error)") }
     }

@@ -206,7 +206,7 @@ final class ConnectionHandler: ChannelInboundHandler {
 
     // MARK: Frames out
 
-    func write(_ message: some Message, on stream: UInt32) {
+    func write(_ message: some WireMessage, on stream: UInt32) {
         // Greetings, pings and the like, far below every limit.
         do throws(FrameError) { try out.writeFrame(message, stream: stream) } catch { close(DialError("\(error)")) }
     }

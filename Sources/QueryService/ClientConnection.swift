@@ -252,7 +252,7 @@ final class ClientConnection: ChannelInboundHandler {
         if state.isDrained { finish() }
     }
 
-    func reply(_ message: some Message, on stream: UInt32) {
+    func reply(_ message: some WireMessage, on stream: UInt32) {
         guard isOpen, state.isUnderWay(stream) else { return }
         do throws(FrameError) { try out.writeFrame(message, stream: stream, max: frameBytesMax) } catch { return fail(stream, WireError(.tooLarge)) }
         answered(stream)
@@ -272,7 +272,7 @@ final class ClientConnection: ChannelInboundHandler {
         answered(stream)
     }
 
-    func write(_ message: some Message, on stream: UInt32) {
+    func write(_ message: some WireMessage, on stream: UInt32) {
         // What is written here is small, whatever the client takes.
         try? out.writeFrame(message, stream: stream)
     }

@@ -161,7 +161,7 @@ extension ByteWriter {
     package mutating func cancelFrame(at start: Int) { bytes.removeSubrange(start...) }
 
     /// Appends a whole frame.
-    package mutating func writeFrame(_ message: some Message, stream: UInt32, max: Int = Limits.frameBytes) throws(FrameError) {
+    package mutating func writeFrame(_ message: some WireMessage, stream: UInt32, max: Int = Limits.frameBytes) throws(FrameError) {
         let start = beginFrame(message.opcode, stream: stream)
         message.encode(into: &self)
         try endFrame(at: start, max: max)

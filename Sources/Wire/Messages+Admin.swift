@@ -1,7 +1,7 @@
 import Core
 
 /// What an administrator asks, on the administration port: `method string16 | body document`.
-package struct AdminRequest: Message {
+package struct AdminRequest: WireMessage {
     package var method: String
     package var body: Document
 
@@ -24,7 +24,7 @@ package struct AdminRequest: Message {
 }
 
 /// The answer: `body document`, then, to the end of the frame, what a method answers that is no document: a piece of a backup.
-package struct AdminReply: Message, Equatable {
+package struct AdminReply: WireMessage, Equatable {
     package var body: Document
     package var attachment: [UInt8]
 

@@ -3,7 +3,7 @@ import Core
 /// The client's first frame, on stream 0: what it speaks.
 ///
 ///     magic "KHO/" | count u8, version u8 … | features u64 | frame bytes u32 | client string16 | client version string16
-package struct Hello: Message {
+package struct Hello: WireMessage {
     /// Versions of the protocol that the client speaks, the preferred one first.
     package var versions: [UInt8]
     /// Bits for what the client can do beyond the version. None is defined yet.
@@ -52,7 +52,7 @@ package struct Hello: Message {
 ///
 ///     version u8 | features u64 | frame bytes u32 | requests in flight u32 | handles u32 | node string16 | node version string16 |
 ///     cluster string16 | cluster id, 16 bytes | time i64 (ms) | [count u16, address string16 …]
-package struct Welcome: Message {
+package struct Welcome: WireMessage {
     /// The version that both sides use from here.
     package var version: UInt8
     /// Bits that both sides know.
@@ -145,7 +145,7 @@ extension ByteReader {
 
 /// Asks for a principal's handle: `token bytes16`. Empty: the certificate's own principal. For gateways also `anonymous`, or a
 /// signed token that names the principal.
-package struct Bind: Message {
+package struct Bind: WireMessage {
     /// The token that stands for nobody in particular.
     package static let anonymous = "anonymous"
 
@@ -159,7 +159,7 @@ package struct Bind: Message {
 }
 
 /// The answer to BIND: `handle u32 | principal string16 | [ends i64]`, the last part only behind a signed token.
-package struct Bound: Message {
+package struct Bound: WireMessage {
     /// Stands for the principal in requests of this connection; never 0.
     package var handle: UInt32
     /// `role/agency/system`.
@@ -189,7 +189,7 @@ package struct Bound: Message {
 }
 
 /// A sign of life, on stream 0: `number u64`, which PONG brings back.
-package struct Ping: Message {
+package struct Ping: WireMessage {
     package var number: UInt64
     package init(number: UInt64) { self.number = number }
 
@@ -198,7 +198,7 @@ package struct Ping: Message {
     package init(from reader: inout ByteReader) throws(DecodingError) { number = try reader.readUInt64() }
 }
 
-package struct Pong: Message {
+package struct Pong: WireMessage {
     package var number: UInt64
     package init(number: UInt64) { self.number = number }
 
@@ -209,7 +209,7 @@ package struct Pong: Message {
 
 /// The client no longer wants the answer on the frame's stream. No body. The stream still gets its last frame: the answer if it
 /// was ready, otherwise the error CANCELLED.
-package struct Cancel: Message {
+package struct Cancel: WireMessage {
     package init() {}
     package var opcode: Opcode { .cancel }
     package func encode(into out: inout ByteWriter) {}
@@ -218,7 +218,7 @@ package struct Cancel: Message {
 
 /// The node takes no new requests on this connection, answers those under way and then closes: `reason u16`, an error's number.
 /// Stream 0.
-package struct GoAway: Message {
+package struct GoAway: WireMessage {
     package var reason: UInt16
     package init(reason: ErrorCode) { self.reason = reason.rawValue }
 
@@ -228,7 +228,7 @@ package struct GoAway: Message {
 }
 
 /// Opens a session for the principal: `handle u32`.
-package struct OpenSession: Message {
+package struct OpenSession: WireMessage {
     package var handle: UInt32
     package init(handle: UInt32) { self.handle = handle }
 
@@ -238,7 +238,7 @@ package struct OpenSession: Message {
 }
 
 /// The answer to OPEN_SESSION: `session u64 | answers u32 | idle u64 (ms)`.
-package struct SessionOpened: Message {
+package struct SessionOpened: WireMessage {
     package var session: SessionID
     /// Writes of the session that may be under way at once: so many answers are kept.
     package var answers: UInt32

@@ -2,7 +2,7 @@ import Core
 import Records
 
 /// Asks for the datasets that the principal sees something of: `preamble | code string16 | after u32`.
-package struct Describe: Message {
+package struct Describe: WireMessage {
     /// Its dataset, if not 0, is the one asked for.
     package var preamble: RequestPreamble
     /// The dataset asked for, if not empty and the preamble names none. Neither: all of them.
@@ -215,7 +215,7 @@ extension FieldDefinition {
 
 /// The answer to DESCRIBE: `info | count u16, dataset … | more u8`, ascending by number; then what was added since. None for a dataset that there is not or that
 /// the principal sees nothing of.
-package struct Description: Message {
+package struct Description: WireMessage {
     package var info: ReplyInfo
     package var datasets: [DatasetDescription]
     /// The list goes on: ask again with the last number as `after`.

@@ -2,7 +2,7 @@ import Core
 import Records
 
 /// Reads one record: `preamble | key bytes16`.
-package struct Get: Message {
+package struct Get: WireMessage {
     package var preamble: RequestPreamble
     package var key: [UInt8]
 
@@ -26,7 +26,7 @@ package struct Get: Message {
 
 /// The answer to GET: `info | record`, where `record` is `found u8`, then with 1 the record's bytes (length u32 ahead).
 /// A record that there is not and one that the principal may not see are both not found.
-package struct RecordReply: Message {
+package struct RecordReply: WireMessage {
     package var info: ReplyInfo
     /// In the layout of `RecordLayout`; nil: not found.
     package var record: [UInt8]?
@@ -50,7 +50,7 @@ package struct RecordReply: Message {
 }
 
 /// Reads several records of a dataset: `preamble | count u16, key bytes16 …`, at most `Limits.multigetKeys`.
-package struct MultiGet: Message {
+package struct MultiGet: WireMessage {
     package var preamble: RequestPreamble
     package var keys: [[UInt8]]
 
@@ -79,7 +79,7 @@ package struct MultiGet: Message {
 
 /// The answer to MULTIGET: `info | count u16, record …` in the order of the keys. If the records do not fit a frame, only the first
 /// keys are answered, one at the least; the client asks again for the rest.
-package struct RecordsReply: Message {
+package struct RecordsReply: WireMessage {
     package var info: ReplyInfo
     package var records: [[UInt8]?]
 
@@ -106,7 +106,7 @@ package struct RecordsReply: Message {
 }
 
 /// A bounded step of counting: `preamble | selection | token bytes16`.
-package struct Count: Message {
+package struct Count: WireMessage {
     package var preamble: RequestPreamble
     package var selection: Selection
     /// Where to go on, from the answer before; empty: from the beginning.
@@ -135,7 +135,7 @@ package struct Count: Message {
 
 /// The answer to COUNT: `info | records u64 | token bytes16`. The number is that of this step; an empty token says that the count
 /// is complete.
-package struct Counted: Message {
+package struct Counted: WireMessage {
     package var info: ReplyInfo
     package var records: UInt64
     package var token: [UInt8]

@@ -40,7 +40,7 @@ public struct Selection: Equatable, Sendable {
 }
 
 /// Reads many records in the order of their keys: `preamble | selection | limit u32 | batch records u16 | credit u16 | token bytes16`.
-package struct Scan: Message {
+package struct Scan: WireMessage {
     package var preamble: RequestPreamble
     package var selection: Selection
     /// Records in all; 0 for no limit.
@@ -88,7 +88,7 @@ package struct Scan: Message {
 
 /// Grants a running scan more batches, on its stream: `batches u16`. Of a stream that is no scan's it is ignored, since the scan may
 /// have ended while the grant travelled.
-package struct ScanCredit: Message {
+package struct ScanCredit: WireMessage {
     package var batches: UInt16
     package init(batches: UInt16) { self.batches = batches }
 
@@ -109,7 +109,7 @@ package enum ScanProgress: UInt8, Sendable {
 
 /// Some records of a scan: `info | count u32, (key bytes16, record bytes32) … | progress u8 | token bytes16`. May have no records: the
 /// node found none to show for some time.
-package struct ScanBatch: Message {
+package struct ScanBatch: WireMessage {
     package struct Row: Equatable, Sendable {
         package var key: [UInt8]
         /// In the layout of `RecordLayout`.

@@ -6,7 +6,7 @@ import Records
 ///     preamble | session u64 | sequence u64 | count u16, operation …
 ///
 /// An operation is laid out as `WriteOperation` is; the preamble's dataset and fields are not looked at. No key may occur twice.
-package struct Write: Message {
+package struct Write: WireMessage {
     package var opcode: Opcode
     package var preamble: RequestPreamble
     /// 0: none. Then a retry may be applied twice.
@@ -71,7 +71,7 @@ package struct Write: Message {
 }
 
 /// The answer to a write that took effect: `info | index u64`.
-package struct Written: Message {
+package struct Written: WireMessage {
     package var info: ReplyInfo
     /// The log index at which it did; for a retry, that of the first application.
     package var index: LogIndex

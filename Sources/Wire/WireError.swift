@@ -133,7 +133,7 @@ public struct WireError: Error, Equatable, Sendable, CustomStringConvertible {
     }
 }
 
-extension WireError: Message {
+extension WireError: WireMessage {
     package var opcode: Opcode { .error }
 
     /// What stands for "none" in the two numbers that may be 0.

@@ -2,7 +2,7 @@ import Messages
 import Node
 
 extension NodeError: MessageError {
-    package var sentence: Messages.Message {
+    package var sentence: Message {
         switch self {
         case .file(let error): error.sentence
         case .damaged(let path, _), .foreignDirectory(let path, _, _), .inUse(let path), .noDirectory(let path),

@@ -41,7 +41,7 @@ extension ClientTests {
     }
 
     /// Bytes that claim to be an answer.
-    fileprivate struct Raw: Message {
+    fileprivate struct Raw: WireMessage {
         let opcode: Opcode
         let body: [UInt8]
         func encode(into out: inout ByteWriter) { out.write(raw: body) }

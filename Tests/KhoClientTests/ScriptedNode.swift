@@ -20,7 +20,7 @@ final class ScriptedNode: Sendable {
         let stream: UInt32
         let body: [UInt8]
 
-        func message<M: Message>(_ type: M.Type) throws -> M { try M(decoding: body) }
+        func message<M: WireMessage>(_ type: M.Type) throws -> M { try M(decoding: body) }
         func write() throws -> Write {
             try body.reading { [opcode] reader throws(DecodingError) in try Write(opcode: opcode, from: &reader) }
         }
@@ -109,7 +109,7 @@ struct NodeConnection {
     var number: Int { handler.number }
 
     /// Sends a frame; `isLast` ends the stream.
-    func send(_ message: some Message, _ stream: UInt32, isLast: Bool = true) { handler.send(message, stream, isLast) }
+    func send(_ message: some WireMessage, _ stream: UInt32, isLast: Bool = true) { handler.send(message, stream, isLast) }
     func sendRaw(_ bytes: [UInt8]) { handler.sendRaw(bytes) }
     /// The stream's last frame was sent as raw bytes.
     func forget(_ stream: UInt32) { handler.state.answered(stream) }
@@ -180,7 +180,7 @@ private final class NodeHandler: ChannelInboundHandler {
         }
     }
 
-    func send(_ message: some Message, _ stream: UInt32, _ isLast: Bool) {
+    func send(_ message: some WireMessage, _ stream: UInt32, _ isLast: Bool) {
         var out = ByteWriter()
         do { try out.writeFrame(message, stream: stream) } catch { Issue.record("\(error)") }
         if isLast { state.answered(stream) }

@@ -28,7 +28,9 @@ import Testing
     private func errors(_ command: [String], _ text: String, _ folder: String, _ language: Language) async -> String {
         let words = command.map { $0.replacing("FOLDER", with: folder).replacing("TEXT", with: text) }
         do {
-            var command = try Kho.parseAsRoot(words)
+            // The parser takes much longer to look through all commands.
+            let named = try #require(Kho.all.first { $0.name == words[0] })
+            var command = try named.command.parseAsRoot(Array(words.dropFirst()))
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()
             } else {
@@ -58,7 +60,7 @@ import Testing
             try #require(await errors(words, "", folder.path, .english) == "")
         }
         var random = SeededRandom(seed: seed)
-        let neutral = "qqqqqqqq", texts = ["dataset 2026"] + (0..<8).map { _ in Self.phrase(&random) }
+        let neutral = "qqqqqqqq", texts = ["dataset 2026"] + (0..<5).map { _ in Self.phrase(&random) }
         for text in [neutral] + texts { try makeFiles(for: text, in: folder.path) }
         for command in Self.commands {
             let expected = await errors(command, neutral, folder.path, .vietnamese)

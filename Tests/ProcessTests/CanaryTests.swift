@@ -78,8 +78,8 @@ extension ProcessTests {
         func preamble(_ fields: FieldMask? = nil) -> RequestPreamble { RequestPreamble(handle: handle, dataset: dataset, fields: fields) }
         let hidden = FieldMask((1...9).map { FieldID($0) })
         let keys = canaries.map { Array($0.key.utf8) }
-        var messages: [any Wire.Message] = [Describe(preamble: RequestPreamble(handle: handle, dataset: DatasetID(0))), Describe(preamble: preamble())]
-        for key in keys.prefix(40) { messages += [Get(preamble: preamble(), key: key), Get(preamble: preamble(hidden), key: key)] as [any Wire.Message] }
+        var messages: [any WireMessage] = [Describe(preamble: RequestPreamble(handle: handle, dataset: DatasetID(0))), Describe(preamble: preamble())]
+        for key in keys.prefix(40) { messages += [Get(preamble: preamble(), key: key), Get(preamble: preamble(hidden), key: key)] as [any WireMessage] }
         messages.append(MultiGet(preamble: preamble(hidden), keys: keys))
         let first = canaries[0]
         let filters = [
@@ -91,7 +91,7 @@ extension ProcessTests {
             messages += [
                 Scan(preamble: preamble(), selection: selection, credit: 100), Scan(preamble: preamble(hidden), selection: selection, batchRecords: 7, credit: 200),
                 Count(preamble: preamble(), selection: selection),
-            ] as [any Wire.Message]
+            ] as [any WireMessage]
         }
         for (place, message) in messages.enumerated() { try client.send(message, UInt32(place + 1)) }
         // A scan's last frame is no batch with more to come.

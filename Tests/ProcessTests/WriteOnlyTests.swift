@@ -54,6 +54,25 @@ extension ProcessTests {
         #expect(record.contains("\"kept\"") && record.contains("\"b\""), "\(record)")
     }
 
+    /// The command line tells the format and the cleared fields as an upload does.
+    @Test func aWholeImportSaysOnlyWhatItClears() async throws {
+        let world = try await World.ready(), partner = Self.partner
+        let code = try await datasetWithSecret(world, ["get", "scan"], isRequired: false)
+        _ = try await world.succeed(["put", code, "1", "name=a", "secret=kept"], as: DemoCatalogue.home.identity)
+        let file = "\(world.folder)/\(code).txt"
+        try Files.write("{\"key\":\"1\",\"name\":\"b\"}\n", to: file)
+        for option in ["--exact", "--whole"] {
+            let result = try await world.run(["import", code, "-f", file, option], as: partner.identity)
+            #expect(result.status == 0 && !result.errors.contains("not in the file"), "\(result.errors)")
+        }
+        let record = try await world.succeed(["get", code, "1", "-o", "json"], as: DemoCatalogue.home.identity)
+        #expect(record.contains("\"kept\"") && record.contains("\"b\""), "\(record)")
+        let owners = try await world.run(["import", code, "-f", file, "--whole"], as: DemoCatalogue.home.identity)
+        #expect(owners.errors.contains("1 field is not in the file and will be cleared"), "\(owners.errors)")
+        let piped = try await world.run(["import", code, "-f", "-", "--exact"], as: partner.identity)
+        #expect(piped.status == 65 && piped.errors.contains("--format csv or --format jsonl"), "\(piped.errors)")
+    }
+
     /// Whichever comes first: what the owner writes at the same time stays.
     @Test func anImportErasesNothingThatIsWrittenMeanwhile() async throws {
         let world = try await World.ready(), partner = Self.partner

@@ -73,7 +73,7 @@ import Wire
         let houses = try world.dataset("houses")
         let client = try await RawClient(world, as: "near")
         let handle = try await client.greet()
-        func body(_ message: some Message, _ stream: UInt32) async throws -> [UInt8] {
+        func body(_ message: some WireMessage, _ stream: UInt32) async throws -> [UInt8] {
             try client.send(message, stream)
             return try await client.answer(stream).body
         }

@@ -19,7 +19,7 @@ import Wire
         let preamble = RequestPreamble(handle: handle, dataset: houses)
         let stale = RequestPreamble(handle: handle, dataset: try world.dataset("units"), consistency: .stale(maxAgeMilliseconds: 60_000))
         let delete = WriteOperation(kind: .delete, dataset: houses, key: World.key(0))
-        let messages: [any Message] = [
+        let messages: [any WireMessage] = [
             Get(preamble: preamble, key: World.key(0)), MultiGet(preamble: preamble, keys: [World.key(0)]),
             Scan(preamble: preamble, selection: Selection()), Count(preamble: preamble, selection: Selection()), Describe(preamble: preamble),
             Describe(preamble: RequestPreamble(handle: handle)), OpenSession(handle: handle), Bind(), Get(preamble: stale, key: World.key(0)),
@@ -102,7 +102,7 @@ import Wire
             let client = try await RawClient(world, as: "stat")
             let handle = try await client.greet()
             let preamble = RequestPreamble(handle: handle, dataset: houses)
-            let messages: [any Message] = [
+            let messages: [any WireMessage] = [
                 Get(preamble: preamble, key: World.key(2)), MultiGet(preamble: preamble, keys: (0..<9).map(World.key)),
                 Scan(preamble: preamble, selection: Selection()), Count(preamble: preamble, selection: Selection()), Describe(preamble: preamble),
                 Describe(preamble: RequestPreamble(handle: handle)), Describe(preamble: RequestPreamble(handle: handle), code: "houses"),

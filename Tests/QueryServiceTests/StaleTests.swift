@@ -57,7 +57,7 @@ import Wire
         // What is shared is not answered, nor described, nor what asks for the newest state, whether there is such a dataset or not.
         var stream = UInt32(10)
         for dataset in [houses, DatasetID(9_999)] {
-            for message: any Message in [
+            for message: any WireMessage in [
                 Get(preamble: stale(handle, dataset), key: World.key(0)), MultiGet(preamble: stale(handle, dataset), keys: [World.key(0)]),
                 Scan(preamble: stale(handle, dataset), selection: Selection()), Count(preamble: stale(handle, dataset), selection: Selection()),
                 Describe(preamble: stale(handle, dataset)), Get(preamble: RequestPreamble(handle: handle, dataset: units), key: World.key(0)),

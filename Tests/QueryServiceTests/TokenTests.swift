@@ -43,7 +43,7 @@ import Wire
         let client = try await RawClient(world, as: "bus")
         let handle = try await client.greet()
         var stream = UInt32(0)
-        func ask(_ message: any Message) async throws -> RawClient.Frame {
+        func ask(_ message: any WireMessage) async throws -> RawClient.Frame {
             stream += 1
             try client.send(message, stream)
             return try await client.answer(stream)
@@ -51,7 +51,7 @@ import Wire
         for dataset in [try world.dataset("houses"), try world.dataset("units")] {
             let preamble = RequestPreamble(handle: handle, dataset: dataset)
             let delete = WriteOperation(kind: .delete, dataset: dataset, key: World.key(0))
-            let requests: [any Message] = [
+            let requests: [any WireMessage] = [
                 Get(preamble: preamble, key: World.key(0)), MultiGet(preamble: preamble, keys: [World.key(0)]),
                 Scan(preamble: preamble, selection: Selection()), Count(preamble: preamble, selection: Selection()),
                 Write(delete, preamble: RequestPreamble(handle: handle), session: .none, sequence: 0),
@@ -79,7 +79,7 @@ import Wire
         let silent = try await client.bind(bus.token(for: "nobody"), 2).get().handle
         let said = RequestContext(purpose: "thanh tra", caseNumber: "7", endUser: "minh")
         let tokens = RequestContext(purpose: "thanh tra", caseNumber: "7", endUser: "lan")
-        func requests(_ handle: UInt32, _ context: RequestContext) -> [(String, any Message)] {
+        func requests(_ handle: UInt32, _ context: RequestContext) -> [(String, any WireMessage)] {
             let preamble = RequestPreamble(handle: handle, dataset: houses, context: context)
             let put = WriteOperation(
                 kind: .put, dataset: houses, key: World.key(0), fields: [.init(FieldID(1), .string("x"))])
@@ -141,7 +141,7 @@ import Wire
         try await world.change(.principal, ["code": "sys", "agency": "stat", "identities": .null])
         try await world.change(.principal, ["code": "sys", "agency": "own", "identities": ["bus": "stat"]])
         let delete = WriteOperation(kind: .delete, dataset: houses, key: World.key(0))
-        let requests: [any Message] = [
+        let requests: [any WireMessage] = [
             Get(preamble: preamble(old.handle, houses), key: World.key(0)), OpenSession(handle: old.handle),
             Write(delete, preamble: RequestPreamble(handle: old.handle), session: .none, sequence: 0),
         ]

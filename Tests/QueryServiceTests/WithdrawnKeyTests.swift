@@ -42,7 +42,7 @@ import Wire
         let stale = RequestPreamble(handle: handle, dataset: houses, consistency: .stale(maxAgeMilliseconds: 600_000))
         let update = WriteOperation(
             kind: .update, dataset: houses, key: World.key(0), fields: [.init(FieldID(1), .string("stolen"))])
-        let requests: [any Message] = [
+        let requests: [any WireMessage] = [
             Get(preamble: preamble, key: World.key(0)), Get(preamble: stale, key: World.key(0)),
             MultiGet(preamble: preamble, keys: [World.key(0)]), Scan(preamble: preamble, selection: Selection()),
             Count(preamble: preamble, selection: Selection()), Describe(preamble: preamble),

@@ -14,7 +14,7 @@ import Testing
         let header: FrameHeader
         let frame: [UInt8]
         let body: [UInt8]
-        let message: any Message
+        let message: any WireMessage
         let trailing: Int
         /// At the end: of a release that appended them, so that a body which ends earlier is one of a release before.
         let optional: Int
@@ -145,8 +145,8 @@ import Testing
         }
     }
 
-    private func isSame(_ a: any Message, _ b: any Message) -> Bool {
-        func equal<M: Message>(_ a: M) -> Bool { (b as? M) == a }
+    private func isSame(_ a: any WireMessage, _ b: any WireMessage) -> Bool {
+        func equal<M: WireMessage>(_ a: M) -> Bool { (b as? M) == a }
         if let a = a as? AdminRequest, let b = b as? AdminRequest { return a.method == b.method && a.body.sorted == b.body.sorted }
         if let a = a as? AdminReply, let b = b as? AdminReply { return a.body.sorted == b.body.sorted }
         return equal(a)

@@ -128,7 +128,7 @@ extension WireError {
 }
 
 /// The message that a vector's value says.
-func message(_ opcode: Opcode, _ v: JSON) throws -> any Message {
+func message(_ opcode: Opcode, _ v: JSON) throws -> any WireMessage {
     func info() throws -> ReplyInfo { try ReplyInfo(try v["info"]) }
     func preamble() throws -> RequestPreamble { try RequestPreamble(try v["preamble"]) }
     func record(_ json: JSON) throws -> [UInt8]? { if case .null = json { nil } else { try json.hex } }
@@ -197,7 +197,7 @@ func message(_ opcode: Opcode, _ v: JSON) throws -> any Message {
 }
 
 /// Decodes a body as its opcode says.
-func decode(_ opcode: Opcode, _ body: [UInt8]) throws(DecodingError) -> any Message {
+func decode(_ opcode: Opcode, _ body: [UInt8]) throws(DecodingError) -> any WireMessage {
     switch opcode {
     case .hello: try Hello(decoding: body)
     case .welcome: try Welcome(decoding: body)
@@ -229,7 +229,7 @@ func decode(_ opcode: Opcode, _ body: [UInt8]) throws(DecodingError) -> any Mess
     }
 }
 
-func encoded(_ message: any Message) -> [UInt8] {
+func encoded(_ message: any WireMessage) -> [UInt8] {
     var out = ByteWriter()
     message.encode(into: &out)
     return out.bytes

@@ -135,7 +135,7 @@ struct KhoProtocol: LoadProtocol {
                 limit: operation.count, batchRecords: UInt16(clamping: operation.count), credit: Self.scanCredit), UInt32(slot + 1), &out)
     }
 
-    private func append(_ message: some Message, _ stream: UInt32, _ out: inout ByteWriter) {
+    private func append(_ message: some WireMessage, _ stream: UInt32, _ out: inout ByteWriter) {
         // Far below every limit.
         try? out.writeFrame(message, stream: stream)
     }

@@ -158,7 +158,7 @@ final class AdminConnection: ChannelInboundHandler {
         context.writeAndFlush(wrapOutboundOut(ByteBuffer()), promise: written)
     }
 
-    private func write(_ message: some Message, _ stream: UInt32, _ context: ChannelHandlerContext) {
+    private func write(_ message: some WireMessage, _ stream: UInt32, _ context: ChannelHandlerContext) {
         var out = ByteWriter(capacity: 256)
         do throws(FrameError) { try out.writeFrame(message, stream: stream) } catch {
             out = ByteWriter(capacity: 256)

@@ -62,12 +62,17 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     package var isAudited: Bool { effect != .reads }
 
     /// Whether only the leader can make the change. Other nodes answer `UNAVAILABLE` where they would have to.
+    /// The node checks the caller's right for these methods before it calls their handlers.
     package var needsLeader: Bool {
-        [
-            .clusterConfigure, .clusterUpgrade, .memberAdd, .memberPromote, .memberRemove, .memberReplace,
-            .memberTransfer,
-        ]
-        .contains(self)
+        switch self {
+        case .clusterConfigure, .clusterUpgrade, .memberAdd, .memberPromote, .memberRemove, .memberReplace,
+            .memberTransfer:
+            true
+        case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup,
+            .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
+            .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck:
+            false
+        }
     }
 
     /// Whether the node's own certificate may call it, so that a timer needs no administrator's key.

@@ -1,6 +1,7 @@
 import Catalogue
 import Console
 import KhoClient
+import Messages
 
 /// What changes of the catalogue did, or would do.
 struct ChangeOutcome: Sendable {

@@ -1,5 +1,6 @@
 import Console
 import Core
+import Messages
 import Records
 
 /// A running cluster goes over to another authority: for a while both are believed.

@@ -2,6 +2,7 @@ import Console
 import Core
 import Files
 import KhoClient
+import Messages
 
 extension KhoClient {
     /// The dataset of this code as the caller sees it. One that there is not and one of which the caller sees nothing give the same error, which

@@ -13,7 +13,7 @@ extension CommandError {
         switch error {
         case let .node(error): self.init(error, target: target)
         // A query node greets nobody while it cannot know who may come.
-        case let .unreachable(reasons) where !reasons.isEmpty && reasons.allSatisfy { $0.contains("KHO-\(ErrorCode.unavailable.rawValue):") }:
+        case let .unreachable(reasons) where error.isRefusedEverywhere(with: .unavailable):
             self.init(
                 ErrorCode.unavailable.rawValue, "no quorum: no query node reaches a majority of the voters", details: reasons.map(Message.relayed), remedy: "kho cluster status",
                 status: .unreachable)

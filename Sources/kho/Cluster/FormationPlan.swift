@@ -1,5 +1,6 @@
 import Console
 import KhoClient
+import Messages
 
 /// A node as it says of itself on its administration port (`node.identify`).
 @dynamicMemberLookup struct IdentifiedNode: Equatable, Sendable {

@@ -2,6 +2,7 @@ import ArgumentParser
 import Catalogue
 import Console
 import KhoClient
+import Messages
 
 /// `kho apply`
 struct ApplyCommand: AsyncParsableCommand {

@@ -3,6 +3,7 @@ import Configuration
 import Console
 import Core
 import KhoClient
+import Messages
 
 extension ClusterCommand {
     /// `kho cluster verify`

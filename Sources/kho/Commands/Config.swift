@@ -3,6 +3,7 @@ import Configuration
 import Console
 import Core
 import Glibc
+import Messages
 import Node
 
 /// `kho config`

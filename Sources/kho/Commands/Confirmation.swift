@@ -1,5 +1,6 @@
 import Console
 import Glibc
+import Messages
 
 /// The question before something that cannot be undone.
 enum Confirmation {

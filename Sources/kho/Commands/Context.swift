@@ -1,6 +1,7 @@
 import ArgumentParser
 import Console
 import Core
+import Messages
 
 /// `kho context`
 struct ContextCommand: ParsableCommand {

@@ -26,7 +26,7 @@ struct DatasetOpenAPI: AsyncParsableCommand {
     func run() async throws {
         let administration = try cluster.administration()
         let object = try await administration.call(
-            "catalogue.show", ["kind": "dataset", "code": .string(code)], target: "dataset \(code)")
+            .catalogueShow, ShowRequest(kind: "dataset", code: code), target: "dataset \(code)")
         var codes: [DatasetID: String] = [:]
         var fields: [FieldDefinition] = []
         for (place, member) in (object["fields"]?.array ?? []).enumerated() {

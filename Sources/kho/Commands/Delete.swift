@@ -2,6 +2,7 @@ import ArgumentParser
 import Console
 import Files
 import KhoClient
+import Messages
 
 /// `kho delete`
 struct DeleteCommand: AsyncParsableCommand {

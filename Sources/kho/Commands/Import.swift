@@ -5,6 +5,7 @@ import Files
 import Glibc
 import Imports
 import KhoClient
+import Messages
 
 /// `kho import`
 struct ImportCommand: AsyncParsableCommand {

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Console
 import KhoClient
+import Messages
 
 extension MemberCommand {
     /// `kho member promote`

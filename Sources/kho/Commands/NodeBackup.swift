@@ -3,6 +3,7 @@ import Backup
 import Console
 import Core
 import KhoClient
+import Messages
 import Node
 import Records
 

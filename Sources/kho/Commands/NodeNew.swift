@@ -1,6 +1,7 @@
 import ArgumentParser
 import Console
 import Core
+import Messages
 import Node
 
 extension NodeCommand {

@@ -4,6 +4,7 @@ import Core
 import Cryptography
 import JSON
 import KhoClient
+import Messages
 import Records
 import Tokens
 

@@ -2,6 +2,7 @@ import ArgumentParser
 import Console
 import Files
 import KhoClient
+import Messages
 
 /// `absent`, `present` or `index:N`.
 struct ConditionArgument: ExpressibleByArgument, Equatable {

@@ -4,6 +4,7 @@ import Files
 import Glibc
 import Imports
 import JSON
+import Messages
 
 /// How far an import has come, durably, and how it reads its file: in `FILE.kho-import`, or in the user's folder for such states.
 ///

@@ -3,6 +3,7 @@ import Core
 import Files
 import Imports
 import KhoClient
+import Messages
 
 /// `kho import --mirror`: removes the records that the file does not have. Half a file is the usual accident, so somebody has to say
 /// how many records may go, before anything is written.

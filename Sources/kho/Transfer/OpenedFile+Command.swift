@@ -4,6 +4,7 @@ import Files
 import Glibc
 import Imports
 import KhoClient
+import Messages
 
 extension OpenedFile {
     /// Opens the file that `kho import` was given; `-` is the standard input.

@@ -22,7 +22,7 @@ struct TransferOptions: ParsableArguments {
                 return try await KhoClient.connect(endpoints: endpoints.value.map(\.description), tls: tls, settings: connecting)
             } catch {
                 // A node that answers, and has no leader at this moment.
-                guard case let .unreachable(reasons) = error, reasons.contains(where: { $0.contains("KHO-") }), MonotonicTime.now() < end else {
+                guard error.isRefusedByANode, MonotonicTime.now() < end else {
                     throw CommandError(error)
                 }
                 try? await Task.sleep(nanoseconds: 100_000_000)

@@ -6,6 +6,7 @@ import KhoClient
 /// Does the conformance steps through `KhoClient`.
 @main struct KhoSteps {
     static func main() async throws {
+        if CommandLine.arguments.last == "--example" { return try await example() }
         let path = CommandLine.arguments.dropFirst().first ?? "/dev/stdin"
         guard let file = fopen(path, "r") else { throw StepError("\(path): \(String(cString: strerror(errno)))") }
         var text: [UInt8] = []

@@ -79,7 +79,7 @@ private func fuzzMessages(_ bytes: [UInt8]) throws {
     }
 }
 
-private func stable<M: Message>(_ type: M.Type, _ body: [UInt8]) throws {
+private func stable<M: WireMessage>(_ type: M.Type, _ body: [UInt8]) throws {
     try expectStable("\(type)", body, decode: { try M(decoding: $0) }, encode: { message in written { message.encode(into: &$0) } })
 }
 
@@ -91,7 +91,7 @@ private func wireSeeds() throws -> [[UInt8]] {
     let fields = [WriteOperation.Field(FieldID(1), .string("x")), WriteOperation.Field(FieldID(2), .null), WriteOperation.Field(FieldID(3), .list(["a"]))]
     let put = WriteOperation(kind: .put, dataset: DatasetID(7), key: [65], condition: .modifiedAt(LogIndex(5)), fields: fields)
     let plain = WriteOperation(kind: .put, dataset: DatasetID(7), key: [65], fields: Array(fields.prefix(2)))
-    func frame(_ message: some Message) throws -> [UInt8] {
+    func frame(_ message: some WireMessage) throws -> [UInt8] {
         var out = ByteWriter()
         try out.writeFrame(message, stream: 3)
         return out.bytes

@@ -90,9 +90,9 @@ package final class RawClient: Sendable {
     // MARK: Sending
 
     package func send(_ bytes: [UInt8]) { channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil) }
-    package func send(_ message: some Message, _ stream: UInt32) throws { send(try Self.frame(message, stream)) }
+    package func send(_ message: some WireMessage, _ stream: UInt32) throws { send(try Self.frame(message, stream)) }
 
-    package static func frame(_ message: some Message, _ stream: UInt32) throws -> [UInt8] {
+    package static func frame(_ message: some WireMessage, _ stream: UInt32) throws -> [UInt8] {
         var out = ByteWriter()
         try out.writeFrame(message, stream: stream)
         return out.bytes

@@ -5,13 +5,13 @@ import Records
 ///
 /// `init(from:)` leaves bytes behind what it knows unread: a newer peer may have appended to a body, and an older one does not
 /// mind. It copies what it keeps, and never allocates more than the body's own size.
-package protocol Message: Equatable, Sendable {
+package protocol WireMessage: Equatable, Sendable {
     var opcode: Opcode { get }
     func encode(into out: inout ByteWriter)
     init(from reader: inout ByteReader) throws(DecodingError)
 }
 
-extension Message {
+extension WireMessage {
     /// Decodes a whole body.
     package init(decoding body: [UInt8]) throws(DecodingError) {
         self = try body.reading { reader throws(DecodingError) in try Self(from: &reader) }

@@ -1,13 +1,19 @@
-import Console
-import KhoClient
+import Core
+import Records
+import Wire
 
 /// Records as documents and as rows of a table: `{key, fields: {name: value}, modifiedAt?, modifiedTime?}`.
-struct RecordRows: Sendable {
-    let dataset: DatasetDescription
+package struct RecordRows: Sendable {
+    package let dataset: DatasetDescription
     /// The fields shown, in the order of the columns.
-    let fields: [FieldDefinition]
+    package let fields: [FieldDefinition]
 
-    func document(of record: Record) -> Document {
+    package init(dataset: DatasetDescription, fields: [FieldDefinition]) {
+        self.dataset = dataset
+        self.fields = fields
+    }
+
+    package func document(of record: Record) -> Document {
         var members: [Document.Member] = [
             .init("key", .string(Self.text(of: record.key))),
             // A field that the record never had is null.
@@ -18,7 +24,7 @@ struct RecordRows: Sendable {
         return .object(members)
     }
 
-    var columns: [Table.Column] {
+    package var columns: [Table.Column] {
         [.named(dataset.keyName, "key")] + fields.map { .named($0.name, "fields.\($0.name)", alignment: Self.alignment($0.kind)) }
     }
 
@@ -30,7 +36,7 @@ struct RecordRows: Sendable {
     }
 
     /// Null is null; what may not be seen in this record is `{"withheld": true}`. A decimal is its text, so that no digit is lost.
-    static func document(of value: Value) -> Document {
+    package static func document(of value: Value) -> Document {
         switch value {
         case .null: .null
         case .withheld: .withheld
@@ -44,8 +50,8 @@ struct RecordRows: Sendable {
     }
 
     /// Withheld values stand back in a table.
-    static let emphasis: @Sendable (String, Document) -> Emphasis? = { _, value in value == .withheld || value == .masked ? .dim : nil }
+    package static let emphasis: @Sendable (String, Document) -> Emphasis? = { _, value in value == .withheld || value == .masked ? .dim : nil }
 
     /// A key as text; hexadecimal digits behind `0x` where it is not UTF-8.
-    static func text(of key: [UInt8]) -> String { String(validating: key, as: UTF8.self) ?? "0x" + Hex.encode(key) }
+    package static func text(of key: [UInt8]) -> String { String(validating: key, as: UTF8.self) ?? "0x" + Hex.encode(key) }
 }
