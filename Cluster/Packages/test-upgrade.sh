@@ -8,7 +8,7 @@ machines=$scratch/older
 certificates "$scratch/old"
 chroot "$scratch/plain" adduser --quiet --system --group --home /var/lib/kho --no-create-home kho
 install "$old/kho" "$old/khod" "$scratch/plain/usr/local/bin"
-# As root: 161b7b3 closes every connection when it runs as another user.
+# As root: release 0.1.0 closes every connection when it runs as another user.
 cat >"$scratch/plain/etc/systemd/system/khod@.service" <<'UNIT'
 [Service]
 ExecStart=/usr/local/bin/khod --config /etc/kho/%i.toml

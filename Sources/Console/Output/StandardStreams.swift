@@ -43,8 +43,9 @@ package enum StandardStreams {
         if code == EPIPE { exit(ExitStatus.success.rawValue) }
         // Nothing can be said where errors go nowhere either.
         if descriptor != STDERR_FILENO {
+            let reason = FileError(operation: "write", path: "", code: code).reason
             let error = CommandError.file(
-                FileError(operation: "write", path: "the standard output", code: code),
+                "write the standard output: \(Message.relayed(reason))",
                 remedy: code == ENOSPC
                     ? "free space where the output goes, or send it elsewhere" : "send the output elsewhere")
             writeError(asItIs: error.text(in: .current) + "\n")
