@@ -9,16 +9,16 @@ enum EngineStage {
     ///
     /// - Parameters:
     ///   - writes: records are put too, at the end.
-    ///   - settleSeconds: so long it waits at the most for a machine that does nothing else.
     static func measure(
-        records: Int, rounds: Int, seconds: Double, writes: Bool, _ environment: RunEnvironment, to folder: String, settleSeconds: Double = TargetSession.settleSecondsMax
+        records: Int, rounds: Int, seconds: Double, writes: Bool, _ environment: RunEnvironment, to folder: String
     ) async throws -> EngineResult {
         let place = try TemporaryFolder(prefix: "kho-bench-engine")
         Stage.hold(place)
         defer { Stage.letGo(place) }
         var environment = environment
         let data = try EngineData(records: records, in: place.path)
-        let busy = await EnvironmentProbe.settle(below: Warnings.busyShareMax, atMostSeconds: settleSeconds)
+        // Rounds of less than a second are a trial, which starts at once.
+        let busy = await EnvironmentProbe.settle(below: Warnings.busyShareMax, atMostSeconds: seconds < 1 ? 0 : TargetSession.settleSecondsMax)
         environment.loadBefore = EnvironmentProbe.load
         let beganAt = WallClock.now() / 1_000
         let run = EngineRun(data)

@@ -9,7 +9,7 @@ import Foundation
 struct MeasureOptions: ParsableArguments {
     @Option(help: "Records to load, instead of the workload's number.") var records: Int?
     @Option(help: "Seconds that are measured.") var seconds = 5.0
-    @Option(help: "Seconds before that, thrown away.") var warmUp = 1.0
+    @Option(help: "Seconds before that, thrown away. With 0, a run does not wait for a quiet machine either.") var warmUp = 1.0
     @Option(help: "Threads of the load; half of the processors if not given.") var threads: Int?
     @Option(help: "Query nodes of kho, over which the connections are spread.") var queryNodes = 1
     @Option(help: "Seed of keys and arrivals; each round of a comparison has the next one.") var seed: UInt64 = 1

@@ -136,7 +136,9 @@ import Glibc
         let loadBefore = EnvironmentProbe.load
         // What the runs before have left to write is not this one's: without it, the first import behind writes of others had a fifth less.
         sync()
-        let busy = await EnvironmentProbe.settle(below: Warnings.busyShareMax, atMostSeconds: Self.settleSecondsMax)
+        // A run without warm-up is a trial, and starts at once.
+        let patience = request.warmUpSeconds == 0 ? 0 : Self.settleSecondsMax
+        let busy = await EnvironmentProbe.settle(below: Warnings.busyShareMax, atMostSeconds: patience)
         var job = LoadJob(
             endpoints: [], tls: nil, load: request.shape.load(threads: request.threads, arrivals: request.arrivals),
             source: workload.source(importFrom: importNext), shared: workload.imports ? .init(records: UInt64(records)) : shared, seed: request.seed,

@@ -40,7 +40,6 @@ import Testing
             return row.short.map { (command.place, $0) }
         }
         let root = manual.root.path, programs = try BuiltPrograms.folder
-        // One after the other: what measures waits for a quiet machine.
         for run in runs { try await Self.run(run.text, at: run.place, root: root, programs: programs) }
     }
 
@@ -52,8 +51,7 @@ import Testing
         let apart = [root + "/Tests/ManualTests/apart", root, programs, scratch.path, text]
         let process = try ChildProcess(Namespaces.script, apart, output: output, errors: output)
         defer { process.destroy() }
-        // Other tests use this thread meanwhile. The bound has room for several runs of kho-bench, each of which may
-        // wait 20 s for a quiet machine.
+        // Other tests use this thread meanwhile.
         while process.isRunning, MonotonicTime.now() < began.adding(milliseconds: 240_000) {
             try await Task.sleep(for: .milliseconds(20))
         }
