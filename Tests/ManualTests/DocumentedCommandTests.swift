@@ -40,7 +40,14 @@ import Testing
             return row.short.map { (command.place, $0) }
         }
         let root = manual.root.path, programs = try BuiltPrograms.folder
-        for run in runs { try await Self.run(run.text, at: run.place, root: root, programs: programs) }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for (place, run) in runs.enumerated() {
+                // Two at a time: each has its own checkout and ports, and waits for half of its time.
+                if place >= 2 { try await group.next() }
+                group.addTask { try await Self.run(run.text, at: run.place, root: root, programs: programs) }
+            }
+            try await group.waitForAll()
+        }
     }
 
     private static func run(_ text: String, at place: String, root: String, programs: String) async throws {
