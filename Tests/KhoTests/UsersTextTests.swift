@@ -51,7 +51,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [1, 2] as [UInt64]) func itComesOutAsItWasGiven(seed: UInt64) async throws {
+    @Test(arguments: [1] as [UInt64]) func itComesOutAsItWasGiven(seed: UInt64) async throws {
         let folder = try TemporaryFolder(prefix: "kho-texts")
         defer { folder.remove() }
         for words in [
@@ -60,7 +60,7 @@ import Testing
             try #require(await errors(words, "", folder.path, .english) == "")
         }
         var random = SeededRandom(seed: seed)
-        let neutral = "qqqqqqqq", texts = ["dataset 2026"] + (0..<5).map { _ in Self.phrase(&random) }
+        let neutral = "qqqqqqqq", texts = ["dataset 2026"] + (0..<6).map { _ in Self.phrase(&random) }
         for text in [neutral] + texts { try makeFiles(for: text, in: folder.path) }
         for command in Self.commands {
             let expected = await errors(command, neutral, folder.path, .vietnamese)

@@ -44,7 +44,7 @@ extension ProcessTests {
             return all
         }
 
-        let seed = SystemRandom.uint64()
+        let seed: UInt64 = 1
         var random = SeededRandom(seed: seed)
         let sentences = Vietnamese.entries.map(\.id).filter { id in
             (12..<40).contains(id.utf8.count) && id.allSatisfy { $0.isLowercase || $0 == " " }

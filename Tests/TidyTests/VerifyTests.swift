@@ -108,6 +108,7 @@ import Testing
         let folder = try Folder()
         try folder.write("Cluster/verify", try Checkout.shared.text("Cluster/verify"), isProgram: true)
         try folder.write("Cluster/install-packages", "#!/bin/sh\n", isProgram: true)
+        try folder.write("Cluster/build", "#!/bin/sh\n", isProgram: true)
         try folder.write("bin/swift", "#!/bin/sh\n", isProgram: true)
         try folder.write(".gitignore", ".build*\nbin\n")
         try folder.write("Sources/Core/Core.swift", "let core = 1\n")
