@@ -68,6 +68,7 @@ struct NodeCommand: ParsableCommand {
 
         func run() async throws {
             let administration = try await NodeCommand.only(node, cluster)
+            try await checkSource(for: administration)
             guard yes else {
                 throw CommandError.usage("\(node) would serve no clients until its records are replaced by another node's", remedy: "kho node rebuild \(node) --yes")
             }
@@ -86,6 +87,15 @@ struct NodeCommand: ParsableCommand {
                 }
                 try await Task.sleep(for: .milliseconds(100))
             }
+        }
+
+        /// Looks at the node's own cluster: with an address, that need not be the context's.
+        private func checkSource(for target: Administration) async throws {
+            let status = try await target.call(.nodeStatus, target: .verbatim(node))
+            guard status.isSound else { return }
+            var look = try? await ClusterLook.take(try cluster.administration())
+            if look?.clusterID != status.identity.place?.clusterID { look = try await ClusterLook.take(target) }
+            try look?.checkRebuild(of: status.identity.name)
         }
     }
 

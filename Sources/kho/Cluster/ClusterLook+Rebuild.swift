@@ -1,0 +1,35 @@
+import Console
+import KhoClient
+import Messages
+
+/// Whether a node's state may be replaced. Nothing takes back the mark that a state is damaged.
+extension ClusterLook {
+    /// Throws unless another member can send this one a state. A state that is marked already has nothing to lose.
+    func checkRebuild(of name: String) throws(CommandError) {
+        let node = try member(name)
+        guard node.answer?.damage == nil else { return }
+        let others = nodes.filter { $0.member.node != node.member.node }
+        let obstacles = others.compactMap { other in
+            obstacle(toCopying: other, to: node).map { Message("\(other.name): \($0)") }
+        }
+        guard obstacles.count == others.count else { return }
+        throw CommandError(
+            ErrorCode.refused.rawValue,
+            "no other member can send an intact state, so \(name) may have the last copy of the records",
+            details: obstacles,
+            remedy: others.isEmpty
+                ? "kho member add to add a node, or kho node restore to go back to a backup"
+                : "start khod on the other nodes; if they are lost, kho node backup \(name) FILE, then kho node recover"
+        )
+    }
+
+    /// A node takes only a state that is as new as its own. A source that follows the leader's log gets there.
+    private func obstacle(toCopying source: Node, to node: Node) -> Message? {
+        if let trouble = source.trouble { return .relayed(trouble) }
+        guard source.answer?.isSound == true else { return "its state is damaged" }
+        guard lag(of: source) > lag(of: node) else { return nil }
+        let follows = follower(source).map { $0.isActive && $0.state != "snapshot" } == true
+        let catchesUp = hasQuorum && (follows || source.member.node == leader?.member.node)
+        return catchesUp ? nil : "its state is older, and it does not follow a leader"
+    }
+}

@@ -1,0 +1,45 @@
+import Console
+import KhoClient
+import Testing
+
+@testable import kho
+
+/// `kho node rebuild s1` needs another member from which a state can come.
+@Suite struct RebuildSourceTests {
+    private typealias Status = Result<Document, KhoError>
+    private let down = ClusterLookTests.refused
+
+    private func node(_ role: String = "follower", applied: Int64 = 9, _ more: Document = [:]) -> Status {
+        .success(.object((more.members ?? []) + (ClusterLookTests.status(role, applied: applied).members ?? [])))
+    }
+
+    /// What the refusal says of the other members; nil if there is no refusal.
+    private func refusal(_ statuses: Status...) -> [String]? {
+        do throws(CommandError) {
+            try ClusterLookTests.look(statuses).checkRebuild(of: "s1")
+            return nil
+        } catch {
+            #expect(error.number == ErrorCode.refused.rawValue && error.remedy != nil)
+            return error.details.map(\.description)
+        }
+    }
+
+    @Test func theLastCopyIsKept() {
+        #expect(refusal(node()) == [])
+        #expect(
+            refusal(node(), down, node("follower", ["damage": "why"])) == [
+                "s2: Connection refused", "s3: its state is damaged",
+            ])
+        #expect(refusal(node(), down, node()) == nil)
+        #expect(refusal(node("follower", ["damage": "why"]), down, down) == nil, "it is marked already")
+    }
+
+    @Test func anOlderStateCountsOnlyIfItCatchesUp() {
+        let older = node(applied: 8)
+        func leader(_ follower: Document) -> Status { node("leader", ["followers": [follower]]) }
+        #expect(refusal(node(), older, down)?.first == "s2: its state is older, and it does not follow a leader")
+        #expect(refusal(leader(ClusterLookTests.follower(2)), older, down) == nil)
+        #expect(refusal(leader(ClusterLookTests.follower(2, isActive: false)), older, down) != nil)
+        #expect(refusal(node(), node("leader", applied: 8), down) == nil)
+    }
+}
