@@ -38,7 +38,7 @@ struct AuthorityChange {
             guard certificates.count > 1 else {
                 throw .usage("ca.crt holds one authority alone", remedy: "kho cert ca --next to create the next one")
             }
-            let now = WallClock.now(), authority = try folder.authority()
+            let now = WallClock.now(), authority = try folder.newestAuthority()
             let old = try folder.all().filter { $0.info.name?.cluster == known && $0.info.notAfter > now }
                 .filter { !authority.signed($0.info) }.map(\.name)
             guard old.isEmpty else {

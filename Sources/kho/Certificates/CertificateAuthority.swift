@@ -20,6 +20,8 @@ package struct CertificateAuthority {
     package let cluster: String
     private let certificate: Certificate
     private let key: KeyPair
+    /// Whether its file also holds a newer authority of the cluster, whose key is elsewhere.
+    package let isSuperseded: Bool
 
     private static let millisecondsPerDay: Int64 = 86_400_000
     /// A certificate is valid from a little before now: clocks differ.
@@ -55,6 +57,9 @@ package struct CertificateAuthority {
         self.cluster = cluster
         self.certificate = certificate
         self.key = key
+        // Of two that begin in the same second the first is the newer one, as `kho cert ca --next` writes them.
+        let newest = all.filter { CertificateInfo($0).authorityCluster == cluster }.max { $0.notBefore < $1.notBefore }
+        isSuperseded = newest?.belongs(to: key) == false
     }
 
     /// Issues a certificate of this name. `hosts`: DNS names and IP addresses where a node is reached. It ends with the authority's

@@ -59,6 +59,17 @@ package struct CertificateFolder {
         return try CertificateAuthority(certificate: try text(certificate("ca")), key: try text(key("ca")))
     }
 
+    /// The authority, for the steps that lead to the newest one in `ca.crt`. Throws if `ca.key` is an older one's.
+    package func newestAuthority() throws(CommandError) -> CertificateAuthority {
+        let authority = try authority()
+        guard !authority.isSuperseded else {
+            throw .certificate(
+                "\(key("ca")) is the key of the old authority, not of the new one in ca.crt",
+                remedy: "copy ca.key from the directory in which kho cert ca --next was run; if that key is lost, remove the new authority from ca.crt and begin again")
+        }
+        return authority
+    }
+
     /// Every certificate, by name.
     package func all() throws(CommandError) -> [(name: String, info: CertificateInfo)] {
         guard let folder = opendir(path) else {

@@ -39,6 +39,7 @@ struct CertCommand: ParsableCommand {
         let issued = try authority.issue(name, hosts: hosts, days: issue.days)
         try folder.write(issued, name: file, force: issue.force)
         StandardStreams.tell("\(folder.certificate(file)): \(name), expires \(TimestampText.write(issued.notAfter))")
+        if authority.isSuperseded { StandardStreams.warn("\(folder.key("ca")) is the key of the old authority, not of the new one in ca.crt") }
     }
 
     static func name(cluster: String, role: String, agency: String, system: String) throws(CommandError) -> CertificateName {

@@ -26,7 +26,8 @@ extension CertCommand {
 
         func run() throws {
             let folder = folder.folder
-            let authority = try folder.authority()
+            // With the old key, the new authority's certificates would count as due.
+            let authority = try names.isEmpty ? folder.newestAuthority() : folder.authority()
             let all = try folder.all().filter { $0.info.name?.cluster == authority.cluster }
             for name in names where !all.contains(where: { $0.name.utf8.elementsEqual(name.utf8) }) {
                 throw CommandError.usage(
