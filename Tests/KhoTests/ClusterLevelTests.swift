@@ -35,7 +35,14 @@ import Testing
         #expect(try look(level: 0, known: [2, 2, 2]).nextLevel(without: []) == 2)
         // What the leader has heard of it decides.
         #expect(try look(level: 0, known: [1, nil, 1]).nextLevel(without: []) == 1)
-        #expect(try look(level: 0, known: [1, 0, 1]).nextLevel(without: ["s2"]) == 1)
+        #expect(try look(level: 0, known: [1, nil, 1]).nextLevel(without: ["s2"]) == 1)
+    }
+
+    @Test func aMajorityOfTheVotersIsNotLeftOut() throws {
+        let five = look(level: 0, known: [1, 1, nil, nil, 1])
+        #expect(try five.nextLevel(without: ["s3", "s4", "s4"]) == 1)
+        let error = #expect(throws: CommandError.self) { try five.nextLevel(without: ["s2", "s3", "s4"]) }
+        #expect(error?.message == "--without leaves 2 of 5 voters, which is no majority")
     }
 
     @Test func whoDoesNotKnowTheLevelIsNamed() {
@@ -47,6 +54,7 @@ import Testing
         }
         #expect(error([])?.message == "not every member knows level 1")
         #expect(error([])?.details == ["s2 runs khod 0.1.0"])
+        #expect(error(["s2"]) == error([]), "it runs, and would drop out")
         #expect(error(["n9"])?.message == "there is no member \"n9\"; the members are s1, s2, s3")
     }
 

@@ -26,8 +26,10 @@ extension ProcessTests {
         _ = try await members.call("catalogue.apply", ["kind": "agency", "document": ["code": "a"]])
         // Until every node has been met, the refusal says that.
         try await refuses("n3 knows levels up to 0")
+        #expect(await refusal(["without": ["n3"]]).contains("n3 knows levels up to 0"))
         #expect(cluster.stop("n3") == 0)
         try await refuses("n3 does not answer")
+        #expect(await refusal(["without": ["n2", "n3"]]).contains("leaves 1 of 3 voters"))
         #expect(await refusal(["without": ["n3"]]).contains("level"))
         try await ProcessTests.patience("the new level") {
             try await self.level(members) == Int64(Level.newest.rawValue)

@@ -5,8 +5,8 @@ import Wire
 
 extension AdminService {
     /// Raises the level of the cluster, which nothing lowers again. Without a level to the
-    /// newest that this node knows. Refused while a member does not know it, or is not there to say so, unless it is named in
-    /// `without`: the others do not admit such a node afterwards.
+    /// newest that this node knows. Refused while a member does not know it: the others do not admit such a node
+    /// afterwards. A member that does not answer must be named in `without`, which must leave a majority of the voters.
     func upgrade(_ request: UpgradeRequest, _ caller: AdminCaller) async throws(Failure) -> UpgradeAnswer {
         let stack = try stack()
         let actor = try administrator(caller, try view(stack) { view throws(StoreError) in view.catalogue })
@@ -22,19 +22,29 @@ extension AdminService {
                 .refused, path: "level",
                 "\(runtime.identity.name) knows levels up to \(known); install a newer khod on every node first")
         }
-        let left = request.without ?? []
-        for member in status.membership.members where !left.contains(where: { $0.utf8.elementsEqual(member.name.utf8) })
-        {
-            try expect(member, toKnow: wanted, stack, status)
+        let (membership, without) = (status.membership, request.without ?? [])
+        var left = 0
+        for member in membership.members {
+            let isLeftOut = without.contains { $0.utf8.elementsEqual(member.name.utf8) }
+            try expect(member, toKnow: wanted, mayBeDown: isLeftOut, stack, status)
+            if !isLeftOut, membership.voters.contains(member.id) { left += 1 }
+        }
+        guard left > membership.voters.count / 2 else {
+            throw Failure(
+                .refused,
+                "--without leaves \(left) of \(membership.voters.count) voters, which is no majority; "
+                    + "start these voters with the new khod, then repeat the command without their names")
         }
         return try await propose(.level(wanted, actor: actor.id), stack).answer()
     }
 
     private func expect(
-        _ member: Membership.Member, toKnow level: Level, _ stack: ReplicaStack, _ status: ReplicaStatus
+        _ member: Membership.Member, toKnow level: Level, mayBeDown: Bool, _ stack: ReplicaStack,
+        _ status: ReplicaStatus
     ) throws(Failure) {
         let isHere = member.id == stack.place.node || status.followers.contains { $0.id == member.id && $0.isActive }
         guard isHere, let known = stack.adapter.levelKnown(by: member.id) else {
+            if mayBeDown { return }
             throw Failure(
                 .unavailable,
                 "\(member.name) does not answer, so nobody knows which levels it knows: start it, remove it, "

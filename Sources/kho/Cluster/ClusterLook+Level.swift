@@ -38,12 +38,19 @@ extension ClusterLook {
                 remedy: "kho member list")
         }
         guard newestLevel > level else { return nil }
-        let behind = behindNewestLevel.filter { node in !without.contains { $0.utf8.elementsEqual(node.name.utf8) } }
+        // Only a member that is down can be left out: one that runs would drop out of the cluster.
+        let behind = behindNewestLevel
         guard behind.isEmpty else {
             throw .checkFailed(
                 "not every member knows level \(newestLevel)",
                 details: behind.map { "\($0.name) runs khod \($0.identity?.version ?? "?")" },
                 remedy: "upgrade khod on these nodes and restart them, then repeat the command")
+        }
+        let left = voters.count { voter in !without.contains { $0.utf8.elementsEqual(voter.name.utf8) } }
+        guard left >= majority else {
+            throw .checkFailed(
+                "--without leaves \(left) of \(voters.count) voters, which is no majority",
+                remedy: "start these voters with the new khod, then repeat the command without their names")
         }
         return newestLevel
     }
