@@ -73,6 +73,13 @@ package final class Certificate {
         return X509_verify(x509, pair.key) == 1
     }
 
+    /// Whether the key of that certificate made its signature. Validity and extensions are not checked.
+    package func isSigned(byKeyOf issuer: Certificate) -> Bool {
+        defer { ERR_clear_error() }
+        guard let key = X509_get0_pubkey(issuer.x509) else { return false }
+        return X509_verify(x509, key) == 1
+    }
+
     static func bytes(_ string: UnsafePointer<ASN1_STRING>?) -> [UInt8] {
         guard let string else { return [] }
         return Array(UnsafeBufferPointer(start: ASN1_STRING_get0_data(string), count: Int(ASN1_STRING_length(string))))

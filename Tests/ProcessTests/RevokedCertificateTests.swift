@@ -53,6 +53,14 @@ extension ProcessTests {
         func write() async throws { try await writer.put(Array("k".utf8), in: things.id, [.init(name, .string("v"))]) }
         try await write()
 
+        // A successor from another authority of the same name revokes nothing.
+        let other = ["--dir", small.folder + "/other"]
+        try cluster.command(["cert", "ca", "--cluster", "small"] + other)
+        try cluster.command(["cert", "client", "--role", "consumer", "--agency", "a1", "--system", "s1"] + other)
+        let stranger = try cluster.run(["cert", "revoke", "--yes", "--older-than", other[1] + "/a1-s1.crt"])
+        #expect(stranger.status == 1 && stranger.errors.contains("not issued by an authority"), "\(stranger.errors)")
+        try await write()
+
         try cluster.command(["cert", "renew", "s1", "admin", "--dir", folder])
         _ = try await small.succeed(["cert", "revoke", "--older-than", "\(folder)/s1.crt"])
         await #expect(throws: KhoError.self) { try await write() }

@@ -46,6 +46,18 @@ package struct CertificateInfo {
         authorityCluster = authorities.first { CertificateName.isPart($0) }
     }
 
+    /// The certificate in the PEM text `authorities` that issued this one, directly or through those in `chain`.
+    func authority(among authorities: String, chain: String) -> CertificateInfo? {
+        func read(_ pem: String) -> [Certificate] { Self.blocks(pem).compactMap { Certificate(pem: $0) } }
+        let roots = read(authorities)
+        var between = read(chain).filter(\.isAuthority), last = certificate
+        while true {
+            if let root = roots.first(where: last.isSigned(byKeyOf:)) { return CertificateInfo(root) }
+            guard let next = between.firstIndex(where: last.isSigned(byKeyOf:)) else { return nil }
+            last = between.remove(at: next)
+        }
+    }
+
     private static func text(_ address: [UInt8]) -> String {
         if address.count == 4 { return address.map { String($0) }.joined(separator: ".") }
         return stride(from: 0, to: address.count - 1, by: 2).map { String(UInt16(address[$0]) << 8 | UInt16(address[$0 + 1]), radix: 16) }

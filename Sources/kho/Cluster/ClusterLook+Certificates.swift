@@ -36,6 +36,15 @@ extension ClusterLook {
             name: "certificates", holds: !isUrgent, warns: !isUrgent, finding: findings.joined(separator: "; "))
     }
 
+    /// The members that are known not to trust the authority that begins at this time. A node says when its newest
+    /// authority begins, and whether it has others.
+    func distrusting(authorityFrom start: Int64) -> [Node] {
+        nodes.filter { node in
+            guard let newest = node.identity?.authorityStart else { return false }
+            return start > newest || start < newest && node.identity?.authorities == 1
+        }
+    }
+
     /// What is left to do while the cluster goes over to another authority.
     private var authorityChange: [String] {
         guard let newest = nodes.compactMap({ $0.identity?.authorityStart }).max() else { return [] }

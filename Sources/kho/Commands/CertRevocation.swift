@@ -27,20 +27,21 @@ extension CertCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let text: String
-            do throws(FileError) { text = try FileAccess.text(olderThan) } catch { throw CommandError.file(error) }
+            let text = try Self.text(of: olderThan)
             let info = try CertificateInfo(pem: text, file: olderThan)
             guard let name = info.name else {
                 throw CommandError.certificate("\(olderThan) is not the certificate of a node or client")
             }
+            let administration = try cluster.administration()
+            let look = try await ClusterLook.take(administration)
+            try expectTrusted(info, chain: text, look)
             let age = (WallClock.now() - info.notBefore) / 86_400_000
             guard yes || age < Self.usualDays else {
                 throw CommandError.usage(
                     "\(olderThan) was issued \(age) days ago: is it the lost one? It would stay valid",
                     remedy: "kho cert renew, then repeat the command; --yes if this is the successor")
             }
-            let administration = try cluster.administration()
-            if name.role == "node" { try await expectInUse(info, by: name.system, administration) }
+            if name.role == "node" { try expectInUse(info, by: name.system, look) }
             let time = TimestampText.write(info.notBefore)
             let change = ApplyRequest(
                 kind: "revocation", object: ["code": .string(name.description), "before": .string(time)])
@@ -80,11 +81,28 @@ extension CertCommand {
             )
         }
 
+        private static func text(of path: String) throws(CommandError) -> String {
+            do throws(FileError) { return try FileAccess.text(path) } catch { throw .file(error) }
+        }
+
+        /// A successor that the nodes refuse would leave its holder without a certificate.
+        private func expectTrusted(_ info: CertificateInfo, chain: String, _ look: ClusterLook) throws(CommandError) {
+            let path = try cluster.settings().ca?.value ?? ""
+            guard let authority = info.authority(among: try Self.text(of: path), chain: chain) else {
+                throw .certificate(
+                    "\(olderThan) was not issued by an authority in \(path), so its holder would be locked out",
+                    remedy: "--context of the cluster that the certificate is for, or --ca with the current ca.crt")
+            }
+            let names = look.distrusting(authorityFrom: authority.notBefore).map(\.name).joined(separator: ", ")
+            guard names.isEmpty else {
+                throw .certificate(
+                    "the authority of \(olderThan) is not trusted on \(names), so its holder would be locked out",
+                    remedy: "copy the current ca.crt to these nodes, or issue the successor with the current ca.key")
+            }
+        }
+
         /// A node that still uses an older certificate would be cut off by its own cluster.
-        private func expectInUse(
-            _ info: CertificateInfo, by name: String, _ administration: Administration
-        ) async throws(CommandError) {
-            let look = try await ClusterLook.take(administration)
+        private func expectInUse(_ info: CertificateInfo, by name: String, _ look: ClusterLook) throws(CommandError) {
             guard let node = look.nodes.first(where: { $0.name.utf8.elementsEqual(name.utf8) }) else { return }
             guard let begin = node.identity?.certificateStart else {
                 if yes { return }

@@ -1,0 +1,34 @@
+import Console
+import Core
+import KhoClient
+import Testing
+
+@testable import kho
+
+/// `kho cert revoke` takes only a successor that the cluster trusts.
+@Suite struct SuccessorTrustTests {
+    @Test func anAuthorityIsKnownByItsKeyAndNotByItsName() throws {
+        let real = try CertificateAuthority.make(cluster: "c", days: 9)
+        let other = try CertificateAuthority.make(cluster: "c", days: 8)
+        let name = try #require(CertificateName(cluster: "c", role: "consumer", agency: "a", system: "s"))
+        let issued = try CertificateAuthority(certificate: real.certificate, key: real.key).issue(name, days: 1)
+        let info = try CertificateInfo(pem: issued.certificate, file: "s.crt")
+        #expect(info.authority(among: other.certificate + real.certificate, chain: "")?.notAfter == real.notAfter)
+        #expect(info.authority(among: other.certificate, chain: issued.certificate) == nil)
+        #expect(info.authority(among: other.certificate, chain: issued.certificate + real.certificate) == nil)
+    }
+
+    @Test func nodesBeforeAndAfterAChangeOfTheAuthorityAreNamed() {
+        func node(newest: Int64, authorities: Int64) -> Result<Document, KhoError> {
+            let more: Document = ["authorityStart": .int(newest), "authorities": .int(authorities)]
+            return .success(
+                .object((more.members ?? []) + (ClusterLookTests.status("follower", applied: 9).members ?? [])))
+        }
+        let look = ClusterLookTests.look([
+            node(newest: 1_000, authorities: 1), node(newest: 2_000, authorities: 2),
+            node(newest: 2_000, authorities: 1), ClusterLookTests.refused,
+        ])
+        #expect(look.distrusting(authorityFrom: 1_000).map(\.name) == ["s3"])
+        #expect(look.distrusting(authorityFrom: 2_000).map(\.name) == ["s1"])
+    }
+}
