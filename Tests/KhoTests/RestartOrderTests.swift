@@ -45,6 +45,25 @@ import Testing
         #expect(silent.missingVoters == ["no node leads"])
     }
 
+    @Test func aNodeThatWouldNotStartIsNotToBeRestartedByHand() throws {
+        var node = look().nodes[3]
+        func remedy(_ answer: Result<RestartAnswer, KhoError>) -> String? {
+            do throws(CommandError) {
+                try ClusterLook.checkRestart(of: [node], answers: [answer])
+                return nil
+            } catch { return error.remedy?.description }
+        }
+        func refused(path: String) -> KhoError { .node(WireError(.refused, path: path, detail: "why")) }
+        #expect(remedy(.success(RestartAnswer())) == nil)
+        #expect(remedy(.failure(refused(path: "")))?.hasPrefix("systemctl restart") == true)
+        #expect(remedy(.failure(refused(path: RestartRequest.startCheckPath)))?.hasPrefix("correct the files") == true)
+        // An older release agrees, and raises its alarm.
+        var status = try node.status.get()
+        status.identity.certificateFault = "why"
+        node.status = .success(status)
+        #expect(remedy(.success(RestartAnswer()))?.hasPrefix("correct the files") == true)
+    }
+
     @Test func clientsWaitForAnOnlyQueryNode() {
         func isOnly(_ queries: [Bool]) -> Bool {
             let look = look(queries: queries)

@@ -52,6 +52,15 @@ extension ProcessTests {
         #expect(result.errors.contains("is the only query node") == (queryNodes == 1))
         try await supervised.succeed(["cluster", "verify", "--quick"])
 
+        // A node whose key does not fit its certificate stops nobody.
+        let key = cluster.certificates + "/n1.key", own = try Files.bytes(key)
+        let running = cluster.nodes.map { cluster.pid($0.name) }
+        try Files.write(Files.bytes(cluster.certificates + "/n2.key"), to: key)
+        let unfit = try await supervised.run(["cluster", "restart"])
+        try Files.write(own, to: key)
+        #expect(unfit.status == 2 && unfit.errors.contains("n1: it would not start again"), "\(unfit.errors)")
+        #expect(cluster.nodes.map { cluster.pid($0.name) } == running)
+
         // A node that does not come back ends the round, and the others go on.
         let followers = cluster.storageNodes.map(\.name)
         supervised.abandoned = ["n4"]

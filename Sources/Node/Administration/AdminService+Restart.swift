@@ -3,8 +3,9 @@ import Glibc
 import Wire
 
 extension AdminService {
-    /// Ends this node in order, so that its service manager starts it again. Refused where nobody would. Answers
-    /// once the state here is as new as the question, so that a dry run also tells whether the node can answer clients.
+    /// Ends this node in order, so that its service manager starts it again. Refused where nobody would, or where
+    /// the start would fail. Answers once the state here is as new as the question, so that a dry run also tells whether
+    /// the node can answer clients.
     func restart(_ request: RestartRequest, _ caller: AdminCaller) async throws(Failure) -> RestartAnswer {
         let stack = try stack()
         try await barrier(stack)
@@ -14,6 +15,10 @@ extension AdminService {
                 .refused,
                 "no service manager runs this khod (it has no NOTIFY_SOCKET), so nobody would start it again; restart it by hand"
             )
+        }
+        let configuration = runtime.configuration
+        if let obstacle = await Blocking.run({ StartCheck.obstacle(configuration, file: nil) }) {
+            throw Failure(.refused, path: RestartRequest.startCheckPath, "it would not start again: \(obstacle)")
         }
         // Requests under way, this one among them, are answered before the end.
         if !request.isDryRun { kill(getpid(), SIGTERM) }

@@ -53,6 +53,9 @@ package struct DrainAnswer: AdminObject {
 
 /// The request of `node.restart`.
 package struct RestartRequest: AdminRequestBody {
+    /// The `path` of the refusal by a node that would not start again with its files.
+    package static let startCheckPath = "files"
+
     package var isDryRun = false
 
     package init() {}

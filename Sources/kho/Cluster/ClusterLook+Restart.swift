@@ -1,6 +1,7 @@
 import Console
 import Core
 import KhoClient
+import Messages
 
 /// Whether nodes may restart one after the other, and whose turn it is.
 extension ClusterLook {
@@ -14,6 +15,40 @@ extension ClusterLook {
             let lag = lag(of: voter)
             return lag > Self.lagEntries ? "\(voter.name) is \(HumanText.grouped(lag)) entries behind" : nil
         }
+    }
+
+    /// Throws unless every node agrees to a restart.
+    ///
+    /// - Parameter answers: to a dry run, in the order of the nodes.
+    static func checkRestart(of nodes: [Node], answers: [Result<RestartAnswer, KhoError>]) throws(CommandError) {
+        let refusals = zip(nodes, answers).compactMap { refusal(of: $0, $1) }
+        guard !refusals.isEmpty else { return }
+        throw .checkFailed(
+            "not every node can be restarted", details: refusals.map { .relayed($0.text) },
+            remedy: refusals.contains { $0.cannotStart }
+                ? "correct the files on these nodes until khod --check finds no error, then repeat the command"
+                : "systemctl restart khod on these nodes, one after the other, or name the others: kho cluster restart NODE…"
+        )
+    }
+
+    private static func refusal(
+        of node: Node, _ answer: Result<RestartAnswer, KhoError>
+    ) -> (text: String, cannotStart: Bool)? {
+        if case .failure(.node(let wire)) = answer, wire.path == RestartRequest.startCheckPath {
+            return ("\(node.name): \(wire.detail)", true)
+        }
+        // Release 0.3.0 agrees without a look at its files.
+        if let fault = node.identity?.certificateFault {
+            return ("\(node.name) does not use its new files: \(fault)", true)
+        }
+        guard case .failure(let error) = answer else { return nil }
+        if case .node(let wire) = error {
+            if wire.code == .unsupported {
+                return ("\(node.name): khod \(node.identity?.version ?? "?") does not know this command", false)
+            }
+            if !wire.detail.isEmpty { return ("\(node.name): \(wire.detail)", false) }
+        }
+        return ("\(node.name): \(node.trouble ?? CommandError(error).headline.description)", false)
     }
 
     /// Of these members the one that restarts next: query nodes first, then learners, then voters, and the leader last.

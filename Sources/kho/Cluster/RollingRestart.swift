@@ -68,23 +68,7 @@ struct RollingRestart {
     private func checkAll(_ names: [String], _ look: ClusterLook) async throws {
         let nodes = look.nodes.filter { names.contains($0.name) }
         let answers = await administration.askAll(try nodes.map(endpoint), .nodeRestart, RestartRequest(isDryRun: true))
-        let refusals = zip(nodes, answers).compactMap { node, answer -> String? in
-            guard case let .failure(error) = answer else { return nil }
-            if case let .node(wire) = error {
-                if wire.code == .unsupported {
-                    return "\(node.name): khod \(node.identity?.version ?? "?") does not know this command"
-                }
-                if !wire.detail.isEmpty { return "\(node.name): \(wire.detail)" }
-            }
-            return "\(node.name): \(node.trouble ?? CommandError(error).headline.description)"
-        }
-        guard refusals.isEmpty else {
-            throw CommandError.checkFailed(
-                "not every node can be restarted", details: refusals.map(Message.relayed),
-                remedy:
-                    "systemctl restart khod on these nodes, one after the other, or name the others: kho cluster restart NODE…"
-            )
-        }
+        try ClusterLook.checkRestart(of: nodes, answers: answers)
     }
 
     private func restart(_ node: ClusterLook.Node, _ look: ClusterLook) async throws -> Row {
