@@ -64,6 +64,12 @@ extension ProcessTests {
         let kept = try await supervised.run(["node", "drain", last])
         #expect(kept.status == 0 && kept.errors.contains("so \(last) keeps its clients"), "\(kept.errors)")
         await rest.end("the last node is drained")
+        let health = try await supervised.run(["cluster", "health"]).output
+        #expect(health.contains("query nodes: \(last)\n") && health.contains("of \(first), \(last)\n"), "\(health)")
+        let removed = try await supervised.run(["member", "remove", last, "--yes"])
+        #expect(removed.errors.contains("no other query node is in service"), "\(removed.errors)")
+        let after = try await supervised.run(["cluster", "health"])
+        #expect(after.status == 2 && after.errors.contains("no query node takes clients"), "\(after.errors)")
     }
 
     /// First new ones of the same authority, then another authority by the steps of the manual. Programs that run for long

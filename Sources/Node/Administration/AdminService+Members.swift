@@ -64,11 +64,15 @@ extension AdminService {
         await barrierIfPossible(stack)
         try authorise(caller, stack)
         if request.isOn {
-            if request.sendsClientsAway == true { await stack.query?.drain() }
+            if request.sendsClientsAway == true {
+                await stack.query?.drain()
+                monitor.sendsClientsAway.store(true, ordering: .relaxed)
+            }
         } else {
             do { try await stack.query?.resume() } catch {
                 throw Failure(.unavailable, "the node cannot listen for clients again: \(error)", retryAfterMilliseconds: 1_000)
             }
+            monitor.sendsClientsAway.store(false, ordering: .relaxed)
         }
         stack.replica.drain(request.isOn)
         return DrainAnswer(name: runtime.identity.name, isDraining: request.isOn)

@@ -16,6 +16,8 @@ final class NodeMonitor: Sendable {
 
     private let seen = Mutex(Seen())
     private let task = Mutex<Task<Void, Never>?>(nil)
+    /// Set while `node.drain` keeps the client port closed.
+    let sendsClientsAway = Atomic(false)
 
     /// Goes on until `stop`, also while the node belongs to no cluster yet.
     func start(_ runtime: NodeRuntime) {

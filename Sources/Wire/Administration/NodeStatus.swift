@@ -69,6 +69,8 @@ extension NodeStatus {
         package var syncMicroseconds99: Int64?
         package var stalenessMilliseconds: Int64?
         package var isDraining = false
+        /// Whether a drained node has closed its client port: the last query node does not. Release 0.3.0 does not say.
+        package var sendsClientsAway = false
         /// `read-index` or `lease`.
         package var readMode = ""
         package var hasReadLease = false
@@ -108,6 +110,7 @@ extension NodeStatus {
             coder.required("syncMicroseconds99", &syncMicroseconds99)
             coder.required("stalenessMilliseconds", &stalenessMilliseconds)
             coder.required("draining", &isDraining)
+            coder.flag("sendsClientsAway", &sendsClientsAway)
             coder.required("readMode", &readMode)
             coder.required("readLease", &hasReadLease)
             coder.required("reads", &reads)

@@ -132,6 +132,8 @@ extension ClusterLook {
             certificates(),
             space,
             upgrade,
+            clients,
+            maintenance,
         ]
     }
 

@@ -42,7 +42,7 @@ struct ClusterCommand: ParsableCommand {
     /// `kho cluster health`
     struct Health: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Check leader, quorum, members, lag, alarms, versions, issuers' keys, certificates, space and level.",
+            abstract: "Check leader, quorum, members, lag, alarms, versions, issuers' keys, certificates, space, level and query nodes.",
             discussion: "Exit status 2 if a check fails. A warning is no failure.")
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions

@@ -42,7 +42,13 @@ extension MemberCommand {
                 throw try await MemberChange.unconfirmed("\(name) would be removed from", "kho member remove \(name) --yes", cluster) { look throws(CommandError) in
                     let member = try look.member(name)
                     guard !member.isVoter || look.voters.count > 1 else { throw .usage("\(name) is the only voter") }
+                    if let warning = look.warning(ofRemoving: member) { StandardStreams.warn(warning) }
                 }
+            }
+            if let look = try? await ClusterLook.take(try cluster.administration()), let member = try? look.member(name),
+                let warning = look.warning(ofRemoving: member)
+            {
+                StandardStreams.warn(warning)
             }
             output.print(try await MemberChange.carryOut(.memberRemove, MemberRequest(name: name), of: name, cluster))
         }
