@@ -42,16 +42,24 @@ struct Formation {
     /// Writes the first administrator into the catalogue, once there is a leader.
     private func beginCatalogue(among voters: [IdentifiedNode]) async throws(CommandError) -> Bool {
         let voting = Administration(endpoints: voters.map(\.endpoint), tls: administration.tls, settings: administration.settings)
+        let end = ContinuousClock.now + administration.settings.deadline
         while true {
             // A catalogue with agencies has been begun; who is no administrator of it is told so.
             let agencies = try await voting.call(.catalogueList, ListRequest(kind: "agency"))
             guard agencies.isEmpty else { return false }
+            // The client would repeat the refused call until its deadline, with an audit line on that disk each time.
+            let statuses = await voting.askAll(voting.endpoints, .nodeStatus).compactMap { try? $0.get() }
+            if let full = statuses.first(where: { $0.isLeader && $0.alarms.contains("LOW_SPACE") }) {
+                throw CommandError(
+                    ErrorCode.lowSpace.rawValue, "the disk of \(full.identity.name) is nearly full",
+                    remedy: "free space there, or lower [storage] low_space and restart khod; then repeat the command", status: .tryAgain)
+            }
             do throws(CommandError) {
                 _ = try await voting.call(.clusterGenesis)
                 return true
             } catch {
                 // Unknown, or begun by somebody else meanwhile: look again.
-                guard error.status == .tryAgain || error.number == ErrorCode.refused.rawValue else { throw error }
+                guard error.status == .tryAgain || error.number == ErrorCode.refused.rawValue, ContinuousClock.now < end else { throw error }
             }
         }
     }
