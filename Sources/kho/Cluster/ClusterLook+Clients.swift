@@ -28,6 +28,7 @@ extension ClusterLook {
     /// What the removal of this member means for clients; nil if another query node is in service.
     func warning(ofRemoving node: Node) -> Message? {
         guard isOnlyQueryNode(node) else { return nil }
-        return "no other query node is in service: without \(node.name) no client is answered until you resume or add one"
+        return
+            "no other query node is in service: without \(node.name) no client is answered until you resume or add one"
     }
 }
