@@ -1,4 +1,6 @@
+import Console
 import Core
+import Glibc
 import Testing
 
 @testable import kho
@@ -8,6 +10,14 @@ import Testing
     /// Noon of a day in Vietnam.
     private static let now: Int64 = 20_000 * day + 5 * hour
     private let folder = BackupFolder(path: "/backups", node: "n-2")
+
+    @Test func oneRunAtATimeHasTheFolder() throws {
+        let temporary = try TemporaryFolder(prefix: "kho-backups")
+        let folder = BackupFolder(path: temporary.path, node: "n1")
+        let lock = try folder.lock()
+        defer { close(lock) }
+        #expect(throws: CommandError.usage("another backup to \(temporary.path) is in progress")) { try folder.lock() }
+    }
 
     @Test func namesSayWhenAndWhether() {
         for isVerified in [true, false] {

@@ -16,22 +16,23 @@ extension BackupContent {
     /// header, the digests.
     ///
     /// - Parameters:
+    ///   - folder: on the disk of the store; an error names it if that disk is full.
     ///   - progress: called with the bytes of the file that were read so far.
     ///   - prepare: makes the state that came durable, and says what becomes of its membership.
     static func receive(
-        _ reader: inout BackupReader, into store: StateStore, progress: (UInt64) -> Void, prepare: (SnapshotSink) throws(StoreError) -> Void
+        _ reader: inout BackupReader, into store: StateStore, in folder: String, progress: (UInt64) -> Void, prepare: (SnapshotSink) throws(StoreError) -> Void
     ) throws(RestoreError) -> BackupContent {
         let description = reader.description
         var header: SnapshotHeader
         do throws(DecodingError) { header = try SnapshotHeader(decoding: description.snapshot) } catch { throw .content("\(error)") }
         guard header.cluster == description.cluster else { throw .content("its parts are of two clusters") }
         header.cluster = store.cluster
-        let sink = try storing { () throws(StoreError) in try store.beginInstall(header) }
+        let sink = try storing(in: folder) { () throws(StoreError) in try store.beginInstall(header) }
         while let chunk = try next(&reader) {
-            try storing { () throws(StoreError) in try sink.write(chunk) }
+            try storing(in: folder) { () throws(StoreError) in try sink.write(chunk) }
             progress(reader.offset)
         }
-        let datasets = try storing { () throws(StoreError) in
+        let datasets = try storing(in: folder) { () throws(StoreError) in
             try prepare(sink)
             try store.install(sink)
             return try store.withReadView { view throws(StoreError) in
@@ -44,10 +45,10 @@ extension BackupContent {
         return BackupContent(description: description, applied: header.applied, time: header.time, datasets: datasets)
     }
 
-    private static func storing<T>(_ body: () throws(StoreError) -> T) throws(RestoreError) -> T {
+    private static func storing<T>(in folder: String, _ body: () throws(StoreError) -> T) throws(RestoreError) -> T {
         do throws(StoreError) { return try body() } catch {
             if case let .badSnapshot(reason) = error { throw .content(reason) }
-            throw .node(.store(error))
+            throw RestoreError(error, writingTo: folder)
         }
     }
 
@@ -67,11 +68,12 @@ extension BackupContent {
         var reader: BackupReader
         do throws(BackupError) { reader = try file.reader(key) } catch { throw .backup(error) }
         let store: StateStore
+        let above = DataDirectory.folder(above: folder)
         // Address space only, for any state that compresses to a sixtieth at the most.
         let mapBytes = Int(clamping: max(64 << 30, min(16 << 40, file.bytes * 64)))
         do throws(StoreError) {
             store = try StateStore(directory: folder, cluster: reader.description.cluster, options: .init(mapBytes: mapBytes))
-        } catch { throw .node(.store(error)) }
-        return (try receive(&reader, into: store, progress: progress) { sink throws(StoreError) in try sink.prepare() }, store)
+        } catch { throw RestoreError(error, writingTo: above) }
+        return (try receive(&reader, into: store, in: above, progress: progress) { sink throws(StoreError) in try sink.prepare() }, store)
     }
 }

@@ -121,7 +121,13 @@ package struct DirectoryRecovery {
             do throws(FileError) { try FileAccess.makeFolders(folder) } catch { throw .file(error) }
         } catch { throw .node(error) }
         let voter = FoundingVoter(configuration: configuration)
-        let (founding, datasets) = try makeState(voter, progress)
+        let founding: Founding
+        let datasets: [(code: String, records: UInt64)]
+        do throws(RestoreError) { (founding, datasets) = try makeState(voter, progress) } catch {
+            // Half a copy would keep the disk full.
+            FileAccess.removeTree(folder)
+            throw error
+        }
         do throws(LogError) { try voter.makeLog(in: folder + "/log", after: founding.position) } catch {
             throw .node(.log(error))
         }
@@ -166,7 +172,7 @@ package struct DirectoryRecovery {
                 }
             }
             return (founding, datasets)
-        } catch { throw .node(.store(error)) }
+        } catch { throw RestoreError(error, writingTo: data) }
     }
 
     private static let entriesAtOnce = 4_096

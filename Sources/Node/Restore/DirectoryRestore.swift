@@ -1,5 +1,6 @@
 import Backup
 import Core
+import Glibc
 import SegmentLog
 import Store
 import Transport
@@ -13,13 +14,19 @@ package struct DirectoryRestore {
     private let directory: DataDirectory
     /// That of a node that never had a place in a cluster, as `kho node new` makes it; nil if there is none.
     private let blank: NodeIdentity?
+    /// Nil unless root restores for another user.
+    private let owner: DirectoryOwner?
 
     /// Takes the directory, which must be nobody's; makes nothing in it but the lock's file.
     package init(_ configuration: NodeConfiguration) throws(RestoreError) {
         guard configuration.role == .storage else { throw .notAStorageNode(configuration.name) }
         self.configuration = configuration
+        owner = DirectoryOwner(of: configuration.data)
         do throws(NodeError) { directory = try DataDirectory(configuration) } catch { throw .node(error) }
         let data = directory.path
+        // Also after a refusal, the lock's file must not be root's in another user's directory.
+        var status = stat()
+        if owner != nil, stat(data, &status) == 0 { lchown(data + "/lock", status.st_uid, status.st_gid) }
         let identity = try? NodeIdentity.open(in: data, clusterName: directory.tls.name.cluster, name: configuration.name, mayBegin: false)
         blank = identity?.place == nil ? identity : nil
         for name in blank == nil ? ["identity", "state", "log", "met"] : ["state", "log", "met"] where FileAccess.exists(data + "/" + name) {
@@ -39,6 +46,16 @@ package struct DirectoryRestore {
     /// Restores the file. The directory is a node's only when this has returned: its identity is written last, and a directory that has a state and no identity is
     /// refused at every start. After a failure what it made is gone. Blocks for the disk, as long as writing the state takes.
     package func restore(_ file: BackupFile, key: BackupKey, progress: (UInt64) -> Void = { _ in }) throws(RestoreError) -> Outcome {
+        let outcome = Result { () throws(RestoreError) in try fill(from: file, key: key, progress) }
+        do throws(NodeError) { try owner?.give() } catch {
+            // The first failure is the one to tell.
+            _ = try outcome.get()
+            throw .node(error)
+        }
+        return try outcome.get()
+    }
+
+    private func fill(from file: BackupFile, key: BackupKey, _ progress: (UInt64) -> Void) throws(RestoreError) -> Outcome {
         var reader: BackupReader
         do throws(BackupError) { reader = try file.reader(key) } catch { throw .backup(error) }
         guard reader.description.clusterName.utf8.elementsEqual(directory.tls.name.cluster.utf8) else {
@@ -77,8 +94,8 @@ package struct DirectoryRestore {
         let store: StateStore
         do throws(StoreError) {
             store = try StateStore(directory: configuration.data + "/state", cluster: place.cluster, options: .init(mapBytes: configuration.bounds.mapBytes))
-        } catch { throw .node(.store(error)) }
-        let content = try BackupContent.receive(&reader, into: store, progress: progress) { sink throws(StoreError) in try sink.prepare(founding: founding) }
+        } catch { throw RestoreError(error, writingTo: configuration.data) }
+        let content = try BackupContent.receive(&reader, into: store, in: configuration.data, progress: progress) { sink throws(StoreError) in try sink.prepare(founding: founding) }
         return (content, founding)
     }
 }

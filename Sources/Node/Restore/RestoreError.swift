@@ -1,5 +1,6 @@
 import Backup
 import Core
+import Glibc
 import Store
 
 /// Why a backup is not restored.
@@ -24,6 +25,8 @@ package enum RestoreError: Error, CustomStringConvertible {
     case otherUser(path: String, user: String)
     /// What an earlier recovery put aside.
     case leftOver(path: String)
+    /// The disk of this folder has no space for the state.
+    case diskFull(path: String)
     /// Disk, certificate or directory.
     case node(NodeError)
 
@@ -39,7 +42,21 @@ package enum RestoreError: Error, CustomStringConvertible {
         case let .damagedState(what): "the node's own data is damaged: \(what)"
         case let .otherUser(path, user): "\(path) belongs to the user \(user), who runs khod"
         case let .leftOver(path): "\(path) holds what an earlier recovery put aside"
+        case let .diskFull(path): "no space is left on the disk of \(path); the data needs as much as it takes on a node"
         case let .node(error): error.description
         }
+    }
+
+    /// To be made before anything is removed from the folder: LMDB reports a write that a full disk cut short as an input/output error, and only the free space
+    /// tells the two apart.
+    init(_ error: StoreError, writingTo folder: String) {
+        let code: Int32? =
+            switch error {
+            case let .file(_, _, code): code
+            case let .environment(cause): cause.code
+            default: nil
+            }
+        let isCutShort = code == EIO && (DiskSpace(at: folder)?.freeBytes ?? .max) < 1 << 20
+        self = code == ENOSPC || code == EDQUOT || isCutShort ? .diskFull(path: folder) : .node(.store(error))
     }
 }

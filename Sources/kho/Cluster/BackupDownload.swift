@@ -21,6 +21,12 @@ struct BackupDownload: ~Copyable {
 
     deinit { close(file) }
 
+    /// Root gives the file to the owner of this open folder, as far as the file system allows.
+    func giveToOwner(of folder: Int32) {
+        var status = stat()
+        if geteuid() == 0, fstat(folder, &status) == 0 { fchown(file, status.st_uid, status.st_gid) }
+    }
+
     /// What was written.
     struct Outcome {
         var begun: BackupStart

@@ -57,6 +57,24 @@ struct BackupFolder {
         try names().compactMap(entry).sorted { $0.time < $1.time }
     }
 
+    /// Locks the folder until the descriptor is closed. A lock file would belong to the user who ran first.
+    func lock() throws(CommandError) -> Int32 {
+        let folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        guard folder >= 0 else { throw unopened() }
+        guard flock(folder, LOCK_EX | LOCK_NB) == 0 else {
+            let code = errno
+            close(folder)
+            if code == EWOULDBLOCK { throw .usage("another backup to \(path) is in progress") }
+            throw .file(FileError(operation: "lock", path: path, code: code))
+        }
+        return folder
+    }
+
+    private func unopened() -> CommandError {
+        let error = FileError(operation: "open", path: path, code: errno)
+        return .file(error, remedy: error.code == ENOENT ? "mkdir \(path), for the user that runs khod" : nil)
+    }
+
     /// Where a backup lies open while it is verified.
     static let scratch = ".verify"
 
@@ -70,10 +88,7 @@ struct BackupFolder {
     }
 
     private func names() throws(CommandError) -> [String] {
-        guard let folder = opendir(path) else {
-            let error = FileError(operation: "open", path: path, code: errno)
-            throw .file(error, remedy: "mkdir \(path), for the user that runs khod")
-        }
+        guard let folder = opendir(path) else { throw unopened() }
         defer { closedir(folder) }
         var names: [String] = []
         while let entry = readdir(folder) {

@@ -22,17 +22,8 @@ struct LocalBackup {
         }
         let folder = BackupFolder(path: folder, node: configuration.name)
         // One at a time: what others have begun there is not to be taken for remains.
-        let lock: FileLock
-        do throws(FileLock.Failure) { lock = try FileLock(self.folder + "/.lock") } catch {
-            switch error {
-            case .taken: throw CommandError.usage("another backup to \(self.folder) is in progress")
-            case let .system(operation, code):
-                throw CommandError.file(
-                    FileError(operation: operation, path: self.folder + "/.lock", code: code),
-                    remedy: "mkdir \(self.folder), for the user that runs khod")
-            }
-        }
-        defer { withExtendedLifetime(lock) {} }
+        let lock = try folder.lock()
+        defer { close(lock) }
         for name in try folder.remains() { FileAccess.removeTree(self.folder + "/" + name) }
 
         let now = WallClock.now()
@@ -41,6 +32,7 @@ struct LocalBackup {
         defer { client.close() }
         let path = self.folder + "/" + folder.name(at: now, isVerified: isFirst)
         let download = try BackupDownload(beside: path)
+        download.giveToOwner(of: lock)
         let outcome: BackupDownload.Outcome
         do throws(CommandError) {
             outcome = try await download.run(client, node: configuration.name) { _, _ in }

@@ -47,7 +47,7 @@ extension NodeCommand {
         func run() async throws {
             if let local { return output.print(try await LocalBackup(folder: local, keep: keep, config: config, timeout: cluster.timeout).run()) }
             guard let node, let file else { return }
-            guard !FileAccess.exists(file) else { throw CommandError.usage("\(file) already exists", remedy: "another file name, or rm \(file)") }
+            guard !FileAccess.exists(file) else { throw CommandError.usage("\(file) already exists", remedy: "another file name") }
             let administration = try await NodeCommand.only(node, cluster)
             let client: AdminClient
             do throws(KhoError) {
@@ -125,7 +125,7 @@ extension NodeCommand {
             let bar = WorkBar("verify", total: Int(file.bytes), unit: "bytes")
             let content: BackupContent
             do throws(RestoreError) { content = try BackupContent.verify(file, key: key, in: folder.path + "/state") { bar.update(Int($0)) } } catch {
-                throw NodeCommand.failure(error, sealed, check: true)
+                throw NodeCommand.scratchFailure(error, sealed, check: true)
             }
             bar.finish()
             output.print(content.report("kho.node.verify/1", []))
@@ -162,7 +162,7 @@ extension NodeCommand {
                         [
                             .init("name", .string(configuration.name)), .init("data", .string(configuration.data)), .init("newClusterID", .string(outcome.cluster.description)),
                             .init("newIndex", .int(Int64(outcome.founding.position.index.rawValue))), .init("newTime", .string(TimestampText.write(outcome.founding.time.milliseconds))),
-                        ]))
+                        ], below: NodeCommand.heading(newCluster: outcome.cluster, outcome.founding.position.index, outcome.founding.time)))
             } catch { throw NodeCommand.failure(error, sealed, check: false) }
         }
     }
@@ -184,8 +184,25 @@ extension NodeCommand {
         }
     }
 
+    /// The line above a table that says how new the data is. `time` is in milliseconds since 1970.
+    static func heading(data index: LogIndex, _ time: Int64) -> String {
+        "data up to log index \(HumanText.grouped(index.rawValue)), written at \(TimestampText.write(time))"
+    }
+
+    /// The line above a table that says where a new cluster begins.
+    static func heading(newCluster id: ClusterID, _ index: LogIndex, _ time: LogTime) -> String {
+        "new cluster \(id) begins at log index \(HumanText.grouped(index.rawValue)), at \(TimestampText.write(time.milliseconds))"
+    }
+
     /// Why a backup was not restored or not found whole, in the words and with the status of a command.
     static func failure(_ error: RestoreError, _ sealed: SealedFile, check: Bool) -> CommandError { failure(error, file: sealed.file, check: check) }
+
+    /// The same for a command that has `--scratch`.
+    static func scratchFailure(_ error: RestoreError, _ sealed: SealedFile, check: Bool) -> CommandError {
+        var failure = failure(error, sealed, check: check)
+        if case .diskFull = error { failure.remedy = "--scratch with a directory that has more free space" }
+        return failure
+    }
 
     static func failure(_ error: RestoreError, file: String, check: Bool) -> CommandError {
         let remedy: Message
@@ -201,6 +218,7 @@ extension NodeCommand {
         case .damagedState: remedy = "another node that is left, or kho node restore with a backup"
         case let .otherUser(_, user): remedy = "the same command by sudo -u \(user)"
         case let .leftOver(path): remedy = "rm -r \(path) once nobody needs it, then repeat the command"
+        case .diskFull: return .file("\(error)", remedy: "free disk space (df -h shows it), then repeat the command")
         case let .node(error):
             // What a node says to do ends in starting it, which is too early here.
             remedy = error.exitCode == 78 ? .relayed(error.remedy) : "correct this, then repeat the command before khod starts"
@@ -216,8 +234,12 @@ extension NodeCommand {
 }
 
 extension BackupContent {
-    fileprivate func report(_ schema: String, _ more: [Document.Member]) -> Report {
-        Report(
+    fileprivate func report(_ schema: String, _ more: [Document.Member], below line: String? = nil) -> Report {
+        let heading = [
+            "backup of cluster \(description.clusterName) (\(description.cluster)), taken from \(description.node) at \(TimestampText.write(description.time))",
+            NodeCommand.heading(data: applied.index, time.milliseconds), line,
+        ]
+        return Report(
             schema: schema,
             body: .object(
                 more + [
@@ -225,7 +247,7 @@ extension BackupContent {
                     .init("version", .string(description.version)), .init("time", .string(TimestampText.write(description.time))),
                     .init("appliedIndex", .int(Int64(applied.index.rawValue))),
                     .init("datasets", .array(datasets.map { ["dataset": .string($0.code), "records": .int(Int64($0.records)), "digest": .string($0.digest)] })),
-                ]), rows: "datasets")
+                ]), rows: "datasets", heading: heading.compactMap(\.self).joined(separator: "\n"))
     }
 }
 

@@ -77,7 +77,13 @@ extension NodeCommand {
         private static func report(
             _ outcome: DirectoryRecovery.Outcome, _ found: DirectoryRecovery.Finding, _ node: String
         ) -> Report {
-            Report(
+            let founding = outcome.founding
+            let heading = [
+                "cluster \(found.clusterName) (\(found.cluster)), recovered from \(node)",
+                NodeCommand.heading(data: found.last.index, found.time),
+                NodeCommand.heading(newCluster: outcome.cluster, founding.position.index, founding.time),
+            ]
+            return Report(
                 schema: "kho.node.recover/1",
                 body: [
                     "name": .string(node), "cluster": .string(found.clusterName),
@@ -87,7 +93,7 @@ extension NodeCommand {
                     "newIndex": .int(Int64(outcome.founding.position.index.rawValue)), "lost": .string(outcome.lost),
                     "datasets": .array(
                         outcome.datasets.map { ["dataset": .string($0.code), "records": .int(Int64($0.records))] }),
-                ], rows: "datasets")
+                ], rows: "datasets", heading: heading.joined(separator: "\n"))
         }
     }
 }
