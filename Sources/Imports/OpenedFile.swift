@@ -7,7 +7,7 @@ package struct OpenedFile {
     package let records: FileRecords
     /// The options that were assumed because the caller gave none.
     package private(set) var assumptions: [OptionText] = []
-    /// The keys of the file. Nil with the hint `isExact`, since the file is then read only once.
+    /// The keys of the file. With the hint `isExact`, nil unless `needsKeys` asks for them.
     package private(set) var keys: KeyHashes?
     /// The line of the last record. Nil with the hint `isExact`.
     package private(set) var lastLine: Int?
@@ -23,15 +23,19 @@ package struct OpenedFile {
     ///   - hints: what the caller says of the file.
     ///   - dataset: as the caller sees it.
     ///   - isWhole: fields that the file does not name are to be cleared.
+    ///   - needsKeys: with the hint `isExact`, the whole file is read once for its keys.
     ///   - codeDigits: asks the cluster how long codes are. Not called with the hint `isExact`.
     /// - Throws: if the file cannot be read, or can be read in two ways.
     package init(
         _ file: InputFile, _ hints: ReadingHints, for dataset: DatasetDescription, isWhole: Bool,
-        codeDigits: () async -> CodeDigits
+        needsKeys: Bool = false, codeDigits: () async -> CodeDigits
     ) async throws(FileRefusal) {
         guard !hints.isExact else {
             let format = if let given = hints.format { given } else { try Self.exactFormat(of: file) }
             try self.init(exact: TextBlocks(file), format, hints, for: dataset, isWhole: isWhole)
+            if needsKeys {
+                keys = try OpenedFile(exact: TextBlocks(file), format, hints, for: dataset, isWhole: isWhole).readKeys()
+            }
             return
         }
         let surveyed = try SurveyedFile(file, names: ColumnNames(dataset), hints, codeDigits: await codeDigits())
@@ -54,6 +58,16 @@ package struct OpenedFile {
         let keeping = dataset.fieldsKept(isWhole: isWhole)
         kept = surveyed.missing.filter { keeping.contains($0.id) }
         cleared = surveyed.missing.filter { !keeping.contains($0.id) }
+    }
+
+    /// Reads all records. One that is rejected gives no key.
+    private func readKeys() throws(FileRefusal) -> KeyHashes {
+        var keys = KeyHashes()
+        while let (_, outcome) = try records.next() {
+            if case let .record(record) = outcome { keys.insert(record.key) }
+        }
+        keys.sort()
+        return keys
     }
 
     /// The format of an export, by the file's name or else by its first character: CSV never begins with `{`.

@@ -23,6 +23,8 @@ struct ExportCommand: AsyncParsableCommand {
 
             The right to scan is needed; an agreement for export alone is not enough. A record that changes during the export is written as it was before or \
             after the change. The progress is kept in FILE.kho-export, for --resume; a workbook begins anew.
+
+            An earlier file is replaced only when the export is complete. Until then the records are in FILE.kho-part.
             """)
 
     @Argument(help: ArgumentHelp("Dataset code.", valueName: "dataset"))
@@ -55,8 +57,9 @@ struct ExportCommand: AsyncParsableCommand {
             throw CommandError.usage("--bom and --separator are for CSV", remedy: "the command without them, or with --format csv")
         }
         guard format != .xlsx || file != nil || !Terminal.current().outputIsTerminal else {
-            throw CommandError.usage("a workbook is not for a terminal", remedy: "kho export \(dataset) -f \(dataset).xlsx")
+            throw CommandError.usage("a workbook is not for a terminal", remedy: "kho export \(dataset) -f \(workbookName)")
         }
+        try transfer.protect(from: file)
         let client = try await transfer.client()
         defer { client.close() }
         let dataset = try await client.dataset(named: dataset)
@@ -90,9 +93,9 @@ struct ExportCommand: AsyncParsableCommand {
             progress.finish(output.records - old)
             try output.save()
             var failure = error
-            if let file, format == .xlsx {
+            if let file, format == .xlsx, output.isStream {
                 failure.details.append("\(file) is not whole")
-            } else if let file, output.lastKey != nil, error.number != ErrorCode.invalidToken.rawValue {
+            } else if let file, output.isResumable, error.number != ErrorCode.invalidToken.rawValue {
                 failure.remedy = "kho export \(dataset.code) -f \(file) --resume, with the same --where and --fields"
             }
             throw failure
@@ -104,9 +107,11 @@ struct ExportCommand: AsyncParsableCommand {
         let count = HumanText.grouped(output.records), speed = HumanText.grouped(rate)
         StandardStreams.note(file.map { "\(count) records in \($0), \(speed)/s" } ?? "\(count) records, \(speed)/s")
         if format == .csv, file != nil, Terminal.current().errorsAreTerminal {
-            StandardStreams.note("Excel takes the zeros away from codes in CSV; for Excel: kho export \(dataset.code) -f \(dataset.code).xlsx")
+            StandardStreams.note("Excel takes the zeros away from codes in CSV; for Excel: kho export \(dataset.code) -f \(workbookName)")
         }
     }
+
+    private var workbookName: String { ProtectedFiles.unusedName(dataset, ".xlsx") }
 
     private func recordFormat(_ format: ExportFormat, _ dataset: DatasetDescription) -> RecordFormat {
         switch format {

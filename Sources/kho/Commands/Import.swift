@@ -57,13 +57,14 @@ struct ImportCommand: AsyncParsableCommand {
         guard (1...Limits.sessionAnswers).contains(concurrency) else { throw ValidationError("--concurrency must be from 1 to \(Limits.sessionAnswers)") }
         guard !resume || file != "-" else { throw ValidationError("--resume needs a file: an import of the standard input cannot be continued") }
         guard !mirror || !resume else { throw ValidationError("--mirror compares the whole file: start it again without --resume") }
-        guard !mirror || !reading.exact else { throw ValidationError("--mirror looks at the file before it is imported, which --exact does not") }
+        guard !mirror || !reading.exact || file != "-" else { throw ValidationError("--mirror with --exact needs a file: the standard input cannot be read twice") }
         guard removeAtMost == nil || mirror else { throw ValidationError("--remove-at-most belongs to --mirror") }
     }
 
     func run() async throws {
         // Not opened yet: a pipe would take that for its reader.
         if file != "-", access(file, R_OK) != 0 { throw CommandError.file(FileError(operation: "open", path: file, code: errno)) }
+        try transfer.protect(from: rejects, inputs: [file == "-" ? "/dev/stdin" : file])
         let client = try await transfer.client()
         defer { client.close() }
         let dataset = try await client.dataset(named: dataset)
@@ -74,7 +75,7 @@ struct ImportCommand: AsyncParsableCommand {
         state.isWhole = whole
         let statePath = try place(of: &state, isRegular: fingerprint != nil)
 
-        let input = try await OpenedFile.at(file, state, dataset, client)
+        let input = try await OpenedFile.at(file, state, dataset, client, needsKeys: mirror)
         input.say(isWhole: state.isWhole)
         let removal = mirror ? try await Mirroring(input, dataset, client, self) : nil
         var options = ImportOptions()

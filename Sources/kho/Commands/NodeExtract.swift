@@ -12,7 +12,7 @@ extension NodeCommand {
             abstract: "Write the records of one dataset in a backup to a file.",
             discussion: """
                 For a dataset that was lost by mistake, such as by a wrong import. The file has all fields, as the dataset's \
-                owner sees them; kho import brings the records back.
+                owner sees them; kho import --exact brings the records back unchanged.
 
                 Needs as much space in --scratch as kho node verify.
                 """)
@@ -38,6 +38,7 @@ extension NodeCommand {
                     "a workbook cannot hold every value", remedy: "--format jsonl, which kho import reads")
             }
             let (file, key) = try sealed.open()
+            try ProtectedFiles.check(target, inputs: [sealed.file, sealed.key])
             let folder: TemporaryFolder
             do throws(FileError) { folder = try TemporaryFolder(prefix: "kho-extract", in: scratch) } catch {
                 throw CommandError.file("\(error)", remedy: "--scratch with a directory that you can write to")
@@ -51,7 +52,7 @@ extension NodeCommand {
                 records = try BackupRecords(file, key: key, dataset: dataset, in: folder.path + "/state") {
                     bar.update(Int($0))
                 }
-            } catch { throw NodeCommand.failure(error, sealed, check: false) }
+            } catch { throw NodeCommand.scratchFailure(error, sealed, check: false) }
             bar.finish()
             try write(records, format)
         }
@@ -61,7 +62,7 @@ extension NodeCommand {
             var writer = RecordWriter(
                 format == .csv ? .csv() : .jsonl,
                 RecordColumns(keyName: dataset.keyName, fields: dataset.schema.fields))
-            var output = try ExportFile.open(target, nil, resuming: false)
+            var output = try ExportFile.open(target, nil, resuming: false, isPrivate: true)
             var failure: (any Error)?
             do throws(RestoreError) {
                 try Self.written { () throws(RecordWriterError) in try writer.begin(into: &output.pending) }
@@ -81,6 +82,8 @@ extension NodeCommand {
             try output.finish()
             let count = HumanText.grouped(output.records)
             StandardStreams.note(target.map { "\(count) records in \($0)" } ?? "\(count) records")
+            let command = "kho import \(dataset.code) -f \(output.isStream ? "FILE" : target ?? "FILE") --exact"
+            StandardStreams.note("to restore them unchanged: \(command)")
         }
 
         /// A text has nothing before its first record that could fail.

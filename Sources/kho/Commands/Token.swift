@@ -172,21 +172,21 @@ struct TokenCommand: ParsableCommand {
             let pem: [UInt8]
             do throws(FileError) { pem = try FileAccess.bytes(key) } catch { throw CommandError.file(error) }
             do throws(PrivateKey.Failure) { return try PrivateKey(pem: pem) } catch {
+                // openssl overwrites the file of -out without asking.
+                let new = ProtectedFiles.unusedName(error == .encrypted ? "plain" : "system", ".key")
+                let generate: Message =
+                    "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out \(new), then --key \(new)"
                 switch error {
                 case .unreadable:
-                    throw CommandError.certificate(
-                        "\(key) is not a private key (PEM)",
-                        remedy: "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out \(key)")
+                    throw CommandError.certificate("\(key) is not a private key (PEM)", remedy: generate)
                 case .encrypted:
                     throw CommandError.certificate(
                         "\(key) is encrypted with a password",
-                        remedy: "openssl pkey -in \(key) -out plain.key, then --key plain.key")
+                        remedy: "openssl pkey -in \(key) -out \(new), then --key \(new)")
                 case .unsupported:
                     throw CommandError.certificate(
                         "\(key) is neither an RSA key of 2,048 to 4,096 bits nor one on the curve P-256",
-                        remedy:
-                            "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out system.key, then --key system.key"
-                    )
+                        remedy: generate)
                 }
             }
         }

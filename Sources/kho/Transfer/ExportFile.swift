@@ -6,7 +6,7 @@ import JSON
 import Wire
 
 /// Where an export goes: the standard output, or a file with its state beside it (`FILE.kho-export`), so that an interrupted export can go on behind the
-/// last record that is surely in the file. Closes the file at its end of life.
+/// last record that is surely in the file. An earlier file is replaced only by `finish`.
 struct ExportFile: ~Copyable {
     /// What must be the same for an export to go on.
     struct Question: Equatable, Sendable {
@@ -16,8 +16,8 @@ struct ExportFile: ~Copyable {
         var fields: String
     }
 
-    private let path: String?
-    private let descriptor: Int32
+    /// Nil for the standard output.
+    private let file: OutputFile?
     /// Nil where the file cannot go on.
     private let question: Question?
     /// What is not in the file yet: whoever writes records appends here, and then says `wrote`.
@@ -28,16 +28,20 @@ struct ExportFile: ~Copyable {
     /// Records in the file, those of earlier runs included.
     private(set) var records: Int
     private var savedAt = MonotonicTime.now()
+    /// A write failed, so the file may end with a part of `pending`.
+    private var isTorn = false
 
-    private static let schema = "kho.export.state/1"
+    /// The state describes `FILE.kho-part`. An earlier release refuses it, and does not append to the earlier file.
+    private static let schema = "kho.export.state/2"
+    /// The state describes the file itself.
+    private static let inPlaceSchema = "kho.export.state/1"
     private static let pendingMax = 1 << 18
     private static let saveMilliseconds: UInt64 = 1_000
 
     static func statePath(for path: String) -> String { path + ".kho-export" }
 
-    private init(_ path: String?, _ descriptor: Int32, _ question: Question?, bytes: Int = 0, records: Int = 0, lastKey: [UInt8]? = nil) {
-        self.path = path
-        self.descriptor = descriptor
+    private init(_ file: OutputFile?, _ question: Question?, bytes: Int = 0, records: Int = 0, lastKey: [UInt8]? = nil) {
+        self.file = file
         self.question = question
         self.bytes = bytes
         self.records = records
@@ -47,30 +51,28 @@ struct ExportFile: ~Copyable {
     /// - Parameters:
     ///   - path: nil for the standard output.
     ///   - question: nil for a file that cannot go on, and begins anew.
-    static func open(_ path: String?, _ question: Question?, resuming: Bool) throws(CommandError) -> ExportFile {
-        guard let path else { return ExportFile(nil, STDOUT_FILENO, question) }
-        let resumed = resuming ? question : nil
-        let file = Glibc.open(path, O_WRONLY | O_CREAT | O_CLOEXEC | (resumed == nil ? O_TRUNC : 0), 0o640)
-        guard file >= 0 else { throw .file(FileError(operation: "create", path: path, code: errno)) }
-        guard let question = resumed else { return ExportFile(path, file, question) }
-        do throws(CommandError) {
-            let state = try state(path, question)
-            guard let key = Hex.decode(state["last_key"]?.string ?? ""), let length = state["bytes"]?.int, let count = state["records"]?.int, length >= 0,
-                count >= 0
-            else { throw .badData("\(statePath(for: path)) is not the progress file of an export", remedy: "repeat the command without --resume") }
-            guard lseek(file, 0, SEEK_END) >= Int(length) else { throw .badData("\(path) is shorter than when the export was interrupted", remedy: "repeat the command without --resume") }
-            // What came behind may be half a record.
-            guard ftruncate(file, Int(length)) == 0, lseek(file, 0, SEEK_END) == Int(length) else {
-                throw .file(FileError(operation: "truncate", path: path, code: errno))
-            }
-            return ExportFile(path, file, question, bytes: Int(length), records: Int(count), lastKey: key)
-        } catch {
-            close(file)
-            throw error
+    ///   - isPrivate: only the owner may read the file.
+    static func open(_ path: String?, _ question: Question?, resuming: Bool, isPrivate: Bool = false) throws(CommandError) -> ExportFile {
+        guard let path else { return ExportFile(nil, nil) }
+        guard resuming, let question else {
+            let file = try OutputFile(path, isPrivate: isPrivate)
+            // The state of an earlier export does not describe the new file.
+            if file.way != .stream { unlink(statePath(for: path)) }
+            return ExportFile(file, file.way == .part ? question : nil)
         }
+        let state = try state(path, question)
+        guard let key = Hex.decode(state["last_key"]?.string ?? ""), let length = state["bytes"]?.int, let count = state["records"]?.int, length >= 0,
+            count >= 0
+        else { throw .badData("\(statePath(for: path)) is not the progress file of an export", remedy: "repeat the command without --resume") }
+        let file = try OutputFile(resuming: path, at: Int(length), inPlace: state["schema"]?.string == inPlaceSchema)
+        return ExportFile(file, question, bytes: Int(length), records: Int(count), lastKey: key)
     }
 
-    deinit { if path != nil { close(descriptor) } }
+    /// Whether a state was saved, from which `--resume` continues.
+    var isResumable: Bool { file?.keepsPart == true }
+
+    /// Whether the reader gets the records as they are written, also those of an export that fails.
+    var isStream: Bool { file == nil || file?.way == .stream }
 
     private static func state(_ path: String, _ question: Question) throws(CommandError) -> Document {
         let statePath = statePath(for: path)
@@ -84,7 +86,7 @@ struct ExportFile: ~Copyable {
         let old = Question(
             dataset: document["dataset"]?.string ?? "", format: document["format"]?.string ?? "", filter: document["where"]?.string ?? "",
             fields: document["fields"]?.string ?? "")
-        guard document["schema"]?.string == schema, old == question else {
+        guard [schema, inPlaceSchema].contains(document["schema"]?.string ?? ""), old == question else {
             throw .badData("the interrupted export had another dataset, format, --where or --fields", remedy: "repeat the command without --resume")
         }
         return document
@@ -118,37 +120,40 @@ struct ExportFile: ~Copyable {
     }
 
     private mutating func flush() throws(CommandError) {
-        guard let path else {
+        guard let file else {
             StandardStreams.write(pending)
             pending.removeAll(keepingCapacity: true)
             return
         }
-        do throws(FileError) { try FileAccess.writeAll(pending, to: descriptor, path: path) } catch { throw .file(error) }
+        isTorn = true
+        try file.write(pending)
+        isTorn = false
         bytes += pending.count
         pending.removeAll(keepingCapacity: true)
     }
 
     /// Makes what is written durable, then notes how far that is.
     mutating func save() throws(CommandError) {
+        guard !isTorn else { return }
         try flush()
-        guard let path, let lastKey, let question else { return }
+        guard let file, let lastKey, let question else { return }
         savedAt = MonotonicTime.now()
-        guard fdatasync(descriptor) == 0 else { throw .file(FileError(operation: "sync", path: path, code: errno)) }
+        try file.sync()
         let document: Document = [
-            "schema": .string(Self.schema), "dataset": .string(question.dataset), "format": .string(question.format), "where": .string(question.filter),
+            "schema": .string(file.way == .inPlace ? Self.inPlaceSchema : Self.schema),
+            "dataset": .string(question.dataset), "format": .string(question.format), "where": .string(question.filter),
             "fields": .string(question.fields), "last_key": .string(Hex.encode(lastKey)), "bytes": .int(Int64(bytes)), "records": .int(Int64(records)),
         ]
-        do throws(FileError) {
-            try FileAccess.replace(Self.statePath(for: path), Array((JSONWriter.indented(document) + "\n").utf8))
-        } catch { throw .file(error) }
+        // An export does not depend on its state, whose folder may not be writable.
+        let text = Array((JSONWriter.indented(document) + "\n").utf8)
+        if (try? FileAccess.replace(Self.statePath(for: file.path), text)) != nil { file.keepsPart = true }
     }
 
-    /// Everything is written, and durable.
+    /// Everything is written, durable, and in the place of the earlier file.
     mutating func finish() throws(CommandError) {
         try flush()
-        guard let path else { return }
-        guard fdatasync(descriptor) == 0 else { throw .file(FileError(operation: "sync", path: path, code: errno)) }
-        do throws(FileError) { try FileAccess.syncName(of: path) } catch { throw .file(error) }
-        unlink(Self.statePath(for: path))
+        guard let file else { return }
+        try file.finish()
+        if file.way != .stream { unlink(Self.statePath(for: file.path)) }
     }
 }

@@ -8,16 +8,18 @@ import Messages
 
 extension OpenedFile {
     /// Opens the file that `kho import` was given; `-` is the standard input.
-    static func at(_ path: String, _ state: ImportState, _ dataset: DatasetDescription, _ client: KhoClient)
-        async throws(CommandError) -> OpenedFile
-    {
+    static func at(
+        _ path: String, _ state: ImportState, _ dataset: DatasetDescription, _ client: KhoClient, needsKeys: Bool
+    ) async throws(CommandError) -> OpenedFile {
         do throws(FileRefusal) {
             if path == "-", state.options.isExact {
                 guard let format = state.options.format else { throw .formatUnknown(path) }
                 let text = TextBlocks(stream: STDIN_FILENO, name: "standard input")
                 return try OpenedFile(exact: text, format, state.options, for: dataset, isWhole: state.isWhole)
             }
-            return try await OpenedFile(try file(path), state.options, for: dataset, isWhole: state.isWhole) {
+            return try await OpenedFile(
+                try file(path), state.options, for: dataset, isWhole: state.isWhole, needsKeys: needsKeys
+            ) {
                 state.progress.line > 0 ? CodeDigits() : await CodeDigits(of: dataset, by: client)
             }
         } catch { throw CommandError(error, file: path) }

@@ -10,6 +10,11 @@ struct TransferOptions: ParsableArguments {
     @Option(help: ArgumentHelp("Abort after this time without progress, such as 10s or 2m.", valueName: "time"))
     var timeout = TimeSpan(milliseconds: 60_000)
 
+    /// Throws if `output` is a file that must not be overwritten.
+    func protect(from output: String?, inputs: [String] = []) throws(CommandError) {
+        try ProtectedFiles.check(output, inputs: inputs, settings: try Settings.current(reach, context))
+    }
+
     func client() async throws(CommandError) -> KhoClient {
         let settings = try Settings.current(reach, context)
         guard let endpoints = settings.endpoints else { throw settings.missing("query nodes", flag: "--endpoints", variable: "KHO_ENDPOINTS") }

@@ -1,0 +1,225 @@
+import Console
+import Core
+import Glibc
+
+/// A file that a command writes. An earlier file of that name stays whole until `finish`.
+///
+/// The bytes go to `FILE.kho-part`, which is renamed at the end. Where that is not possible, they are copied over the
+/// earlier file at the end. Pipes and devices are written directly. Owned by one task.
+final class OutputFile {
+    enum Way {
+        /// A pipe, a device, or a descriptor that the command was started with.
+        case stream
+        /// The file itself, which an interrupted export of release 0.3.0 or earlier has begun.
+        case inPlace
+        /// `FILE.kho-part`.
+        case part
+        /// A temporary file without a name.
+        case spool
+    }
+
+    /// As the user gave it.
+    let path: String
+    let way: Way
+    /// Whether `FILE.kho-part` is left alone when the command ends. Set once its progress is saved.
+    var keepsPart = false
+    private let descriptor: Int32
+    /// The path after symbolic links.
+    private let target: String
+    private let isPrivate: Bool
+
+    private static let partSuffix = ".kho-part"
+    private static let copyBytes = 1 << 18
+
+    /// Begins a new file.
+    ///
+    /// - Parameter isPrivate: the file gets mode 600. Otherwise it keeps the mode of the earlier file, or gets 640.
+    init(_ path: String, isPrivate: Bool = false) throws(CommandError) {
+        let target = Self.followingLinks(path)
+        (descriptor, way) = try Self.begin(path, target, isPrivate: isPrivate)
+        (self.path, self.target, self.isPrivate) = (path, target, isPrivate)
+    }
+
+    /// Continues after the first `bytes` of an interrupted export.
+    init(resuming path: String, at bytes: Int, inPlace: Bool) throws(CommandError) {
+        let target = Self.followingLinks(path)
+        let name = inPlace ? path : target + Self.partSuffix
+        let file = open(name, O_CLOEXEC | (inPlace ? O_WRONLY : O_RDWR | O_NOFOLLOW))
+        guard file >= 0 || errno == ENOENT else { throw Self.failure("open", name) }
+        do throws(CommandError) {
+            try Self.lock(file, path)
+            guard lseek(file, 0, SEEK_END) >= bytes else {
+                throw .badData(
+                    "\(name) is shorter than when the export was interrupted",
+                    remedy: "repeat the command without --resume")
+            }
+            // What follows may be half a record.
+            guard ftruncate(file, bytes) == 0, lseek(file, 0, SEEK_END) == bytes else {
+                throw Self.failure("truncate", name)
+            }
+        } catch {
+            close(file)
+            throw error
+        }
+        (self.path, self.target, descriptor, isPrivate) = (path, target, file, false)
+        way = inPlace ? .inPlace : .part
+        keepsPart = true
+    }
+
+    deinit {
+        if way == .part, !keepsPart { unlink(target + Self.partSuffix) }
+        close(descriptor)
+    }
+
+    // MARK: Opening
+
+    private static func begin(_ path: String, _ target: String, isPrivate: Bool) throws(CommandError) -> (Int32, Way) {
+        var status = stat()
+        let exists = stat(path, &status) == 0
+        guard exists || errno == ENOENT else { throw failure("create", path) }
+        let isRegular = status.st_mode & S_IFMT == S_IFREG
+        if exists, !isRegular {
+            let file = open(path, O_WRONLY | O_CLOEXEC)
+            guard file >= 0 else { throw failure("create", path) }
+            return (file, .stream)
+        }
+        // The shell has opened it, and has chosen between replacing and appending.
+        if let inherited = ownDescriptor(target) {
+            let file = dup(inherited)
+            guard file >= 0 else { throw failure("create", path) }
+            return (file, .stream)
+        }
+        // A rename would replace a file that is protected against writing.
+        guard !exists || access(path, W_OK) == 0 else { throw failure("create", path) }
+        let part = target + partSuffix
+        let earlier = open(part, O_RDWR | O_NOFOLLOW | O_CLOEXEC)
+        defer { close(earlier) }
+        try lock(earlier, path)
+        unlink(part)
+        let file = open(part, O_RDWR | O_CREAT | O_EXCL | O_CLOEXEC, isPrivate || exists ? 0o600 : 0o640)
+        guard file >= 0 else {
+            guard exists || errno == ENAMETOOLONG || errno == EEXIST else { throw failure("create", path) }
+            return (try spool(), .spool)
+        }
+        flock(file, LOCK_EX)
+        return (file, .part)
+    }
+
+    /// Throws if another command has the file. A file system without locks is no obstacle.
+    private static func lock(_ file: Int32, _ path: String) throws(CommandError) {
+        guard flock(file, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK else { return }
+        throw .file("another command is writing \(path)", remedy: "another file name")
+    }
+
+    private static var spoolFolder: String { getenv("TMPDIR").map { String(cString: $0) } ?? "/var/tmp" }
+
+    private static func spool() throws(CommandError) -> Int32 {
+        var template = Array("\(spoolFolder)/kho-export-XXXXXX".utf8CString)
+        let file = mkstemp(&template)
+        guard file >= 0 else { throw failure("write", spoolFolder) }
+        unlink(template)
+        return file
+    }
+
+    /// The name that the links lead to, which need not exist. Stops at a descriptor of this process.
+    private static func followingLinks(_ path: String) -> String {
+        var path = path
+        var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
+        // The kernel follows as many.
+        for _ in 0..<40 {
+            let count = readlink(path, &buffer, buffer.count)
+            guard count > 0, ownDescriptor(path) == nil else { break }
+            let link = String(decoding: buffer[..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self)
+            path = link.utf8.starts(with: "/".utf8) ? link : split(path).folder + link
+        }
+        return path
+    }
+
+    /// 1 for `/dev/fd/1` or `/proc/self/fd/1`.
+    private static func ownDescriptor(_ path: String) -> Int32? {
+        let (folder, name) = split(path)
+        guard let number = Int32(name), let real = realpath(folder, nil) else { return nil }
+        defer { free(real) }
+        guard let own = realpath("/proc/self/fd", nil) else { return nil }
+        defer { free(own) }
+        return strcmp(real, own) == 0 ? number : nil
+    }
+
+    /// The folder ends with a slash.
+    private static func split(_ path: String) -> (folder: String, name: String) {
+        guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return ("./", path) }
+        return (
+            String(decoding: path.utf8[...slash], as: UTF8.self),
+            String(decoding: path.utf8[slash...].dropFirst(), as: UTF8.self)
+        )
+    }
+
+    private static func failure(_ operation: String, _ path: String) -> CommandError {
+        .file(FileError(operation: operation, path: path, code: errno))
+    }
+
+    // MARK: Writing
+
+    func write(_ bytes: [UInt8]) throws(CommandError) {
+        let name = way == .spool ? Self.spoolFolder : path
+        do throws(FileError) { try FileAccess.writeAll(bytes, to: descriptor, path: name) } catch { throw .file(error) }
+    }
+
+    /// Makes what was written durable, where the file can be synced.
+    func sync() throws(CommandError) {
+        guard way != .spool, fdatasync(descriptor) != 0 else { return }
+        guard way == .stream, errno == EINVAL || errno == EROFS else { throw Self.failure("sync", path) }
+    }
+
+    /// Puts the complete file in the place of the earlier one, durably.
+    func finish() throws(CommandError) {
+        try sync()
+        guard way != .stream else { return }
+        if way == .part, takeOverOwnerAndMode(), rename(target + Self.partSuffix, target) == 0 {
+            // The name may be another command's by the time this one ends.
+            keepsPart = true
+        } else if way != .inPlace {
+            try copyOver()
+            keepsPart = false
+        }
+        do throws(FileError) { try FileAccess.syncName(of: target) } catch { throw .file(error) }
+    }
+
+    /// False if the earlier file belongs to a user or group that this user cannot give a file to.
+    private func takeOverOwnerAndMode() -> Bool {
+        var (earlier, own) = (stat(), stat())
+        guard stat(target, &earlier) == 0, fstat(descriptor, &own) == 0 else { return true }
+        let isSame = (own.st_uid, own.st_gid) == (earlier.st_uid, earlier.st_gid)
+        guard isSame || fchown(descriptor, earlier.st_uid, earlier.st_gid) == 0 else { return false }
+        if !isPrivate { fchmod(descriptor, earlier.st_mode & 0o777) }
+        return true
+    }
+
+    /// Reserves the space first and ignores Ctrl-C meanwhile, so that neither leaves half a file.
+    private func copyOver() throws(CommandError) {
+        let file = open(target, O_WRONLY | O_CREAT | O_CLOEXEC, isPrivate ? 0o600 : 0o640)
+        guard file >= 0 else { throw Self.failure("create", path) }
+        defer { close(file) }
+        let handlers = [SIGINT, SIGTERM, SIGHUP].map { ($0, signal($0, SIG_IGN)) }
+        defer { for (number, handler) in handlers { signal(number, handler) } }
+        let (bytes, earlierBytes) = (lseek(descriptor, 0, SEEK_END), lseek(file, 0, SEEK_END))
+        let code = posix_fallocate(file, 0, bytes)
+        guard ![ENOSPC, EDQUOT, EFBIG].contains(code) else {
+            ftruncate(file, earlierBytes)
+            throw .file(FileError(operation: "write", path: path, code: code))
+        }
+        if isPrivate { fchmod(file, 0o600) }
+        lseek(file, 0, SEEK_SET)
+        var block = [UInt8](repeating: 0, count: Self.copyBytes)
+        var done = 0
+        while done < bytes {
+            let count = pread(descriptor, &block, block.count, done)
+            guard count > 0 else { throw Self.failure("read", path) }
+            do throws(FileError) { try FileAccess.writeAll(Array(block[..<count]), to: file, path: path) } catch {
+                throw .file(error)
+            }
+            done += count
+        }
+        guard ftruncate(file, bytes) == 0, fdatasync(file) == 0 else { throw Self.failure("sync", path) }
+    }
+}
