@@ -35,7 +35,8 @@ extension ProcessTests {
         try Files.write(#"{"key":"k ","name":"  a\n"}"# + "\n", to: file)
         try await small.succeed(["import", "things", "-f", file, "--exact"], as: "s1")
         try cluster.command(["node", "backup", "n1", backup])
-        try await small.succeed(["put", "things", "k ", "name=wrong", "note=wrong"], as: "s1")
+        try Files.write(#"{"key":"k ","name":"wrong","note":"wrong"}"# + "\n", to: file)
+        try await small.succeed(["import", "things", "-f", file, "--exact"], as: "s1")
         try await small.succeed(["put", "things", "later", "name=b"], as: "s1")
 
         let extract = ["node", "extract", backup, "--key", key, "--dataset", "things", "--format", "jsonl", "--to"]
@@ -50,8 +51,8 @@ extension ProcessTests {
         try await small.succeed(mirror, as: "s1")
         let verified = try cluster.command(["node", "verify", backup, "--key", key])
         #expect(verified.hasPrefix("backup of cluster small (") && verified.contains("\ndata up to log index "))
-        let digest = try #require(verified.split(whereSeparator: \.isWhitespace).last)
-        #expect(try await small.succeed(["cluster", "verify", "--quick"]).contains(digest), "\(verified)")
+        let exported = try await small.succeed(["export", "things", "--format", "jsonl"], as: "s1")
+        #expect(try exported == Files.text(file) && exported.contains(#""k ","name":"  a\n""#), "\(exported)")
 
         guard geteuid() == 0 else { return }
         try await rootLeavesNothingOfItsOwn(small, restoring: ["node", "restore", backup, "--key", key])
