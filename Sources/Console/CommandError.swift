@@ -138,10 +138,10 @@ extension FileError {
     /// What a person can do about it.
     fileprivate var remedy: Message {
         switch code {
-        case ENOENT: "ls -l \(folder), then use the right path"
-        case EACCES, EPERM, EROFS: "ls -ld \(path); this user has no permission to \(operation) it"
+        case ENOENT: "ls -l \(shell: folder), then use the right path"
+        case EACCES, EPERM, EROFS: "ls -ld \(shell: path); this user has no permission to \(operation) it"
         case ENOSPC, EDQUOT: "free disk space (df -h shows it), then repeat the command"
-        case EISDIR, ENOTDIR: "ls -ld \(path), then use the right path"
+        case EISDIR, ENOTDIR: "ls -ld \(shell: path), then use the right path"
         default: "check the path and the disk, then repeat the command"
         }
     }

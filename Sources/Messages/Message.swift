@@ -81,6 +81,16 @@ package struct Message: Equatable, Sendable, ExpressibleByStringInterpolation, C
         /// Makes one of a few fixed words a part of the template, as in `"\(words: kind.name) \(code)"`.
         package mutating func appendInterpolation(words: String) { appendLiteral(words) }
 
+        /// A value within a command to paste, quoted for the shell where it needs that.
+        package mutating func appendInterpolation(shell word: String) {
+            let isPlain = word.utf8.allSatisfy { byte in
+                byte >= 0x80 || (0x61...0x7A).contains(byte | 0x20) || "0123456789-_./:=@+,%".utf8.contains(byte)
+            }
+            let parts = word.utf8.split(separator: UInt8(ascii: "'"), omittingEmptySubsequences: false)
+            let quoted = "'" + parts.map { String(Substring($0)) }.joined(separator: #"'\''"#) + "'"
+            message.append(.value(isPlain && !word.isEmpty ? word : quoted))
+        }
+
         package mutating func appendInterpolation(_ value: String) { message.append(.value(value)) }
 
         package mutating func appendInterpolation(_ phrase: Message) { message.append(.message(phrase)) }

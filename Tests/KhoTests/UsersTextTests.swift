@@ -60,7 +60,7 @@ import Testing
             try #require(await errors(words, "", folder.path, .english) == "")
         }
         var random = SeededRandom(seed: seed)
-        let neutral = "qqqqqqqq", texts = ["dataset 2026"] + (0..<6).map { _ in Self.phrase(&random) }
+        let neutral = "qqqq qqqq", texts = ["dataset 2026"] + (0..<6).map { _ in Self.phrase(&random) }
         for text in [neutral] + texts { try makeFiles(for: text, in: folder.path) }
         for command in Self.commands {
             let expected = await errors(command, neutral, folder.path, .vietnamese)

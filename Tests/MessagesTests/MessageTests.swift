@@ -22,6 +22,14 @@ import Testing
         #expect(vietnamese.text("\(words: "agency") \("no answer")") == "cơ quan no answer")
     }
 
+    @Test(arguments: [
+        ("/var/dữ-liệu.csv", "/var/dữ-liệu.csv"), ("no answer.kho", "'no answer.kho'"), ("a;b", "'a;b'"), ("", "''"),
+        ("$(x)", "'$(x)'"), ("it's\u{301}", "'it'\\''s\u{301}'"),
+    ])
+    func aWordOfACommandIsQuotedForTheShell(_ word: String, _ quoted: String) {
+        #expect(vietnamese.text("ls -l \(shell: word)") == "ls -l " + quoted)
+    }
+
     /// No entry has these templates.
     @Test func valuesOfCommandsAndComposedTemplatesAreKept() {
         let value = "a, no answer"

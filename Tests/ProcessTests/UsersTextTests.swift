@@ -38,8 +38,9 @@ extension ProcessTests {
             for (words, identity) in records.map({ ($0, owner.identity) }) + catalogue.map({ ($0, "admin") }) {
                 let result = try await world.begin(words, as: identity, name: "text", language: "vi").end(seconds: 30)
                 #expect(result.errors.contains(text) || result.output.contains(text), "\(words): \(result.errors)")
-                // An import's table has its duration and rate.
-                all.append(result.errors + (words[0] == "import" ? "" : result.output))
+                // Without an import's rate, and the remedy that has half of a key.
+                let lines = (result.errors + (words[0] == "import" ? "" : result.output)).split(separator: "\n")
+                all.append(lines.filter { !$0.contains("%") && !$0.contains("--prefix") }.joined(separator: "\n"))
             }
             return all
         }
@@ -51,7 +52,7 @@ extension ProcessTests {
         }
         let first = try #require(sentences.randomElement(using: &random))
         let second = try #require(sentences.randomElement(using: &random))
-        let neutral = "qqqqqqqq", expected = try await said(of: neutral)
+        let neutral = "qqqq qqqq", expected = try await said(of: neutral)
         for text in [first, first + "; " + second] {
             for (found, expected) in zip(try await said(of: text), expected) {
                 #expect(found == expected.replacing(neutral, with: text), "seed \(seed)")

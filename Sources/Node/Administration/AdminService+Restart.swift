@@ -17,7 +17,7 @@ extension AdminService {
             )
         }
         let configuration = runtime.configuration
-        if let obstacle = await Blocking.run({ StartCheck.obstacle(configuration, file: nil) }) {
+        if let obstacle = await Blocking.run({ StartCheck.obstacle(configuration, file: configuration.filePath) }) {
             throw Failure(.refused, path: RestartRequest.startCheckPath, "it would not start again: \(obstacle)")
         }
         // Requests under way, this one among them, are answered before the end.

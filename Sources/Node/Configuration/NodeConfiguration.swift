@@ -75,6 +75,8 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var heartbeatTicks = 2
     /// The newest level that this process applies. No key of the file: an older one makes it a node of an older release, for tests.
     package var knownLevel = Level.newest
+    /// The file that this process was started with. No key of the file.
+    package var filePath: String?
     /// What does not keep the node from starting, and should be changed in the file.
     package var warnings: [String] = []
 }

@@ -21,6 +21,7 @@ package enum NodeProcess {
             return refuse(error)
         }
         configuration.knownLevel = knownLevel
+        configuration.filePath = path
         var signals = sigset_t()
         sigemptyset(&signals)
         for signal in [SIGTERM, SIGINT, SIGHUP, SIGUSR1] { sigaddset(&signals, signal) }

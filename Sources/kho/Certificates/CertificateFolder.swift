@@ -54,7 +54,7 @@ package struct CertificateFolder {
 
     package func authority() throws(CommandError) -> CertificateAuthority {
         guard !FileAccess.isMissing(certificate("ca")), !FileAccess.isMissing(key("ca")) else {
-            throw .file("\(path) contains no authority (ca.crt, ca.key)", remedy: "kho cert ca --cluster NAME --dir \(path)")
+            throw .file("\(path) contains no authority (ca.crt, ca.key)", remedy: "kho cert ca --cluster NAME --dir \(shell: path)")
         }
         return try CertificateAuthority(certificate: try text(certificate("ca")), key: try text(key("ca")))
     }
@@ -74,7 +74,7 @@ package struct CertificateFolder {
     package func all() throws(CommandError) -> [(name: String, info: CertificateInfo)] {
         guard let folder = opendir(path) else {
             let error = FileError(operation: "open", path: path, code: errno)
-            throw .file(error, remedy: error.code == ENOENT ? "--dir with the directory of the certificates, or kho cert ca --cluster NAME --dir \(path)" : nil)
+            throw .file(error, remedy: error.code == ENOENT ? "--dir with the directory of the certificates, or kho cert ca --cluster NAME --dir \(shell: path)" : nil)
         }
         defer { closedir(folder) }
         var names: [String] = []

@@ -56,10 +56,10 @@ struct BackupDownload: ~Copyable {
         if link(part, path) == 0 {
             unlink(part)
         } else if errno == EEXIST || FileAccess.exists(path) {
-            throw .file("\(path) was created by somebody else while the backup was written", remedy: "mv \(part) to another name: it is the complete backup")
+            throw .file("\(path) was created by somebody else while the backup was written", remedy: "mv \(shell: part) to another name: it is the complete backup")
         } else if rename(part, path) != 0 {
             // Not every file system has links; this one has no other way either.
-            throw .file(FileError(operation: "name", path: path, code: errno), remedy: "mv \(part) to another name: it is the complete backup")
+            throw .file(FileError(operation: "name", path: path, code: errno), remedy: "mv \(shell: part) to another name: it is the complete backup")
         }
         do throws(FileError) { try FileAccess.syncFolder(of: path) } catch { throw .file(error) }
     }

@@ -72,7 +72,7 @@ struct BackupFolder {
 
     private func unopened() -> CommandError {
         let error = FileError(operation: "open", path: path, code: errno)
-        return .file(error, remedy: error.code == ENOENT ? "mkdir \(path), for the user that runs khod" : nil)
+        return .file(error, remedy: error.code == ENOENT ? "mkdir \(shell: path), for the user that runs khod" : nil)
     }
 
     /// Where a backup lies open while it is verified.

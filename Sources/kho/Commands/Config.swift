@@ -29,7 +29,7 @@ struct ConfigCommand: ParsableCommand {
             for path in [configuration.tls.certificate, configuration.tls.key, configuration.tls.ca] {
                 try look(at: path, ifMissing: "kho cert node --help, which issues the node's certificate")
             }
-            if let path = configuration.backupKey { try look(at: path, ifMissing: "kho node backup-key \(path), or copy the key of the other nodes") }
+            if let path = configuration.backupKey { try look(at: path, ifMissing: "kho node backup-key \(shell: path), or copy the key of the other nodes") }
             do throws(NodeError) {
                 for warning in try NodeCertificate.check(configuration) { StandardStreams.warn(.relayed(warning)) }
             } catch {
@@ -46,7 +46,7 @@ struct ConfigCommand: ParsableCommand {
         private func look(at path: String, ifMissing remedy: Message) throws(CommandError) {
             guard let obstacle = FileAccess.obstacle(toReading: path) else { return }
             guard obstacle.code != ENOENT else { throw .configuration("\(path) does not exist", remedy: remedy).at(file) }
-            throw .configuration("\(path) cannot be read: \(Message.relayed(obstacle.reason))", remedy: "repeat the command as the user that runs khod; if it fails too, ls -l \(path)").at(file)
+            throw .configuration("\(path) cannot be read: \(Message.relayed(obstacle.reason))", remedy: "repeat the command as the user that runs khod; if it fails too, ls -l \(shell: path)").at(file)
         }
     }
 
@@ -75,9 +75,9 @@ struct ConfigCommand: ParsableCommand {
             return configuration
         } catch {
             if let obstacle = FileAccess.obstacle(toReading: path), obstacle.code != ENOENT {
-                throw .configuration("\(error)", remedy: "repeat the command as the user that runs khod; if it fails too, ls -l \(path)")
+                throw .configuration("\(error)", remedy: "repeat the command as the user that runs khod; if it fails too, ls -l \(shell: path)")
             }
-            throw .configuration("\(error)", remedy: FileAccess.exists(path) ? "correct \(path), then run kho config check \(path)" : "kho config check FILE, with the path of khod's configuration")
+            throw .configuration("\(error)", remedy: FileAccess.exists(path) ? "correct \(path), then run kho config check \(shell: path)" : "kho config check FILE, with the path of khod's configuration")
         }
     }
 }

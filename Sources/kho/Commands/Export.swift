@@ -96,7 +96,7 @@ struct ExportCommand: AsyncParsableCommand {
             if let file, format == .xlsx, output.isStream {
                 failure.details.append("\(file) is not whole")
             } else if let file, output.isResumable, error.number != ErrorCode.invalidToken.rawValue {
-                failure.remedy = "kho export \(dataset.code) -f \(file) --resume, with the same --where and --fields"
+                failure.remedy = "kho export \(dataset.code) -f \(shell: file) --resume, with the same --where and --fields"
             }
             throw failure
         }

@@ -96,7 +96,7 @@ extension NodeCommand {
                 case let .backup(error): throw .badData(.relayed(error.description, beginningWith: self.key), remedy: "--key with the file that kho node backup-key created")
                 }
             }
-            do throws(BackupError) { return (try BackupFile(path: file), key) } catch { throw .file("\(file): \(error)", remedy: "ls -l \(file)") }
+            do throws(BackupError) { return (try BackupFile(path: file), key) } catch { throw .file("\(file): \(error)", remedy: "ls -l \(shell: file)") }
         }
     }
 
@@ -208,16 +208,16 @@ extension NodeCommand {
         let remedy: Message
         switch error {
         case .backup(.wrongKey): remedy = "--key with the key that the node had when the backup was made"
-        case .backup(.unreadable): remedy = "ls -l \(file)"
+        case .backup(.unreadable): remedy = "ls -l \(shell: file)"
         case .backup, .content: remedy = "another backup, or copy the file again"
         case .notAStorageNode: remedy = "restore to a storage node, then add this one with kho member add"
         case .otherCluster: remedy = "certificates that were issued by that cluster's authority"
-        case let .occupied(path): remedy = "ls -l \(path); remove it if an interrupted restore left it or nobody needs it"
-        case .noDataset: remedy = "kho node verify \(file), which lists the datasets"
+        case let .occupied(path): remedy = "ls -l \(shell: path); remove it if an interrupted restore left it or nobody needs it"
+        case .noDataset: remedy = "kho node verify \(shell: file), which lists the datasets"
         case .noMember: remedy = "the data directory of a node that had data, in the configuration's data"
         case .damagedState: remedy = "another node that is left, or kho node restore with a backup"
         case let .otherUser(_, user): remedy = "the same command by sudo -u \(user)"
-        case let .leftOver(path): remedy = "rm -r \(path) once nobody needs it, then repeat the command"
+        case let .leftOver(path): remedy = "rm -r \(shell: path) once nobody needs it, then repeat the command"
         case .diskFull: return .file("\(error)", remedy: "free disk space (df -h shows it), then repeat the command")
         case let .node(error):
             // What a node says to do ends in starting it, which is too early here.

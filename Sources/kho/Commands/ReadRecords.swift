@@ -89,7 +89,7 @@ struct GetCommand: AsyncParsableCommand {
     static func notFound(_ key: String, _ dataset: DatasetDescription) -> CommandError {
         CommandError(
             ErrorCode.notFound.rawValue, "dataset \(dataset.code) has no record \(key) that you may see",
-            remedy: "kho scan \(dataset.code) --prefix \(key.prefix(max(1, key.count / 2)))")
+            remedy: "kho scan \(dataset.code) --prefix \(shell: String(key.prefix(max(1, key.count / 2))))")
     }
 
     static func report(_ record: Record, _ rows: RecordRows, _ info: ReplyInfo) -> Report {

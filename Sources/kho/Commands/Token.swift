@@ -182,7 +182,7 @@ struct TokenCommand: ParsableCommand {
                 case .encrypted:
                     throw CommandError.certificate(
                         "\(key) is encrypted with a password",
-                        remedy: "openssl pkey -in \(key) -out \(new), then --key \(new)")
+                        remedy: "openssl pkey -in \(shell: key) -out \(new), then --key \(new)")
                 case .unsupported:
                     throw CommandError.certificate(
                         "\(key) is neither an RSA key of 2,048 to 4,096 bits nor one on the curve P-256",
