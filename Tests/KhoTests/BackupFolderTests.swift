@@ -19,6 +19,17 @@ import Testing
         #expect(throws: CommandError.usage("another backup to \(temporary.path) is in progress")) { try folder.lock() }
     }
 
+    @Test func theRunOfAnOlderReleaseIsSeen() throws {
+        let temporary = try TemporaryFolder(prefix: "kho-backups")
+        let folder = BackupFolder(path: temporary.path, node: "n1")
+        let older = try FileLock(temporary.path + "/.lock"), lock = try folder.lock()
+        defer { close(lock) }
+        #expect(throws: CommandError.usage("another backup to \(temporary.path) is in progress")) {
+            try folder.lockFile(in: lock)
+        }
+        withExtendedLifetime((older, temporary)) {}
+    }
+
     @Test func namesSayWhenAndWhether() {
         for isVerified in [true, false] {
             let name = folder.name(at: Self.now, isVerified: isVerified)

@@ -67,6 +67,20 @@ import Testing
         #expect(try FileAccess.text(path) == "first")
     }
 
+    @Test func aPartThatSomebodyElseHasReplacedIsLeftAlone() throws {
+        let first = try OutputFile(path)
+        try first.write(Array("first".utf8))
+        try FileAccess.replace(path + ".kho-part", Array("half".utf8))
+        try first.finish()
+        #expect(try FileAccess.text(path) == "first" && FileAccess.text(path + ".kho-part") == "half")
+    }
+
+    @Test func everyNameOfAFileHasTheNewRecords() throws {
+        try #require(link(path, path + ".second") == 0)
+        try write("new", to: path)
+        #expect(try FileAccess.text(path + ".second") == "new" && !FileAccess.exists(path + ".kho-part"))
+    }
+
     @Test(arguments: ["out.csv", "missing.csv"])
     func aLinkStaysALink(to name: String) throws {
         let link = folder.path + "/link"

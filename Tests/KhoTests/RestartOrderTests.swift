@@ -60,6 +60,10 @@ import Testing
         // An older release agrees, and raises its alarm.
         var status = try node.status.get()
         status.identity.certificateFault = "why"
+        status.identity.version = "0.4.0"
+        node.status = .success(status)
+        #expect(remedy(.success(RestartAnswer())) == nil, "its own check has passed")
+        status.identity.version = "0.3.0"
         node.status = .success(status)
         #expect(remedy(.success(RestartAnswer()))?.hasPrefix("correct the files") == true)
     }

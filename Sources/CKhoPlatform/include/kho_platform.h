@@ -48,6 +48,9 @@ void kho_give_memory_back(void);
 /// Two files of a folder change places, at once. Returns 0, or an errno: ENOENT if one is missing, EINVAL or ENOSYS where the file system or the kernel cannot.
 int kho_exchange_files(const char *one, const char *other);
 
+/// 1 if the file has a POSIX access control list, else 0.
+int kho_has_access_list(const char *path);
+
 /// Writes to the disk what is changed of the file between these bytes, and waits for it (sync_file_range(2)). It makes nothing durable. Returns 0, or an errno.
 int kho_write_out(int descriptor, int64_t offset, int64_t bytes);
 

@@ -32,30 +32,35 @@ struct DirectoryOwner {
 
     /// Gives away the directory, the folders that were made for it, and the node's files in it.
     func give() throws(NodeError) {
-        // With the dot, a directory that is named by a link is meant, not the link.
-        for folder in missing + [path + "/."] { try give(folder) }
-        for name in ["lock", "identity", "identity.new", "state", "log"] { try giveTree(path + "/" + name) }
+        for folder in missing { try give(folder, in: AT_FDCWD, shown: folder) }
+        let directory = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
+        guard directory >= 0 else { throw .file(FileError(operation: "open", path: path, code: errno)) }
+        defer { close(directory) }
+        for name in ["lock", "identity", "identity.new", "state", "log"] {
+            try giveTree(name, in: directory, shown: path + "/" + name)
+        }
+        try give(".", in: directory, shown: path)
     }
 
-    private func give(_ path: String) throws(NodeError) {
-        guard lchown(path, user, group) == 0 else {
-            throw .file(FileError(operation: "chown", path: path, code: errno))
+    /// A name that does not exist is no error.
+    private func give(_ name: String, in folder: Int32, shown: String) throws(NodeError) {
+        guard fchownat(folder, name, user, group, AT_SYMLINK_NOFOLLOW) == 0 || errno == ENOENT else {
+            throw .file(FileError(operation: "chown", path: shown, code: errno))
         }
     }
 
-    /// Follows no link.
-    private func giveTree(_ path: String) throws(NodeError) {
-        var status = stat()
-        guard lstat(path, &status) == 0 else { return }
-        if status.st_mode & S_IFMT == S_IFDIR, let folder = opendir(path) {
+    /// Walks by descriptors, so that a folder that its new owner replaces by a link leads nowhere else.
+    private func giveTree(_ name: String, in parent: Int32, shown: String) throws(NodeError) {
+        let descriptor = openat(parent, name, O_RDONLY | O_DIRECTORY | O_NOFOLLOW | O_CLOEXEC)
+        if descriptor >= 0, let folder = fdopendir(descriptor) {
             defer { closedir(folder) }
             while let entry = readdir(folder) {
                 let name = withUnsafeBytes(of: entry.pointee.d_name) {
                     String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
                 }
-                if name != ".", name != ".." { try giveTree(path + "/" + name) }
+                if name != ".", name != ".." { try giveTree(name, in: descriptor, shown: shown + "/" + name) }
             }
         }
-        try give(path)
+        try give(name, in: parent, shown: shown)
     }
 }

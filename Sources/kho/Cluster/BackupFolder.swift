@@ -70,6 +70,18 @@ struct BackupFolder {
         return folder
     }
 
+    /// Also locks `.lock`, as release 0.3.0 does, and as is needed across NFS. Only the folder's owner makes the file.
+    /// Nil if it cannot be opened.
+    func lockFile(in folder: Int32) throws(CommandError) -> Int32? {
+        var status = stat()
+        let creates = fstat(folder, &status) == 0 && status.st_uid == geteuid()
+        let file = openat(folder, ".lock", O_RDWR | O_NOFOLLOW | O_CLOEXEC | (creates ? O_CREAT : 0), 0o640)
+        guard file >= 0 else { return nil }
+        guard flock(file, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK else { return file }
+        close(file)
+        throw .usage("another backup to \(path) is in progress")
+    }
+
     private func unopened() -> CommandError {
         let error = FileError(operation: "open", path: path, code: errno)
         return .file(error, remedy: error.code == ENOENT ? "mkdir \(shell: path), for the user that runs khod" : nil)

@@ -38,7 +38,7 @@ extension ClusterLook {
             return ("\(node.name): \(wire.detail)", true)
         }
         // Release 0.3.0 agrees without a look at its files.
-        if let fault = node.identity?.certificateFault {
+        if node.identity?.version == "0.3.0", let fault = node.identity?.certificateFault {
             return ("\(node.name) does not use its new files: \(fault)", true)
         }
         guard case .failure(let error) = answer else { return nil }

@@ -24,6 +24,8 @@ struct LocalBackup {
         // One at a time: what others have begun there is not to be taken for remains.
         let lock = try folder.lock()
         defer { close(lock) }
+        let lockFile = try folder.lockFile(in: lock)
+        defer { if let lockFile { close(lockFile) } }
         for name in try folder.remains() { FileAccess.removeTree(self.folder + "/" + name) }
 
         let now = WallClock.now()

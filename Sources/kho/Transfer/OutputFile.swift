@@ -1,3 +1,4 @@
+import CKhoPlatform
 import Console
 import Core
 import Glibc
@@ -67,8 +68,16 @@ final class OutputFile {
     }
 
     deinit {
-        if way == .part, !keepsPart { unlink(target + Self.partSuffix) }
+        if !keepsPart, hasPart { unlink(target + Self.partSuffix) }
         close(descriptor)
+    }
+
+    /// Whether `FILE.kho-part` is still this command's. Another user's export cannot open it to see the lock, and
+    /// replaces it.
+    private var hasPart: Bool {
+        var (named, own) = (stat(), stat())
+        return way == .part && lstat(target + Self.partSuffix, &named) == 0 && fstat(descriptor, &own) == 0
+            && (named.st_dev, named.st_ino) == (own.st_dev, own.st_ino)
     }
 
     // MARK: Opening
@@ -89,8 +98,13 @@ final class OutputFile {
             guard file >= 0 else { throw failure("create", path) }
             return (file, .stream)
         }
-        // A rename would replace a file that is protected against writing.
-        guard !exists || access(path, W_OK) == 0 else { throw failure("create", path) }
+        if exists {
+            // A rename would replace a file that is protected against writing. With O_CREAT the kernel also refuses
+            // another user's file in a folder such as /tmp (fs.protected_regular).
+            let file = open(path, O_WRONLY | O_CREAT | O_CLOEXEC, 0o600)
+            guard file >= 0 else { throw failure("create", path) }
+            close(file)
+        }
         let part = target + partSuffix
         let earlier = open(part, O_RDWR | O_NOFOLLOW | O_CLOEXEC)
         defer { close(earlier) }
@@ -175,7 +189,7 @@ final class OutputFile {
     func finish() throws(CommandError) {
         try sync()
         guard way != .stream else { return }
-        if way == .part, takeOverOwnerAndMode(), rename(target + Self.partSuffix, target) == 0 {
+        if hasPart, takeOverOwnerAndMode(), rename(target + Self.partSuffix, target) == 0 {
             // The name may be another command's by the time this one ends.
             keepsPart = true
         } else if way != .inPlace {
@@ -185,10 +199,12 @@ final class OutputFile {
         do throws(FileError) { try FileAccess.syncName(of: target) } catch { throw .file(error) }
     }
 
-    /// False if the earlier file belongs to a user or group that this user cannot give a file to.
+    /// False if a new file cannot take the earlier one's place: that has further names or an access control list, or
+    /// belongs to a user or group that this user cannot give a file to.
     private func takeOverOwnerAndMode() -> Bool {
         var (earlier, own) = (stat(), stat())
         guard stat(target, &earlier) == 0, fstat(descriptor, &own) == 0 else { return true }
+        guard earlier.st_nlink == 1, kho_has_access_list(target) == 0 else { return false }
         let isSame = (own.st_uid, own.st_gid) == (earlier.st_uid, earlier.st_gid)
         guard isSame || fchown(descriptor, earlier.st_uid, earlier.st_gid) == 0 else { return false }
         if !isPrivate { fchmod(descriptor, earlier.st_mode & 0o777) }
