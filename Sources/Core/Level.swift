@@ -26,12 +26,15 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// From release 0.3.0 on: certificates can be revoked (`knowsRevocations`).
     package static let revocations = Level(rawValue: 2)
 
+    /// From release 0.4.0 on: a right that was taken away stays so, whatever files are applied (`keepsWithdrawals`).
+    package static let withdrawals = Level(rawValue: 3)
+
     /// The newest level that this build knows.
-    package static let newest = revocations
+    package static let newest = withdrawals
 
     /// The first release that knows the level; nil for a level that this build does not know.
     package var release: String? {
-        let releases = ["0.1.0", "0.2.0", "0.3.0"]
+        let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0"]
         return Int(rawValue) < releases.count ? releases[Int(rawValue)] : nil
     }
 
@@ -56,6 +59,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether the catalogue holds revocations of certificates.
     package var knowsRevocations: Bool { self >= .revocations }
+
+    /// Whether a right that was taken away stays so.
+    package var keepsWithdrawals: Bool { self >= .withdrawals }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }

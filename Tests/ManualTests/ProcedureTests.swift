@@ -10,7 +10,7 @@ import Testing
 
     /// Each row continues the tutorial on a cluster of its own, page after page. The rows take about equally long.
     private static let sequels = [
-        ["docs/operation.md"],
+        ["docs/operation.md", "docs/certificates.md"],
         ["docs/files.md", "docs/bus.md", "docs/http.md", "docs/backup.md"],
     ]
 
