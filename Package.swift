@@ -87,7 +87,7 @@ let package = Package(
             name: "Node",
             dependencies: [
                 "Backup", "Configuration", "QueryService", "Tokens", "Reads", "Wire", "Peers", "Admission", "Transport", "Replica", "SegmentLog", "Raft", "Store", "Access",
-                "Catalogue", "Records", "Cryptography", "Prometheus", "JSON", "Core", "CKhoPlatform", log, http1,
+                "Catalogue", "Records", "Cryptography", "Prometheus", "JSON", "Core", "CKhoPlatform", "CZlib", log, http1,
             ] + nio,
             swiftSettings: common),
         // A state in a sealed file.

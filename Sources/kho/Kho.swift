@@ -31,7 +31,7 @@ struct Kho: ParsableCommand {
     static let groups: [(title: String, commands: [Named])] = [
         ("Cluster", [
             ("init", InitCommand.self), ("status", ClusterCommand.Status.self), ("cluster", ClusterCommand.self), ("member", MemberCommand.self),
-            ("node", NodeCommand.self), ("config", ConfigCommand.self), ("cert", CertCommand.self),
+            ("node", NodeCommand.self), ("config", ConfigCommand.self), ("cert", CertCommand.self), ("audit", AuditCommand.self),
         ]),
         ("Catalogue", [
             ("apply", ApplyCommand.self), ("diff", DiffCommand.self), ("agency", AgencyCommand.self), ("principal", PrincipalCommand.self), ("dataset", DatasetCommand.self),

@@ -116,6 +116,17 @@ extension ProcessTests {
         let refused = refusals.filter { $0["certificate"]?.string?.contains("consumer/\(DemoCatalogue.tax.path)") == true && $0["outcome"] == "KHO-2001" }
         #expect(!refused.isEmpty && Set(refused.map { $0["node"]?.string ?? "" }).count == refused.count, "\(refused)")
 
+        // `kho audit` has them all, whichever node answered.
+        let listed = try await world.succeed(["audit", "--since", "1h", "--by", "operations/admin", "-o", "json"])
+        let trail = try JSONReader.document(Array(listed.utf8), file: "audit")["acts"]?.array ?? []
+        let ofAgreement = trail.filter { $0["target"]?.string == "agreement g-\(mark)" }
+        #expect(ofAgreement.map { $0["command"] } == ["suspend", "approve", "revoke"])
+        #expect(ofAgreement.allSatisfy { $0["clusterID"]?.string?.isEmpty == false })
+        #expect(trail.contains { $0["target"]?.string == "dataset x-\(mark)" && $0["outcome"] == "KHO-3007" })
+        #expect(trail.allSatisfy { $0["by"] == "operations/admin" })
+        #expect(try await world.run(["audit", "--since", "1h"]).output.contains("agreement g-\(mark)"))
+        #expect(try await world.run(["audit"], as: "auditor").status == 77)
+
         // From the beginning: the cluster was formed, and its catalogue begun once.
         var all: [Document] = []
         for node in world.cluster.storageNodes {

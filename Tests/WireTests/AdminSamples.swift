@@ -24,6 +24,16 @@ struct AdminSamples {
             let storage = status.setting(["requests", "reads", "largeWritesHeld", "syncMicroseconds99"], to: .null)
             return .init(.nodeStatus, [.null], status, storage, lost, identity)
         case .nodeCertificates: return .init(.nodeCertificates, [.null], [certificate], [])
+        case .nodeAudit:
+            let position: Document = ["file": 12, "offset": 4_096]
+            let act: Document = [
+                "time": "2026-12-01T08:30:00.000Z", "node": "n1", "principal": "administrator/ops/admin",
+                "method": "catalogue.apply", "target": "agreement a", "verb": "revoke", "changes": ["agreement a"],
+                "level": .null, "outcome": "done", "index": 9, "remote": "10.0.0.1:5", "clusterID": "7c",
+            ]
+            return .init(
+                .nodeAudit, [["since": 1, "until": 2, "from": position]],
+                ["acts": [act], "gaps": ["why"], "next": position], ["acts": [], "gaps": []])
         case .nodeDrain:
             return .init(
                 .nodeDrain, [["on": true], ["on": false, "clients": false]], ["name": "n1", "draining": true])

@@ -2,9 +2,21 @@ import Access
 import Core
 import Wire
 
-/// The audit line of a request. It takes members by their names, whatever the method: a request that is malformed, or
-/// of an unknown method, gets a line too.
+/// Writes and lists the audit lines of requests. A line takes members by their names, whatever the method: a request
+/// that is malformed, or of an unknown method, gets a line too.
 extension AdminService {
+    /// A page of the acts that this node has answered. Works without a quorum.
+    func acts(_ request: AuditRequest, _ caller: AdminCaller) async throws(Failure) -> AuditPage {
+        let stack = try stack()
+        await barrierIfPossible(stack)
+        try authorise(caller, stack)
+        let reader = AuditReader(path: runtime.configuration.audit)
+        guard let page = await Blocking.run({ try? reader.page(request) }) else {
+            throw Failure(.refused, "the audit file was rotated while it was read")
+        }
+        return page
+    }
+
     /// Records that a certificate which may not administer was refused.
     func refused(_ caller: CertificateName, remote: String) {
         runtime.audit.write(
@@ -39,6 +51,7 @@ extension AdminService {
             line.append(("level", level))
         }
         line += [("outcome", .string(outcome)), ("index", answer["index"] ?? .null), ("remote", .string(remote))]
+        line.append(("clusterID", runtime.identity.place.map { .string($0.cluster.description) } ?? .null))
         try await runtime.audit.writeDurably("administration", line)
     }
 

@@ -4,6 +4,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case nodeIdentify = "node.identify"
     case nodeStatus = "node.status"
     case nodeCertificates = "node.certificates"
+    case nodeAudit = "node.audit"
     case nodeDrain = "node.drain"
     case nodeRestart = "node.restart"
     case nodeRebuild = "node.rebuild"
@@ -39,7 +40,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
 
     private var effect: Effect {
         switch self {
-        case .nodeIdentify, .nodeStatus, .nodeCertificates, .clusterFigures, .memberList, .catalogueList,
+        case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeAudit, .clusterFigures, .memberList, .catalogueList,
             .catalogueShow, .tokenCheck:
             .reads
         case .nodeBackupPiece, .accessExplain:
@@ -70,7 +71,8 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             true
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup,
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
-            .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck:
+            .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
+            .nodeAudit:
             false
         }
     }

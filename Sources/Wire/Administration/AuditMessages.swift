@@ -1,0 +1,90 @@
+/// The request of `node.audit`. Times are milliseconds since 1970.
+package struct AuditRequest: AdminRequestBody {
+    /// Acts before this time are left out.
+    package var since: Int64?
+    /// Acts at this time or later are left out.
+    package var until: Int64?
+    /// `AuditPage.next` of the previous page.
+    package var from: AuditPosition?
+
+    package init() {}
+    package init(since: Int64?, until: Int64?) { (self.since, self.until) = (since, until) }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.optional("since", &since)
+        coder.optional("until", &until)
+        coder.optional("from", &from)
+    }
+}
+
+/// The start of a line in one of a node's audit files.
+package struct AuditPosition: AdminObject {
+    /// The file's inode, which survives a rotation.
+    package var file: Int64 = 0
+    /// Bytes before the line, uncompressed.
+    package var offset: Int64 = 0
+
+    package init() {}
+    package init(file: Int64, offset: Int64) { (self.file, self.offset) = (file, offset) }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("file", &file)
+        coder.required("offset", &offset)
+    }
+}
+
+/// The answer of `node.audit`.
+package struct AuditPage: AdminObject {
+    /// In the order in which the node wrote them. May be empty although more pages follow.
+    package var acts: [AuditAct] = []
+    /// Where acts may be missing, as sentences: files that cannot be read, lines that were lost.
+    package var gaps: [String] = []
+    /// Nil on the last page.
+    package var next: AuditPosition?
+
+    package init() {}
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("acts", &acts)
+        coder.required("gaps", &gaps)
+        coder.optional("next", &next)
+    }
+}
+
+/// An `administration` line of an audit file (docs/disk-format.md).
+package struct AuditAct: AdminObject {
+    /// ISO 8601 in UTC with milliseconds, so the texts sort as the times do.
+    package var time = ""
+    package var node = ""
+    /// `role/agency/system`.
+    package var principal = ""
+    package var method = ""
+    package var target = ""
+    package var verb: String?
+    package var changes: [String]?
+    package var level: Int64?
+    /// `done`, or an error such as `KHO-2003`.
+    package var outcome = ""
+    /// Of its entry in the log.
+    package var index: Int64?
+    package var remote = ""
+    /// The id of the cluster whose log that is. Release 0.3.0 does not write it.
+    package var clusterID: String?
+
+    package init() {}
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("time", &time)
+        coder.required("node", &node)
+        coder.required("principal", &principal)
+        coder.required("method", &method)
+        coder.required("target", &target)
+        coder.nullable("verb", &verb)
+        coder.nullable("changes", &changes)
+        coder.nullable("level", &level)
+        coder.required("outcome", &outcome)
+        coder.nullable("index", &index)
+        coder.required("remote", &remote)
+        coder.nullable("clusterID", &clusterID)
+    }
+}

@@ -1,0 +1,121 @@
+import ArgumentParser
+import Console
+import Core
+import KhoClient
+import Messages
+import Records
+
+/// `kho audit`
+struct AuditCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "audit", abstract: "List the administrative acts of all nodes, oldest first.",
+        discussion: """
+            Reads each member's audit file, and the rotated files beside it. Works without a quorum. If a member does \
+            not answer, the acts of the others are listed and the exit status is 69.
+
+            A time is a day in Vietnam (2026-12-01), a moment in UTC (2026-12-01T08:30:00Z) or an age (12h, 7d).
+            """)
+    @Option(help: ArgumentHelp("List only acts from this time on.", valueName: "time"))
+    var since: String?
+    @Option(help: ArgumentHelp("List only acts up to this time. A day is included.", valueName: "time"))
+    var until: String?
+    @Option(help: ArgumentHelp("List only the acts of this administrator.", valueName: "agency/system"))
+    var by: String?
+    @Flag(help: "Also list requests that a node could not serve at that moment, as when it was not the leader.")
+    var all = false
+    @OptionGroup var cluster: ClusterOptions
+    @OptionGroup var output: OutputOptions
+
+    func run() async throws {
+        let request = AuditRequest(
+            since: try Self.moment(since, of: "--since", isEnd: false),
+            until: try Self.moment(until, of: "--until", isEnd: true))
+        if let start = request.since, let end = request.until, end <= start {
+            throw CommandError.usage("--until is before --since")
+        }
+        if let by, by.utf8.split(separator: UInt8(ascii: "/")).count != 2 {
+            throw CommandError.usage("--by must be AGENCY/SYSTEM, not \"\(by)\"", remedy: "kho principal list")
+        }
+        let trail = try await AuditTrail.take(try cluster.administration(), request) { [all, by] act in
+            (all || !act.wasPassedOn) && by.map { act.actor.utf8.elementsEqual($0.utf8) } != false
+        }
+        output.print(trail.report)
+        for part in trail.parts {
+            for gap in part.gaps {
+                StandardStreams.warn("acts of \(part.node) may be missing: \(Message.relayed(gap))")
+            }
+        }
+        let silent = trail.parts.compactMap { part in part.failure.map { Message.relayed("\(part.node): \($0)") } }
+        guard silent.isEmpty else {
+            throw CommandError.unreachable(
+                "the list lacks the acts of these nodes", details: silent,
+                remedy: "repeat the command when they answer, or read audit.jsonl in their data directories")
+        }
+    }
+
+    /// Milliseconds since 1970. `isEnd`: a day means its end.
+    static func moment(
+        _ text: String?, of option: String, isEnd: Bool, now: Int64 = WallClock.now()
+    ) throws(CommandError) -> Int64? {
+        guard let text else { return nil }
+        let hour: Int64 = 3_600_000
+        if let day = CalendarDate(text: text) { return (Int64(day.day) + (isEnd ? 1 : 0)) * 24 * hour - 7 * hour }
+        if let moment = TimestampText.parse(text) { return moment + (isEnd ? 1 : 0) }
+        let units: [Character?: Int64] = ["m": 60_000, "h": hour, "d": 24 * hour]
+        guard let unit = units[text.last], let count = UInt16(text.dropLast()) else {
+            throw .usage("\(option) must be a time such as 2026-12-01, 2026-12-01T08:30:00Z or 7d, not \"\(text)\"")
+        }
+        return now - Int64(count) * unit
+    }
+}
+
+extension AuditAct {
+    /// `agency/system`.
+    var actor: String { String(Substring(principal.utf8.drop { $0 != UInt8(ascii: "/") }.dropFirst())) }
+
+    /// Whether the node could not serve the request, so that `kho` asked again or elsewhere.
+    var wasPassedOn: Bool {
+        [ErrorCode.unavailable, .goingAway, .shuttingDown, .throttled].contains { outcome == "KHO-\($0.rawValue)" }
+    }
+
+    /// The command that calls the method, without `kho`; the method's name if there is none.
+    var command: String {
+        switch AdminMethod(rawValue: method) {
+        case .clusterForm, .clusterGenesis: "init"
+        case .clusterRescan: "cluster verify"
+        case .memberTransfer: "member transfer-leader"
+        case .nodeDrain: "node \(verb ?? "drain")"
+        case .catalogueApply, .catalogueChange: verb ?? "apply"
+        case .nodeBackupPiece: "node backup (sent)"
+        case nil: method
+        default: method.replacing(".", with: " ")
+        }
+    }
+}
+
+extension AuditTrail {
+    /// `kho audit`.
+    var report: Report {
+        let rows = acts.map { act -> Document in
+            let changes = (act.changes ?? []) + (act.level.map { ["level \($0)"] } ?? [])
+            let shown: [Document.Member] = [
+                .init("by", .string(act.actor)),
+                .init("command", .string(act.command)), .init("summary", .string(changes.joined(separator: "; "))),
+            ]
+            return .object((act.document.members ?? []) + shown)
+        }
+        let gaps = parts.flatMap { part in
+            (part.gaps + [part.failure].compactMap(\.self)).map {
+                ["node": .string(part.node), "reason": .string($0)] as Document
+            }
+        }
+        return Report(
+            schema: "kho.audit/1", body: ["acts": .array(rows), "complete": .bool(gaps.isEmpty), "gaps": .array(gaps)],
+            rows: "acts",
+            columns: [
+                .init("TIME", "time", .time), .init("NODE", "node"), .init("BY", "by"), .init("COMMAND", "command"),
+                .init("TARGET", "target"), .init("OUTCOME", "outcome", .words), .init("INDEX", "index"),
+                .init("CHANGES", "summary"),
+            ])
+    }
+}
