@@ -6,9 +6,9 @@ extension CatalogueDifference {
     /// the object.
     private static let telling: [ObjectKind: [(name: String, usual: Document)]] = [
         .dataset: [("keySensitivity", "public")],
-        .principal: [("attributes", .object([])), ("identities", .object([])), ("active", true)],
+        .principal: [("role", "consumer"), ("attributes", .object([])), ("identities", .object([])), ("active", true)],
         .agreement: [("where", .null), ("from", .null), ("until", .null), ("state", "approved")],
-        .issuer: [("endUser", .null), ("purpose", .null), ("case", .null), ("active", true)],
+        .issuer: [("maxLifetime", 3_600), ("endUser", .null), ("purpose", .null), ("case", .null), ("active", true)],
     ]
 
     /// Adds a line for each such member that a document does not mention: it stays as somebody made it.

@@ -207,6 +207,8 @@ package struct CatalogueDifference: Equatable, Sendable {
                 }
             return isWider ? .showsMore : .none
         }
+        // It has all fields already, and says `*` for the first time.
+        if lines.isEmpty, before.starBound != after.starBound { lines.append(Line("~ fields *")) }
     }
 
     /// Members that hold what people wrote.

@@ -3,6 +3,21 @@ import Records
 
 extension Catalogue {
     mutating func applyAgreement(_ document: Document) throws(CatalogueError) -> CatalogueResult {
+        let agreement = try agreement(describedBy: document)
+        let old = self.agreement(code: agreement.code)
+        if old?.state == .revoked { throw CatalogueError(path: "code", message: "a revoked agreement stays revoked; make another one") }
+        var result = try result(agreement, replacing: old, code: agreement.code)
+        if document["fields"] == "*", agreement.state != .revoked, let dataset = dataset(agreement.dataset) {
+            let hidden = dataset.schema.fields.filter { !agreement.fields.contains($0.id) }.map(\.name)
+            let reason = "\"*\" does not grant fields that came later; list the fields to grant in the file"
+            if !hidden.isEmpty { result.notes = [CatalogueNote(kept: "fields without \(hidden.joined(separator: ","))", reason: reason)] }
+        }
+        put(agreement)
+        return result
+    }
+
+    /// The agreement that a whole document makes of the one of its code, if there is one.
+    func agreement(describedBy document: Document) throws(CatalogueError) -> Agreement {
         let reader = try DocumentReader(
             document, level: level,
             allowed: [
@@ -15,12 +30,15 @@ extension Catalogue {
         }
         let old = agreement(code: code)
         if let old, old.dataset != dataset.id { throw CatalogueError(path: "dataset", message: "an agreement's dataset cannot change; make another one") }
-        if let old, old.state == .revoked { throw CatalogueError(path: "code", message: "a revoked agreement stays revoked; make another one") }
         let consumer = try consumer(reader)
         let actions = try actions(reader)
         var fields = try fields(reader, of: dataset, old: old)
         // Fields that were deleted since are in no document, and to leave them out of the agreement changes nothing.
         if level >= .completedDocuments, let old, old.fields.intersection(dataset.schema.mask) == fields { fields = old.fields }
+        var starBound = old == nil && level.keepsWithdrawals ? 0 : old?.starBound
+        if starBound == 0, reader.value("fields") == "*" || (fields != old?.fields && fields == dataset.schema.mask) {
+            starBound = dataset.nextField
+        }
         var condition: Condition?
         if level.correctsRights, let kept = old?.condition, let text = reader.value("where")?.string,
             text.utf8.elementsEqual(self.text(of: kept, on: dataset).utf8)
@@ -29,7 +47,7 @@ extension Catalogue {
             condition = kept
         } else if let text = try reader.optionalText("where", maxBytes: Limits.conditionTextBytes) {
             do throws(ConditionError) {
-                condition = try Condition.parse(text, level: level) { dataset.schema.field(named: $0) }
+                condition = try dataset.condition(text, level: level)
             } catch {
                 throw CatalogueError(path: "where", message: "at byte \(error.position + 1): \(error.message)")
             }
@@ -44,12 +62,9 @@ extension Catalogue {
         if let from, let until, from >= until { throw CatalogueError(path: "until", message: "the term ends before it begins") }
         let state: AgreementState = try reader.choice("state", default: old?.state ?? .approved)
         let purpose = try reader.text("purpose", maxBytes: 1_000)
-        let agreement = Agreement(
+        return Agreement(
             id: AgreementID(try freshID(keeping: old?.id.rawValue, agreements.count)), code: code, dataset: dataset.id, consumer: consumer, actions: actions,
-            fields: fields, condition: condition, purpose: purpose, from: from, until: until, state: state)
-        let result = try result(agreement, replacing: old, code: code)
-        put(agreement)
-        return result
+            fields: fields, condition: condition, purpose: purpose, from: from, until: until, state: state, starBound: starBound)
     }
 
     /// Attributes are texts, and a value is never equal to one of another kind, nor unequal.
@@ -96,14 +111,19 @@ extension Catalogue {
         return actions
     }
 
-    /// `*` means every field that there is now: a new field is hidden until it is granted.
+    /// `*` means every field that there is when the agreement first says so: a new field is hidden until it is granted by name.
+    /// Below `Level.withdrawals` it means every field each time.
     private func fields(
         _ reader: DocumentReader, of dataset: Dataset, old: Agreement?
     ) throws(CatalogueError) -> FieldMask {
-        if reader.value("fields") == .string("*") { return dataset.schema.mask }
+        if reader.value("fields") == .string("*") {
+            guard level.keepsWithdrawals, let old, old.starBound != 0 else { return dataset.schema.mask }
+            let bound = old.starBound ?? 0
+            return FieldMask(dataset.schema.fields.map(\.id).filter { $0.rawValue < bound || old.fields.contains($0) })
+        }
         // As an agreement is shown whose fields were all deleted.
-        if level.correctsRights, reader.value("fields") == .array([]), let old,
-            old.fields.intersection(dataset.schema.mask).isEmpty
+        if level.correctsRights, reader.value("fields") == .array([]),
+            old?.fields.intersection(dataset.schema.mask).isEmpty ?? (level.keepsWithdrawals && dataset.hasDeletedFields)
         { return .none }
         guard let documents = try reader.array("fields"), !documents.isEmpty else {
             throw CatalogueError(path: "fields", message: "expected a list of fields, or \"*\" for all that there are now")

@@ -20,6 +20,9 @@ package struct CatalogueNote: Equatable, Sendable {
 
     /// Both in a sentence, for who asked for the change.
     package var text: String { kept + ": " + reason }
+
+    static let staysRevoked = CatalogueNote(
+        kept: "state revoked", reason: "a revoked agreement stays so; make another one under another code")
 }
 
 /// Files in git are older than what somebody did last night. So what a document leaves out of an object stays as it is,
@@ -49,11 +52,12 @@ extension Catalogue {
 
     private func completedPrincipal(_ document: Document) throws(CatalogueError) -> CompletedChange {
         guard let old = oldPrincipal(document) else {
-            return CompletedChange(change: CatalogueChange(kind: .principal, document: document))
+            let path = document.code("agency").flatMap { agency in document.code("code").map { "\(agency)/\($0)" } }
+            return completedNew(.principal, code: path, document)
         }
         var whole = document.completed(by: self.document(of: old))
         var notes: [CatalogueNote] = []
-        if whole["active"] == .bool(true), !old.active {
+        if activates(whole), !old.active {
             whole = whole.replacing("active", by: .bool(false))
             let path = "\(agency(old.agency)?.code ?? "")/\(old.code)"
             if document["active"] != nil {
@@ -64,6 +68,11 @@ extension Catalogue {
         }
         if whole["active"] == .bool(false) { try expectAnotherAdministrator(than: old) }
         return CompletedChange(change: CatalogueChange(kind: .principal, document: whole), notes: notes)
+    }
+
+    /// Whether a whole document asks for an active principal or issuer. `null` gives the default, which is active.
+    private func activates(_ whole: Document) -> Bool {
+        whole["active"] == .bool(true) || (level.keepsWithdrawals && whole["active"] == .null)
     }
 
     private func oldPrincipal(_ document: Document) -> Principal? {
@@ -108,15 +117,10 @@ extension Catalogue {
             }
         }
         guard let code = document.code("code"), let old = agreement(code: code) else {
-            return CompletedChange(change: CatalogueChange(kind: .agreement, document: document))
+            return completedNew(.agreement, code: document.code("code"), document)
         }
-        if old.state == .revoked {
-            return CompletedChange(notes: [
-                CatalogueNote(
-                    kept: "state revoked", reason: "a revoked agreement stays so; make another one under another code")
-            ])
-        }
-        if !level.correctsRights, document.member("where") == nil, let condition = old.condition {
+        if !level.correctsRights, old.state != .revoked, document.member("where") == nil, let condition = old.condition
+        {
             try expectWritable(condition, of: old)
         }
         var base = self.document(of: old)
@@ -125,19 +129,35 @@ extension Catalogue {
             base = base.removing("consumer").removing("consumerAgency")
         }
         var whole = document.completed(by: base)
+        if old.state == .revoked {
+            guard document["state"] == "revoked" else { return CompletedChange(notes: [.staysRevoked]) }
+            return CompletedChange(notes: notes(onRevoked: old, whole))
+        }
         guard let word = whole["state"]?.string, let state = AgreementState(rawValue: word) else {
             return CompletedChange(change: CatalogueChange(kind: .agreement, document: whole))
         }
         let kept = Self.state(asked: state, of: old)
         whole = whole.replacing("state", by: .string(kept.rawValue))
-        let isRefused = kept != state && state == .approved
-        let notes =
-            isRefused
-            ? [
-                CatalogueNote(
-                    kept: "state \(kept.rawValue)", reason: "the file says approved; kho agreement approve \(code)")
-            ] : []
+        let reason =
+            switch (state, kept) {
+            case (.approved, _): "the file says approved; kho agreement approve \(code)"
+            case (_, .approved): "the file says proposed; write state: approved, or kho agreement suspend \(code)"
+            default: "the file says proposed; write state: \(kept.rawValue)"
+            }
+        let notes = kept == state ? [] : [CatalogueNote(kept: "state \(kept.rawValue)", reason: reason)]
         return CompletedChange(change: CatalogueChange(kind: .agreement, document: whole), notes: notes)
+    }
+
+    /// Nothing if the document says of a revoked agreement what it is.
+    private func notes(onRevoked old: Agreement, _ whole: Document) -> [CatalogueNote] {
+        let shown = document(of: old)
+        // Fields that came after the revocation are no difference.
+        let wouldWiden = whole["fields"] == "*" && !level.keepsWithdrawals
+        let asked = wouldWiden ? whole.replacing("fields", by: shown["fields"] ?? .null) : whole
+        if asked.members?.allSatisfy({ shown[$0.name] == $0.value }) == true { return [] }
+        if let described = try? agreement(describedBy: asked), document(of: described) == shown { return [] }
+        let reason = "a revoked agreement does not change; kho agreement show \(old.code) -o yaml"
+        return [CatalogueNote(kept: "agreement", reason: reason)]
     }
 
     /// The state that a document brings about: it may take an agreement out of force, and approve a proposed one. What was
@@ -168,7 +188,7 @@ extension Catalogue {
 
     private func completedIssuer(_ document: Document) -> CompletedChange {
         guard let old = document.code("code").flatMap({ issuer(code: $0) }) else {
-            return CompletedChange(change: CatalogueChange(kind: .issuer, document: document))
+            return completedNew(.issuer, code: document.code("code"), document)
         }
         var base = self.document(of: old)
         // Its tokens name their system in one of two ways.
@@ -177,7 +197,7 @@ extension Catalogue {
         }
         var whole = document.completed(by: base)
         var notes: [CatalogueNote] = []
-        if whole["active"] == .bool(true), !old.active {
+        if activates(whole), !old.active {
             whole = whole.replacing("active", by: .bool(false))
             if document["active"] != nil {
                 let reason = "the file says true; kho issuer activate \(old.code)"
@@ -212,7 +232,9 @@ extension Catalogue {
         let removed = try Self.removedNames(document)
         let named = document.removing("removed")
         guard let old = document.code("code").flatMap({ dataset(code: $0) }) else {
-            return CompletedChange(change: CatalogueChange(kind: .dataset, document: named))
+            // A new dataset leaves the numbers of deleted fields unused (`DeletedField`).
+            let whole = level.keepsWithdrawals ? document : named
+            return CompletedChange(change: CatalogueChange(kind: .dataset, document: whole))
         }
         var whole = named.completed(by: self.document(of: old))
         if let fields = named["fields"]?.array {
@@ -284,7 +306,7 @@ extension Document {
     fileprivate func member(_ name: String) -> Document? { self[name] }
 
     /// A code as text: in YAML 219 is a number.
-    fileprivate func code(_ name: String) -> String? { self[name]?.string ?? self[name]?.int.map { String($0) } }
+    func code(_ name: String) -> String? { self[name]?.string ?? self[name]?.int.map { String($0) } }
 
     /// With the members of `old` that this one does not name; `null` names a member, and takes it away.
     fileprivate func completed(by old: Document?) -> Document {

@@ -9,7 +9,8 @@ extension Catalogue {
     /// A field keeps its number by the name that it was renamed from, if there is a field of that name, or by its name.
     /// A field left out is deleted; its number is never used again, so that no right to it comes back with a new field.
     mutating func applyDataset(_ document: Document) throws(CatalogueError) -> CatalogueResult {
-        let members = ["code", "name", "owner", "class", "kind", "key", "fields"]
+        var members = ["code", "name", "owner", "class", "kind", "key", "fields"]
+        if level.keepsWithdrawals { members.append("removed") }
         if document["about"] != nil, !level.knowsAbout {
             throw CatalogueError(
                 path: "about",
@@ -32,6 +33,9 @@ extension Catalogue {
         }
         let old = dataset(code: code)
         var nextField = old?.nextField ?? 1
+        let unused = try reader.array("removed")?.compactMap { $0.string.flatMap { DeletedField.number(in: $0) } } ?? []
+        // A code list may take a field's values from its own keys, as one of units does for the unit above.
+        let ownList = level.keepsWithdrawals && old == nil && kind == .codeList ? (code: code, id: DatasetID(nextID)) : nil
         guard let documents = try reader.array("fields"), !documents.isEmpty else {
             throw CatalogueError(path: "fields", message: "a dataset has at least one field")
         }
@@ -41,12 +45,14 @@ extension Catalogue {
         var fields: [FieldDefinition] = []
         try Self.checkRenamings(documents)
         for (place, document) in documents.enumerated() {
-            let field = try field(document, path: "fields[\(place)]", old: old?.schema, nextField: &nextField)
+            while unused.contains(nextField) { nextField += 1 }
+            let field = try field(document, path: "fields[\(place)]", old: old?.schema, ownList: ownList, nextField: &nextField)
             guard !fields.contains(where: { $0.name == field.name || $0.id == field.id }) else {
                 throw CatalogueError(path: "fields[\(place)].name", message: "a field of this name stands above")
             }
             fields.append(field)
         }
+        nextField = max(nextField, (unused.max() ?? 0) + 1)
         let keyName = try reader.optionalText("key") ?? "key"
         guard !fields.contains(where: { $0.name == keyName }) else {
             throw CatalogueError(path: "key", message: "the key's name is a field's name too")
@@ -85,7 +91,9 @@ extension Catalogue {
         }
     }
 
-    private func field(_ document: Document, path: String, old: Schema?, nextField: inout UInt16) throws(CatalogueError) -> FieldDefinition {
+    private func field(
+        _ document: Document, path: String, old: Schema?, ownList: (code: String, id: DatasetID)?, nextField: inout UInt16
+    ) throws(CatalogueError) -> FieldDefinition {
         let reader = try DocumentReader(document, level: level, path: path, allowed: Self.fieldMembers)
         let name = try reader.text("name")
         guard name.utf8.allSatisfy({ (UInt8(ascii: "a")...UInt8(ascii: "z")).contains($0) || (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) || $0 == UInt8(ascii: "_") }),
@@ -98,10 +106,11 @@ extension Catalogue {
         let sensitivity = try reader.sensitivity("sensitivity")
         var codeList: DatasetID?
         if let list = try reader.optionalText("codeList") {
-            guard let found = dataset(code: list), found.kind == .codeList, kind == .string else {
+            codeList = dataset(code: list).flatMap { $0.kind == .codeList ? $0.id : nil }
+            if let ownList, ownList.code.utf8.elementsEqual(list.utf8) { codeList = ownList.id }
+            guard codeList != nil, kind == .string else {
                 throw CatalogueError(path: reader.child("codeList"), message: "expected a dataset of kind codeList, for a string")
             }
-            codeList = found.id
         }
         // Where both names are there, the field of this name is dropped and the other one takes its place.
         let previousName = try reader.optionalText("renamedFrom")

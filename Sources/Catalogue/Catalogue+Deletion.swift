@@ -2,7 +2,7 @@ import Core
 import Records
 
 /// Deleting objects. Nothing goes that something else still needs, and numbers are never given again, so nothing that was
-/// deleted is ever taken for another object.
+/// deleted is ever taken for another object. What gave rights leaves a `Withdrawal`.
 extension Catalogue {
     /// Deletes the object that the document names by its code. Agreements that are over go with the object that they name.
     ///
@@ -20,7 +20,7 @@ extension Catalogue {
         case .agreement:
             guard let agreement = agreement(code: code) else { throw missing(agreements.map(\.code)) }
             try expectOver([agreement], at: time)
-            return remove(kind, agreement.id.rawValue, code: code, with: [])
+            return try remove(kind, agreement.id.rawValue, code: code, leaving: Withdrawal(agreement))
         case .principal:
             let agency = try agency(reader, "agency")
             guard let principal = principal(agency: agency.id, code: code) else {
@@ -30,7 +30,8 @@ extension Catalogue {
             try expectNoIssuer(names: principal)
             let agreements = agreements.filter { $0.consumer == .principal(principal.id) }
             try expectOver(agreements, at: time)
-            return remove(kind, principal.id.rawValue, code: "\(agency.code)/\(code)", with: agreements)
+            let withdrawal = Withdrawal(number: principal.number, kind: kind, code: path(of: principal.id))
+            return try remove(kind, principal.number, code: withdrawal.code, leaving: withdrawal, with: agreements)
         case .dataset:
             guard let dataset = dataset(code: code) else { throw missing(datasets.map(\.code)) }
             for other in datasets {
@@ -41,7 +42,7 @@ extension Catalogue {
             }
             let agreements = agreements.filter { $0.dataset == dataset.id }
             try expectOver(agreements, at: time)
-            return remove(kind, dataset.id.rawValue, code: code, with: agreements)
+            return try remove(kind, dataset.id.rawValue, code: code, with: agreements)
         case .revocation:
             throw CatalogueError(
                 path: "code", message: "a revocation stays, since the certificates are still there; issue new ones")
@@ -54,7 +55,8 @@ extension Catalogue {
                     message: "\(path) has an identity there; take it out of the principal's identities first, "
                         + "or bar all of the issuer's tokens by kho issuer deactivate \(code)")
             }
-            return remove(kind, issuer.id.rawValue, code: code, with: [])
+            let withdrawal = Withdrawal(number: issuer.number, kind: kind, code: code)
+            return try remove(kind, issuer.number, code: code, leaving: withdrawal)
         case .agency:
             guard let agency = agency(code: code) else { throw missing(agencies.map(\.code)) }
             if let dataset = datasets.first(where: { $0.owner == agency.id }) {
@@ -65,7 +67,7 @@ extension Catalogue {
             }
             let agreements = agreements.filter { $0.consumer == .agency(agency.id) }
             try expectOver(agreements, at: time)
-            return remove(kind, agency.id.rawValue, code: code, with: agreements)
+            return try remove(kind, agency.id.rawValue, code: code, with: agreements)
         }
     }
 
@@ -91,12 +93,15 @@ extension Catalogue {
     }
 
     private mutating func remove(
-        _ kind: ObjectKind, _ number: UInt32, code: String, with agreements: [Agreement]
-    ) -> CatalogueResult {
+        _ kind: ObjectKind, _ number: UInt32, code: String, leaving withdrawal: Withdrawal? = nil,
+        with agreements: [Agreement] = []
+    ) throws(CatalogueError) -> CatalogueResult {
+        let withdrawn = try remember((withdrawal.map { [$0] } ?? []) + agreements.map { Withdrawal($0) })
         remove(kind, number)
         for agreement in agreements { remove(.agreement, agreement.id.rawValue) }
         var result = CatalogueResult(effect: .deleted, kind: kind, code: code, stored: nil)
         result.removed = [Self.key(kind, number)] + agreements.map { Self.key(.agreement, $0.id.rawValue) }
+        result.withdrawn = withdrawn
         if !agreements.isEmpty {
             let codes = agreements.map(\.code).joined(separator: ", ")
             result.notes = [CatalogueNote(kept: "agreements that were over", reason: "deleted with it: \(codes)")]

@@ -70,7 +70,7 @@ extension Catalogue {
 
     /// An agreement's condition as it is shown; a deleted field has a name that says so.
     func text(of condition: Condition, on dataset: Dataset?) -> String {
-        condition.text { dataset?.schema.field($0)?.name ?? "deleted_\($0)" }
+        condition.text { dataset?.schema.field($0)?.name ?? DeletedField.name($0) }
     }
 
     /// Every object of a kind, in the order of their making.

@@ -24,6 +24,8 @@ package struct Catalogue: Sendable {
     package private(set) var revocations: [Revocation] = []
     /// The same by their names.
     private(set) var revokedBefore: [CertificateName: Int64] = [:]
+    /// What deletions have taken away, by `Withdrawal.name`. No object has the code of one.
+    var withdrawals: [[UInt8]: Withdrawal] = [:]
     /// Who has which identity.
     private var identities: [IdentityKey: PrincipalID] = [:]
 
@@ -113,6 +115,11 @@ package struct Catalogue: Sendable {
                         LogIndex(try reader.readUInt64()), try reader.readUInt32(), try reader.readString16(), try reader.copiedBytes16()
                     )
                 }
+                continue
+            }
+            if key.first == Withdrawal.keyByte {
+                let withdrawal = try Withdrawal(decoding: value)
+                withdrawals[withdrawal.name] = withdrawal
                 continue
             }
             guard key.count == 5, let kind = ObjectKind(rawValue: key[0]) else { throw .invalid(at: 0, "unknown kind of object") }

@@ -58,6 +58,8 @@ package struct CatalogueResult: Equatable, Sendable {
     package var stored: (key: [UInt8], value: [UInt8])?
     /// Keys of objects that go from the store.
     package var removed: [[UInt8]] = []
+    /// Keys and bytes of the withdrawals that take their place.
+    package var withdrawn: [(key: [UInt8], value: [UInt8])] = []
     /// What the document asked for and did not get, and what went with an object.
     package var notes: [CatalogueNote] = []
 
@@ -106,7 +108,7 @@ extension Catalogue {
     ) throws(CatalogueError) -> (result: CatalogueResult, whole: CatalogueChange?) {
         let completed = try completed(change)
         guard let whole = completed.change else {
-            let code = change.document["code"]?.string ?? ""
+            let code = change.document.code("code") ?? ""
             return (CatalogueResult(effect: .unchanged, kind: change.kind, code: code, stored: nil, notes: completed.notes), nil)
         }
         var result = try carryOut(whole, at: index, time: time)
@@ -117,7 +119,7 @@ extension Catalogue {
     /// Applies a change whose document is whole.
     private mutating func carryOut(_ change: CatalogueChange, at index: LogIndex, time: LogTime) throws(CatalogueError) -> CatalogueResult {
         guard change.kind != .issuer || level.knowsIssuers else { throw Self.issuersUnknown(path: "") }
-        let result: CatalogueResult
+        var result: CatalogueResult
         switch (change.verb, change.kind) {
         case (.apply, .agency): result = try applyAgency(change.document)
         case (.apply, .principal): result = try applyPrincipal(change.document)
@@ -130,6 +132,9 @@ extension Catalogue {
         case (.activate, _), (.deactivate, _): throw CatalogueError(path: "", message: "only a principal or an issuer can be activated and deactivated")
         case (.delete, _): throw CatalogueError(path: "", message: "objects can be deleted from level \(Level.completedDocuments) on; kho cluster upgrade")
         default: throw CatalogueError(path: "", message: "only an agreement can be approved, suspended or revoked")
+        }
+        if result.effect == .created, let withdrawal = withdrawals.removeValue(forKey: Withdrawal.name(result.kind, result.code)) {
+            result.removed.append(withdrawal.key)
         }
         if result.effect != .unchanged { changed(at: index) }
         return result
@@ -170,6 +175,8 @@ extension Catalogue {
         }
         let old = principal(agency: agency.id, code: code)
         if let old, old.role != role { throw CatalogueError(path: "role", message: "a principal's role cannot change; it is \(old.role.rawValue)") }
+        // Their order means nothing, and is no difference.
+        if level.keepsWithdrawals, let kept = old?.attributes, kept.count == attributes.count, kept.allSatisfy({ attributes.contains($0) }) { attributes = kept }
         let name = try reader.optionalText("name") ?? code
         let active = try reader.bool("active", default: true)
         let principal = Principal(

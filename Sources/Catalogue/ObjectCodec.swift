@@ -11,7 +11,7 @@ protocol CatalogueObject: Equatable {
 }
 
 // An object's bytes in the store. Each begins with a format byte, 1; a dataset whose keys are not public has 2, one with
-// something about it 3, and a principal with identities 2. Strings have a length of 2 bytes, texts of 4.
+// something about it 3, a principal with identities 2, and an agreement with tagged members 2. Strings have a length of 2 bytes, texts of 4.
 
 extension Agency: CatalogueObject {
     static var kind: ObjectKind { .agency }
@@ -171,7 +171,8 @@ extension Agreement: CatalogueObject {
 
     func encoded() -> [UInt8] {
         var out = ByteWriter()
-        out.write(UInt8(1))
+        let tagged = taggedMembers
+        out.write(UInt8(tagged.isEmpty ? 1 : 2))
         out.write(id.rawValue)
         out.write(dataset.rawValue)
         switch consumer {
@@ -191,12 +192,48 @@ extension Agreement: CatalogueObject {
         out.write(from?.milliseconds ?? .min)
         out.write(until?.milliseconds ?? .max)
         out.write16(state.rawValue)
+        guard !tagged.isEmpty else { return out.bytes }
+        out.write(UInt8(tagged.count))
+        for (tag, value) in tagged {
+            out.write(tag.rawValue)
+            out.write16(value)
+        }
         return out.bytes
+    }
+
+    /// Format 2 ends in the members that are set: count u8, then tag u8 and value bytes16 of each, by ascending tags.
+    private enum Tag: UInt8 { case starBound = 1 }
+
+    private var taggedMembers: [(tag: Tag, value: [UInt8])] {
+        guard let starBound else { return [] }
+        var value = ByteWriter(capacity: 2)
+        value.write(starBound)
+        return [(.starBound, value.bytes)]
+    }
+
+    private mutating func readTaggedMembers(from reader: inout ByteReader) throws(DecodingError) {
+        let count = try reader.readUInt8()
+        guard count > 0 else { throw .invalid(at: reader.position - 1, "tagged members are at least one") }
+        var previous: UInt8 = 0
+        for _ in 0..<count {
+            // An unknown member may narrow the agreement, so it is never skipped.
+            guard let tag = Tag(rawValue: try reader.readUInt8()), tag.rawValue > previous else {
+                throw .invalid(at: reader.position - 1, "unknown or repeated tag")
+            }
+            previous = tag.rawValue
+            let value = try reader.copiedBytes16()
+            switch tag {
+            case .starBound:
+                guard value.count == 2 else { throw .invalid(at: reader.position, "a field's number has 2 bytes") }
+                starBound = UInt16(value[0]) << 8 | UInt16(value[1])
+            }
+        }
     }
 
     init(decoding bytes: [UInt8]) throws(DecodingError) {
         self = try bytes.reading { reader throws(DecodingError) in
-            try reader.expectFormat()
+            let format = try reader.readUInt8()
+            guard format == 1 || format == 2 else { throw .invalid(at: 0, "unknown format of an object") }
             let id = AgreementID(try reader.readUInt32())
             let dataset = DatasetID(try reader.readUInt32())
             let tag = try reader.readUInt8()
@@ -214,11 +251,13 @@ extension Agreement: CatalogueObject {
             let purpose = try reader.readString16()
             let from = try reader.readInt64()
             let until = try reader.readInt64()
-            return Agreement(
+            var agreement = Agreement(
                 id: id, code: code, dataset: dataset, consumer: tag == 1 ? .principal(PrincipalID(number)) : .agency(AgencyID(number)),
                 actions: actions, fields: fields, condition: condition.isEmpty ? nil : try Condition(decoding: condition),
                 purpose: purpose, from: from == .min ? nil : LogTime(milliseconds: from),
                 until: until == .max ? nil : LogTime(milliseconds: until), state: try reader.readName())
+            if format == 2 { try agreement.readTaggedMembers(from: &reader) }
+            return agreement
         }
     }
 }

@@ -154,6 +154,9 @@ package struct Agreement: Equatable, Sendable {
     package var from: LogTime?
     package var until: LogTime?
     package var state: AgreementState
+    /// `fields: "*"` grants the fields below this number: the dataset's `nextField` when the agreement first had them all.
+    /// 0 until then. Nil in one that was made below `Level.withdrawals`, to which `"*"` adds nothing any more.
+    package var starBound: UInt16?
 }
 
 /// The kinds of object; the raw value is the first byte of an object's key in the store.

@@ -72,7 +72,11 @@ extension Catalogue {
         let old = revocation(of: code)
         let id = RevocationID(try freshID(keeping: old?.id.rawValue, revocations.count))
         let revocation = Revocation(id: id, name: name, before: max(time, old?.before ?? .min))
-        let result = try result(revocation, replacing: old, code: code)
+        var result = try result(revocation, replacing: old, code: code)
+        if time < revocation.before {
+            let kept = "before \(TimestampText.write(revocation.before))"
+            result.notes = [CatalogueNote(kept: kept, reason: "an earlier time does not take a revocation back")]
+        }
         put(revocation)
         return result
     }

@@ -60,7 +60,13 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// Whether the catalogue holds revocations of certificates.
     package var knowsRevocations: Bool { self >= .revocations }
 
-    /// Whether a right that was taken away stays so.
+    /// Whether entries are judged by these rules:
+    /// - A deleted agreement, principal or issuer is remembered, and a document makes it again without force.
+    /// - `active: null` does not activate a principal or an issuer.
+    /// - `fields: "*"` grants no field that came after the agreement first had them all.
+    /// - An added agreement never takes the conditions `absent` and `present` from a writer.
+    /// - What is shown can be made in another cluster: agreements on deleted fields, code lists that name themselves.
+    /// - The order of a principal's attributes is no change.
     package var keepsWithdrawals: Bool { self >= .withdrawals }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }

@@ -70,7 +70,10 @@ struct World {
     var dump: [[UInt8]] {
         [catalogue.metaBytes] + catalogue.agencies.map { $0.encoded() } + catalogue.principals.map { $0.encoded() }
             + catalogue.datasets.map { $0.encoded() } + catalogue.agreements.map { $0.encoded() } + catalogue.issuers.map { $0.encoded() }
+            + withdrawals.map { $0.encoded() }
     }
+
+    var withdrawals: [Withdrawal] { catalogue.withdrawals.values.sorted { $0.number < $1.number } }
 
     /// The catalogue's entries in the store's order.
     var entries: [(key: [UInt8], value: [UInt8])] {
@@ -80,6 +83,7 @@ struct World {
         for dataset in catalogue.datasets { all.append((Catalogue.key(.dataset, dataset.id.rawValue), dataset.encoded())) }
         for agreement in catalogue.agreements { all.append((Catalogue.key(.agreement, agreement.id.rawValue), agreement.encoded())) }
         for issuer in catalogue.issuers { all.append((Catalogue.key(.issuer, issuer.id.rawValue), issuer.encoded())) }
+        for withdrawal in withdrawals { all.append((withdrawal.key, withdrawal.encoded())) }
         return all
     }
 

@@ -81,9 +81,7 @@ import Testing
             try world.change(.agreement, ["code": "g"], verb: verb)
             let result = try world.change(.agreement, World.agreement(["state": .string(word)]))
             #expect(world.catalogue.agreement(code: "g")?.state == state, "\(verb), then \(word)")
-            #expect(
-                result.notes.isEmpty == (word != "approved" && verb != .revoke),
-                "\(verb), then \(word): \(result.notes)")
+            #expect(result.notes.map(\.kept) == (word == state.rawValue ? [] : ["state \(state.rawValue)"]))
         }
         var world = try world()
         try world.change(.agreement, World.agreement(["state": "proposed"]))

@@ -173,6 +173,7 @@ final class Applier {
         guard changed.policyIndex != catalogue.policyIndex else { return .catalogueChanged(answer(results.map(\.summary))) }
         for result in results {
             if let (key, value) = result.stored { try put(&transaction, databases.catalogue, key, value) }
+            for (key, value) in result.withdrawn { try put(&transaction, databases.catalogue, key, value) }
             for key in result.removed {
                 try delete(&transaction, databases.catalogue, key)
                 if key.first == ObjectKind.dataset.rawValue { try forgetFigures(DatasetID(ofStored: Array(key.dropFirst())), &transaction) }

@@ -12,6 +12,7 @@ let catalogueTargets = [
             try expectStable("Dataset", bytes, decode: { try Dataset(decoding: $0) }, encode: { $0.encoded() })
             try expectStable("Agreement", bytes, decode: { try Agreement(decoding: $0) }, encode: { $0.encoded() })
             try expectStable("Issuer", bytes, decode: { try Issuer(decoding: $0) }, encode: { $0.encoded() })
+            try expectStable("Withdrawal", bytes, decode: { try Withdrawal(decoding: $0) }, encode: { $0.encoded() })
         },
         seeds: {
             let dataset = Dataset(
@@ -26,7 +27,12 @@ let catalogueTargets = [
             let principal = Principal(
                 id: PrincipalID(3), code: "s", agency: AgencyID(2), role: .consumer, name: "S", attributes: [Principal.Attribute(name: "a", value: "b")],
                 active: true)
-            return [Agency(id: AgencyID(2), code: "a", name: "A").encoded(), principal.encoded(), dataset.encoded()]
+            var agreement = try someCatalogue().agreements[0]
+            agreement.starBound = 7
+            return [
+                Agency(id: AgencyID(2), code: "a", name: "A").encoded(), principal.encoded(), dataset.encoded(), agreement.encoded(),
+                Withdrawal(agreement).encoded(),
+            ]
         }),
     FuzzTarget(
         name: "catalogue-change",

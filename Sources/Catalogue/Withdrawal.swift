@@ -1,0 +1,112 @@
+import Core
+
+/// What stays of a deleted agreement, principal or issuer: its code, and that its rights were taken.
+///
+/// Files outlive the objects that they describe. A document with the code makes the object again, without force, and the
+/// object then takes the withdrawal's place. Agencies and datasets leave none: they are deleted when they are empty, and
+/// give nobody a record when they come back.
+struct Withdrawal: Equatable, Sendable {
+    /// The number that the object had.
+    var number: UInt32
+    var kind: ObjectKind
+    /// `agency/system` of a principal.
+    var code: String
+    /// Whether not even a verb gives the right back.
+    var isRevoked = false
+
+    /// The first byte of a withdrawal's key in the store, which no `ObjectKind` has.
+    static let keyByte: UInt8 = 255
+
+    /// The most that a catalogue holds. None is ever forgotten to make room: a further deletion is refused instead.
+    static let countMax = Limits.catalogueObjects
+
+    /// What it is looked up by.
+    var name: [UInt8] { Self.name(kind, code) }
+
+    static func name(_ kind: ObjectKind, _ code: String) -> [UInt8] { [kind.rawValue] + code.utf8 }
+
+    var key: [UInt8] {
+        var out = ByteWriter(capacity: 5)
+        out.write(Self.keyByte)
+        out.write(number)
+        return out.bytes
+    }
+
+    // Layout: format u8 (1), number u32, kind u8, revoked, code string16.
+
+    func encoded() -> [UInt8] {
+        var out = ByteWriter()
+        out.write(UInt8(1))
+        out.write(number)
+        out.write(kind.rawValue)
+        out.write(isRevoked)
+        out.write16(code)
+        return out.bytes
+    }
+}
+
+extension Withdrawal {
+    init(decoding bytes: [UInt8]) throws(DecodingError) {
+        self = try bytes.reading { reader throws(DecodingError) in
+            try reader.expectFormat()
+            let number = try reader.readUInt32()
+            guard let kind = ObjectKind(rawValue: try reader.readUInt8()) else {
+                throw .invalid(at: reader.position - 1, "unknown kind of object")
+            }
+            let isRevoked = try reader.readBool()
+            return Withdrawal(number: number, kind: kind, code: try reader.readString16(), isRevoked: isRevoked)
+        }
+    }
+
+    init(_ agreement: Agreement) {
+        self.init(
+            number: agreement.number, kind: .agreement, code: agreement.code, isRevoked: agreement.state == .revoked)
+    }
+}
+
+extension Catalogue {
+    /// The document of a new object as it takes effect: without force, if an object of its code was deleted.
+    ///
+    /// - Parameter code: `agency/system` of a principal; nil if the document has none.
+    func completedNew(_ kind: ObjectKind, code: String?, _ document: Document) -> CompletedChange {
+        let unchanged = CompletedChange(change: CatalogueChange(kind: kind, document: document))
+        guard let code, let withdrawal = withdrawals[Withdrawal.name(kind, code)] else { return unchanged }
+        func kept(_ member: String, _ value: Document, _ note: CatalogueNote) -> CompletedChange {
+            let others = (document.members ?? []).filter { !$0.name.utf8.elementsEqual(member.utf8) }
+            let whole = Document.object(others + [.init(member, value)])
+            return CompletedChange(change: CatalogueChange(kind: kind, document: whole), notes: [note])
+        }
+        let deleted = "it was deleted, and a file does not give its rights back"
+        // A value that is none of the member's stays, and is refused.
+        guard kind == .agreement else {
+            guard [.null, .bool(true)].contains(document["active"] ?? .null) else { return unchanged }
+            let reason = "\(deleted); kho \(kind.name) activate \(code)"
+            return kept("active", .bool(false), CatalogueNote(kept: "active false", reason: reason))
+        }
+        let word = document["state"] ?? .null
+        guard let asked = word == .null ? .approved : word.string.flatMap({ AgreementState(rawValue: $0) }),
+            asked != .revoked
+        else { return unchanged }
+        if withdrawal.isRevoked { return kept("state", "revoked", .staysRevoked) }
+        // A proposal would be approved by the next file.
+        guard asked == .approved || asked == .proposed else { return unchanged }
+        let reason = "\(deleted); kho agreement approve \(code)"
+        return kept("state", "ended", CatalogueNote(kept: "state ended", reason: reason))
+    }
+
+    /// Keeps what a deletion takes away.
+    ///
+    /// - Returns: keys and bytes, for the store.
+    /// - Throws: at `Withdrawal.countMax`, and keeps nothing then.
+    mutating func remember(_ taken: [Withdrawal]) throws(CatalogueError) -> [(key: [UInt8], value: [UInt8])] {
+        guard level.keepsWithdrawals else { return [] }
+        guard withdrawals.count + taken.count <= Withdrawal.countMax else {
+            throw CatalogueError(
+                path: "",
+                message: "the catalogue remembers at most \(Withdrawal.countMax) deleted objects; "
+                    + "keep this one, revoked or deactivated")
+        }
+        for withdrawal in taken { withdrawals[withdrawal.name] = withdrawal }
+        return taken.map { (key: $0.key, value: $0.encoded()) }
+    }
+}
