@@ -52,6 +52,11 @@ package final class AccessPlan: Sendable {
     package let writable: FieldMask
     /// The fields that may be written in every record; nil if every right to write has a condition.
     private let writableEverywhere: FieldMask?
+    /// Whether there is a field that every record shows, so that its reader knows which keys there are.
+    package let showsEveryKey: Bool
+    /// Whether some of the grants, without the others, would allow a put only by a condition. Such a writer may put if absent, and
+    /// a further grant must not take that away. False below `Level.withdrawals`.
+    package let putsByCondition: Bool
 
     /// Compiles a plan. Costs by the number of agreements between the two.
     ///
@@ -147,6 +152,21 @@ package final class AccessPlan: Sendable {
         known = visible.union(writable)
         let unbounded = writers.filter { $0.condition == nil }
         writableEverywhere = unbounded.isEmpty ? nil : unbounded.reduce(FieldMask.none) { $0.union($1.fields) }
+        if level.keepsWithdrawals {
+            showsEveryKey = grants.contains { $0.condition == nil && !$0.actions.isDisjoint(with: Actions(Actions.served)) && !$0.fields.isEmpty }
+            putsByCondition = Self.needsCondition(toWrite: dataset.schema.mask, bySomeOf: writers)
+        } else {
+            showsEveryKey = !unconditional.isDisjoint(with: Actions(Actions.served)) && !visible.isEmpty
+            putsByCondition = false
+        }
+    }
+
+    /// Whether some of the grants cover all the fields, and one of the fields only under a condition.
+    private static func needsCondition(toWrite all: FieldMask, bySomeOf writers: [Grant]) -> Bool {
+        let bounded = writers.filter { $0.condition != nil }.reduce(FieldMask.none) { $0.union($1.fields) }
+        return bounded.fields.contains { field in
+            all.isSubset(of: writers.reduce(bounded) { $1.fields.contains(field) ? $0 : $0.union($1.fields) })
+        }
     }
 
     /// A number that is the same for plans with the same rights, whatever else has changed in the catalogue. Some microseconds.
@@ -170,9 +190,6 @@ package final class AccessPlan: Sendable {
     package func holds(policyIndex: LogIndex, at time: LogTime) -> Bool {
         self.policyIndex == policyIndex && validUntil.map { time < $0 } ?? true
     }
-
-    /// Whether there is a field that every record shows, so that its reader knows which keys there are.
-    package var showsEveryKey: Bool { !unconditional.isDisjoint(with: Actions(Actions.served)) && !visible.isEmpty }
 
     /// The fields that the record shows for the action; nil if the record is hidden. Rights add up record by record.
     package func mask(of record: borrowing RecordView, for action: Actions) -> FieldMask? {

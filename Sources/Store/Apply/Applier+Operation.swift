@@ -26,7 +26,9 @@ extension Applier {
         let isBounded = reach == .byRecord
         // A writer whose right to put depends on the record learns by every put whether there is one.
         let mayAddAlone = isBounded && operation.kind == .put && operation.condition == .absent && !target.readsAll
-        guard mayAddAlone || target.mayAsk(operation.condition) else { return .refused(.denied) }
+        // It keeps that when a further right lets it put every record.
+        let mayStillAdd = operation.kind == .put && operation.condition == .absent && target.plan.putsByCondition
+        guard mayAddAlone || mayStillAdd || target.mayAsk(operation.condition) else { return .refused(.denied) }
 
         let key = RecordKey(target.dataset, bytes.extracting(operation.key))
         let old = try stored(key, target.dataset, transaction)
