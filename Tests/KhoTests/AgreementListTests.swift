@@ -10,13 +10,25 @@ import Testing
         .object([.init("code", .string(code)), .init("dataset", "d")] + (members.members ?? []))
     }
 
-    private static let report = CatalogueReports.list(
+    private static let agreements = AgreementNoun.withTerms(
         [
             agreement("over", ["state": "approved", "until": "2020-01-01T00:00:00Z"]),
             agreement("later", ["state": "approved", "from": "9000-01-01T00:00:00Z"]),
             agreement("now", ["state": "approved", "from": "2020-01-01T00:00:00Z", "until": "9000-01-01T00:00:00Z"]),
             agreement("taken", ["state": "revoked", "until": "2020-01-01T00:00:00Z"]),
-        ], kind: .agreement, columns: AgreementNoun.columns)
+        ], at: 1_700_000_000_000)
+
+    private static let report = CatalogueReports.list(agreements, kind: .agreement, columns: AgreementNoun.columns)
+
+    /// After an outage the log's time is behind the caller's clock, and decides.
+    @Test func termsGoByTheTimeOfTheLog() {
+        #expect(Self.agreements.map { $0["inForce"] } == [false, false, true, false])
+        let day = Self.agreement(
+            "g", ["state": "approved", "from": "1970-01-02T00:00:00Z", "until": "1970-01-03T00:00:00Z"])
+        let times: [Int64] = [86_399_999, 86_400_000, 172_799_999, 172_800_000]
+        let terms = times.map { AgreementNoun.withTerms([day], at: $0)[0]["term"] }
+        #expect(terms == ["future", "current", "current", "past"])
+    }
 
     /// A state of `approved` alone would say that an agreement grants something whose term is over.
     @Test func aTableSaysWhoseTermIsNotNow() {

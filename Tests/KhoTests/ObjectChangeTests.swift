@@ -32,6 +32,17 @@ import Testing
         #expect(changes[0].request.document == ["kind": "agency", "document": ["code": "b"]])
     }
 
+    @Test func oneObjectIsDescribedOnce() throws {
+        let text =
+            "- {kind: agency, code: 219}\n- {kind: agreement, code: 219}\n- {kind: principal, agency: a, code: s}"
+        let changes = try Self.changes(text + "\n- {kind: principal, agency: b, code: s}")
+        try (changes + changes).expectEachOnce()
+        let copy = try Self.changes("{kind: agreement, code: '219'}", file: "copy.yaml")
+        let error = #expect(throws: CommandError.self) { try (changes + copy).expectEachOnce() }
+        #expect(error?.headline.description == "copy.yaml:1: agreement 219 is described twice, here and at f.yaml:2")
+        #expect(error?.status == .badData)
+    }
+
     @Test func requestsHoldAsMuchAsTheyMay() {
         func sizes(_ count: Int, changesMax: Int = ChangeLimits.changes, bytesMax: Int = ChangeLimits.bytes) -> [Int] {
             Self.agencies(count).divided(changesMax: changesMax, bytesMax: bytesMax).map(\.count)

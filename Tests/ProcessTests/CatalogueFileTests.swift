@@ -120,12 +120,27 @@ extension ProcessTests {
         #expect(result.status == 1 && result.errors.contains("agency \(git.agency): "), "\(result.errors)")
         result = try await git.run("agreement", "delete", git.agreement, "--yes")
         #expect(result.status == 1 && result.errors.contains("kho agreement revoke"), "\(result.errors)")
+        #expect(try await git.run("agreement", "revoke", git.agreement, "--dry-run").status == 0)
+        #expect(try await git.world.run(["diff", "-f"] + files).status == 0)
         #expect(try await git.run("agreement", "revoke", git.agreement).status == 0)
+        result = try await git.run("agreement", "approve", git.agreement)
+        let dryRun = try await git.run("agreement", "approve", git.agreement, "--dry-run")
+        #expect(result.status == 65 && dryRun.status == 65 && dryRun.errors == result.errors, "\(dryRun.errors)")
         #expect(try await git.run("agreement", "delete", git.agreement, "--dry-run").status == 0)
         for (kind, code) in [("agreement", git.agreement), ("principal", principal), ("agency", git.agency)] {
             result = try await git.run(kind, "delete", code, "--yes")
             #expect(result.status == 0 && result.output.contains("deleted"), "\(result.errors)")
         }
+
+        // The files are still there, and give nothing back.
+        result = try await git.world.run(["apply", "-f"] + files)
+        #expect(result.status == 0 && result.errors.contains("kho principal activate \(principal)"), "\(result.errors)")
+        #expect(!result.output.contains("SHOWS MORE"), "\(result.output)")
+        result = try await git.run("agreement", "show", git.agreement, "-o", "json")
+        #expect(result.output.contains("\"state\": \"revoked\"") && result.output.contains("\"inForce\": false"))
+        result = try await git.run("diff", "--all", "-f", files[0], files[1])
+        let lines = result.output.split(separator: "\n").filter { $0.contains("no file names it") }
+        #expect(result.status == 2 && lines.filter { $0.contains(git.mark) }.count == 1, "\(result.output)")
     }
 
     /// More than a batch holds.
@@ -135,7 +150,10 @@ extension ProcessTests {
         let records = "\(git.world.folder)/records-\(git.mark).csv"
         try Files.write("key,a\n" + (1...2_500).map { "\($0),x\n" }.joined(), to: records)
         #expect(try await git.asOwner("import", git.dataset, "-f", records).status == 0)
-        #expect(try await git.run("dataset", "delete", git.dataset, "--yes").status == 1)
+        for flag in ["--dry-run", "--yes"] {
+            let result = try await git.run("dataset", "delete", git.dataset, flag)
+            #expect(result.status == 1 && result.errors.contains("it has 2500 records"), "\(result.errors)")
+        }
 
         #expect(try await git.asOwner("delete", git.dataset, "--all").status == 64)
         for (flag, count) in [("--dry-run", 2_500), ("--yes", 2_500), ("--yes", 0)] {

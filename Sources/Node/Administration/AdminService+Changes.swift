@@ -97,6 +97,7 @@ extension AdminService {
                 plan.steps.append(
                     .init(change: change, whole: whole, result: result, difference: difference, dataset: dataset))
             } catch { throw Self.refused(place, error.path, error.message) }
+            try expectEmpty(plan.steps[place], at: place, stack)
         }
         guard !changed.isRevoked(caller.name, issuedAt: caller.issuedAt) else {
             throw Failure(
@@ -106,6 +107,15 @@ extension AdminService {
             plan.steps[place].difference.nameStoppedWriters(from: catalogue, to: changed, at: state.time)
         }
         return plan
+    }
+
+    /// A dataset is deleted when it has no records. The state machine checks that too, but no dry run gets there.
+    private func expectEmpty(_ step: Plan.Step, at place: Int, _ stack: ReplicaStack) throws(Failure) {
+        guard step.result.effect == .deleted, let dataset = step.dataset else { return }
+        let count = try view(stack) { view throws(StoreError) in try view.figures(of: dataset).records }
+        guard count > 0 else { return }
+        let text = "it has \(count) records, which its owner deletes first"
+        throw Self.refused(place, "code", "\(text); kho delete \(step.result.code) --all --dry-run")
     }
 
     /// A revocation cannot be taken back, so it must neither bar certificates that are still to be issued, nor a node that has

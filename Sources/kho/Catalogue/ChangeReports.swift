@@ -1,4 +1,5 @@
 import Console
+import Core
 import KhoClient
 import Messages
 
@@ -115,6 +116,36 @@ extension ChangeOutcome {
         let count = ClusterLook.counted(uncompared, "object")
         StandardStreams.warn(
             "\(count) not compared, because too many before them differ; apply some of the files first")
+    }
+
+    /// Whether the cluster's level lets files give back what was taken.
+    private var forgetsWithdrawals: Bool { level.map { $0 < Level.withdrawals.rawValue } ?? false }
+
+    /// Warns that a deletion does not last, where that is so.
+    func tellDeletionIsForgotten() {
+        guard forgetsWithdrawals else { return }
+        let needed = Int(Level.withdrawals.rawValue)
+        StandardStreams.warn(
+            """
+            remove it from your files too: below level \(needed), kho apply brings it back with its rights; \
+            kho cluster upgrade
+            """
+        )
+    }
+
+    /// Warns of agreements to which `fields: "*"` gives further fields, where an unchanged file can do that.
+    func tellWidened(by changes: [ObjectChange]) {
+        guard forgetsWithdrawals else { return }
+        let needed = Int(Level.withdrawals.rawValue)
+        let widened = Set(lines.filter { $0.change.hasPrefix("~ fields ") }.map(\.objectName))
+        for change in changes where change.document["fields"] == "*" && widened.contains(change.objectName) {
+            StandardStreams.warn(
+                """
+                agreement \(change.code): below level \(needed), "*" also grants fields that came later; \
+                list the fields, or kho cluster upgrade
+                """
+            )
+        }
     }
 }
 

@@ -19,6 +19,8 @@ struct ChangeOutcome: Sendable {
     var requests = 0
     /// Changes that no node has compared, because too many before them differ.
     var uncompared = 0
+    /// The cluster's level; nil if no node has said it.
+    var level: Int64?
     /// Why the rest was not done.
     var failure: CommandError?
 
@@ -107,14 +109,18 @@ struct ChangeRun: Sendable {
 }
 
 extension ChangeRun {
-    init(_ administration: Administration) {
+    /// - Parameter told: says a node's refusal of some changes in the caller's words.
+    init(
+        _ administration: Administration,
+        told: @escaping @Sendable ([ObjectChange], WireError) -> CommandError? = { $0.told($1) }
+    ) {
         self.init(
             change: { request, changes throws(CommandError) in
                 let patience = Duration.milliseconds(Self.millisecondsOfChange * changes.count)
-                return try await administration.call(.catalogueChange, request, atLeast: patience) { changes.told($0) }
+                return try await administration.call(.catalogueChange, request, atLeast: patience) { told(changes, $0) }
             },
             applyOne: { change throws(CommandError) in
-                try await administration.reply(.catalogueApply, change.request) { [change].told($0) }
+                try await administration.reply(.catalogueApply, change.request) { told([change], $0) }
             })
     }
 }
@@ -127,6 +133,7 @@ extension ChangeOutcome {
             let row = Document.object((object.document.members ?? []) + [.init("index", index.document)])
             objects.append(Object(result: object, row: row.with(place: change.place)))
         }
+        level = answer.level
         let names = Set(answer.objects.prefix(known).map(\.objectName))
         lines += answer.lines.filter { !names.contains($0.objectName) }
     }

@@ -1,11 +1,12 @@
 import Catalogue
 import Console
 import KhoClient
+import Messages
 
 /// A change of one catalogue object, and where it was asked for.
 struct ObjectChange: Equatable, Sendable {
     /// What is done with the object that the document describes or, for all but `apply`, names.
-    enum Verb: String, Sendable { case apply, activate, deactivate, delete }
+    enum Verb: String, Sendable { case apply, approve, suspend, revoke, activate, deactivate, delete }
 
     var kind: ObjectKind
     var verb = Verb.apply
@@ -19,6 +20,9 @@ struct ObjectChange: Equatable, Sendable {
         func text(_ name: String) -> String { document[name]?.string ?? document[name]?.int.map { String($0) } ?? "?" }
         return kind == .principal ? "\(text("agency"))/\(text("code"))" : text("code")
     }
+
+    /// Kind and code, as `ChangedObject.objectName`.
+    var objectName: String { "\(kind.name) \(code)" }
 
     /// As the node takes it.
     var request: ApplyRequest {
@@ -40,11 +44,15 @@ extension [ObjectChange] {
     /// The changes of files in an order in which each object comes after those that it can name: files of a folder come in
     /// the order of their names, which says nothing about their contents. Objects of the same rank keep their order.
     init(_ objects: [WrittenObject]) {
+        func isRetired(_ principal: Document) -> Bool {
+            principal["role"] == "administrator" && principal["active"] == false
+        }
         func rank(_ object: WrittenObject) -> Int {
             switch object.kind {
             case .agency: 0
             // Issuers name gateways; consumers have identities there, and may be whom all tokens of another one stand for.
-            case .principal: object.document["identities"] == nil ? 1 : 3
+            // An administrator is deactivated after its successor is made.
+            case .principal: object.document["identities"] == nil && !isRetired(object.document) ? 1 : 3
             case .issuer: object.document["principal"] == nil ? 2 : 4
             case .dataset: object.document["kind"] == "codeList" ? 5 : 6
             case .agreement: 7
@@ -52,8 +60,40 @@ extension [ObjectChange] {
             }
         }
         self = (0...8).flatMap { wanted in
-            objects.filter { rank($0) == wanted }.map {
+            let changes = objects.filter { rank($0) == wanted }.map {
                 ObjectChange(kind: $0.kind, document: $0.document, place: $0.place)
+            }
+            return wanted == 5 ? changes.afterTheirCodeLists() : changes
+        }
+    }
+
+    /// Code lists, each after those that its fields take values from.
+    private func afterTheirCodeLists() -> [ObjectChange] {
+        let places = Dictionary(indices.map { (self[$0].code, $0) }) { first, _ in first }
+        var (seen, ordered) = (Set<Int>(), [ObjectChange]())
+        func add(_ place: Int) {
+            guard seen.insert(place).inserted else { return }
+            for field in self[place].document["fields"]?.array ?? [] {
+                if let list = field["codeList"]?.string.flatMap({ places[$0] }) { add(list) }
+            }
+            ordered.append(self[place])
+        }
+        for place in indices { add(place) }
+        return ordered
+    }
+
+    /// Throws if two places describe one object: the later would silently replace the earlier.
+    func expectEachOnce() throws(CommandError) {
+        var places: [String: String] = [:]
+        for change in self where change.document["code"] != nil {
+            guard let place = change.place else { continue }
+            // A file that the command line names twice is one place.
+            if let first = places.updateValue(place, forKey: change.objectName), first != place {
+                let object: Message = "\(words: change.kind.name) \(change.code)"
+                throw CommandError.badData(
+                    "\(object) is described twice, here and at \(first)",
+                    remedy: "give one of them another code, or join them"
+                ).at(place)
             }
         }
     }

@@ -5,7 +5,7 @@ import KhoClient
 /// How catalogue objects and changes of them are shown.
 enum CatalogueReports {
     static func list(_ objects: [Document], kind: ObjectKind, columns: [Table.Column]) -> Report {
-        let plural = kind == .agency ? "agencies" : kind.name + "s"
+        let plural = kind.plural
         let rows = objects.map { object -> Document in
             var members = object.members ?? []
             switch kind {

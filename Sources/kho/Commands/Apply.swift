@@ -34,7 +34,9 @@ struct ObjectFileOptions: ParsableArguments {
         var objects: [WrittenObject] = []
         for file in file { objects += try ObjectFile.read(file) }
         if let kind { try Self.check(objects, are: kind) }
-        return [ObjectChange](objects)
+        let changes = [ObjectChange](objects)
+        try changes.expectEachOnce()
+        return changes
     }
 
     private static func check(_ objects: [WrittenObject], are kind: ObjectKind) throws(CommandError) {
@@ -56,6 +58,7 @@ struct ApplyOptions: ParsableArguments {
         guard !dryRun else { return try await preview(changes, cluster, output) }
         let outcome = await ChangeRun(try cluster.administration()).apply(changes)
         if outcome.failure == nil || outcome.changed > 0 { output.print(outcome) }
+        outcome.tellWidened(by: changes)
         if let failure = outcome.failure { throw failure }
     }
 
@@ -71,6 +74,7 @@ struct ApplyOptions: ParsableArguments {
             return output.print(Self.unapplied(changes))
         }
         output.print(outcome, isDryRun: true)
+        outcome.tellWidened(by: changes)
     }
 
     /// Why no node compares the files; nil if one has, and refuses them.

@@ -12,7 +12,11 @@ protocol CatalogueNoun {
 }
 
 extension CatalogueNoun {
-    static var plural: String { kind == .agency ? "agencies" : kind.name + "s" }
+    static var plural: String { kind.plural }
+}
+
+extension ObjectKind {
+    var plural: String { self == .agency ? "agencies" : name + "s" }
 }
 
 enum AgencyNoun: CatalogueNoun {
@@ -42,14 +46,28 @@ enum AgreementNoun: CatalogueNoun {
         .init("STATE", "state", .words, shown: term), .init("UNTIL", "until"), .init("PURPOSE", "purpose"),
     ]
 
-    /// Why an agreement that may be in force by its state is not, by this machine's clock; nil if it may be.
+    /// Why an agreement that may be in force by its state is not; nil if it may be.
     private static let term: @Sendable (Document) -> String? = { agreement in
         guard let state = agreement["state"]?.string, ["proposed", "approved", "suspended"].contains(state) else { return nil }
-        func time(_ name: String) -> Int64? { agreement[name]?.string.flatMap { TimestampText.parse($0) } }
-        let now = WallClock.now()
-        if let until = time("until"), until <= now { return "expired" }
-        if let from = time("from"), from > now, state == "approved" { return "not yet valid" }
-        return nil
+        if agreement["term"] == "past" { return "expired" }
+        return agreement["term"] == "future" && state == "approved" ? "not yet valid" : nil
+    }
+
+    /// Agreements with the members `term` (`past`, `current` or `future`) and `inForce`, at a time of the log in milliseconds.
+    static func withTerms(_ agreements: [Document], at now: Int64) -> [Document] {
+        agreements.map { agreement in
+            func time(_ name: String) -> Int64? { agreement[name]?.string.flatMap { TimestampText.parse($0) } }
+            let term = (time("until") ?? .max) <= now ? "past" : (time("from") ?? .min) > now ? "future" : "current"
+            let isInForce = term == "current" && agreement["state"] == "approved"
+            return .object((agreement.members ?? []) + [.init("term", .string(term)), .init("inForce", .bool(isInForce))])
+        }
+    }
+
+    /// The same at the cluster's time, which after an outage is days behind every clock. Asks the nodes only if a term depends on it.
+    static func withTerms(_ agreements: [Document], _ administration: Administration) async throws(CommandError) -> [Document] {
+        guard agreements.contains(where: { $0["from"] != nil || $0["until"] != nil }) else { return withTerms(agreements, at: 0) }
+        let look = try await ClusterLook.take(administration)
+        return withTerms(agreements, at: look.nodes.compactMap { $0.replica?.logTime }.max() ?? 0)
     }
 }
 
@@ -71,6 +89,7 @@ struct ListObjects<Noun: CatalogueNoun>: AsyncParsableCommand {
         let administration = try cluster.administration()
         var objects = try await administration.call(.catalogueList, ListRequest(kind: Noun.kind.name))
         if Noun.kind == .principal { objects = try await ClientCertificates.ends(administration).added(to: objects) }
+        if Noun.kind == .agreement { objects = try await AgreementNoun.withTerms(objects, administration) }
         output.print(CatalogueReports.list(objects, kind: Noun.kind, columns: Noun.columns))
     }
 }
@@ -87,9 +106,10 @@ struct ShowObject<Noun: CatalogueNoun>: AsyncParsableCommand {
     @OptionGroup var output: OutputOptions
 
     func run() async throws {
-        let document: Document
+        let administration = try cluster.administration()
+        var document: Document
         do throws(CommandError) {
-            document = try await cluster.administration().call(.catalogueShow, ShowRequest(kind: Noun.kind.name, code: code))
+            document = try await administration.call(.catalogueShow, ShowRequest(kind: Noun.kind.name, code: code))
         } catch {
             var error = error
             if error.number == ErrorCode.notFound.rawValue { error.remedy = "kho \(Noun.kind.name) list" }
@@ -97,6 +117,7 @@ struct ShowObject<Noun: CatalogueNoun>: AsyncParsableCommand {
         }
         // Without the schema's name, so that what is printed can be edited and applied.
         guard output.output != .yaml else { return StandardStreams.write(YAMLWriter.text(ObjectFile.written(document, kind: Noun.kind))) }
+        if Noun.kind == .agreement { document = try await AgreementNoun.withTerms([document], administration)[0] }
         output.print(CatalogueReports.show(document, kind: Noun.kind))
     }
 }
@@ -177,12 +198,24 @@ struct AgreementCommand: ParsableCommand {
 
     struct AgreementState: ParsableArguments {
         @Argument(help: "Agreement code.") var code: String
+        @Flag(help: "Show what would change; change nothing.") var dryRun = false
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
-        func set(_ verb: CatalogueChange.Verb) async throws {
-            let request = ApplyRequest(kind: "agreement", verb: verb.rawValue, object: ["code": .string(code)])
-            let reply = try await cluster.administration().reply(.catalogueApply, request, target: "agreement \(code)")
+        func set(_ verb: ObjectChange.Verb) async throws {
+            let change = try ObjectChange.named(code, .agreement, verb)
+            let administration = try cluster.administration()
+            if dryRun {
+                // The refusal is to read and end as the command's own.
+                let run = ChangeRun(administration, told: { _, error in
+                    var error = error
+                    error.path = "code"
+                    return error.code == .refused ? CommandError(error, target: "agreement \(change.code)") : nil
+                })
+                try await run.carryOut(change, isDryRun: true, output)
+                return
+            }
+            let reply = try await administration.reply(.catalogueApply, change.request, target: "agreement \(code)")
             for warning in reply.answer.object.warnings ?? [] { StandardStreams.warn(.relayed(warning)) }
             output.print(CatalogueReports.applied([reply.document]))
         }

@@ -16,19 +16,24 @@ struct DiffCommand: AsyncParsableCommand {
             Exit status 2 if anything differs.
             """)
     @OptionGroup var files: ObjectFileOptions
+    @Flag(help: "Also list the objects that no file names.")
+    var all = false
     @OptionGroup var cluster: ClusterOptions
     @OptionGroup var output: OutputOptions
 
     func run() async throws {
         let changes = try files.changes()
-        let outcome: ChangeOutcome
+        let administration = try cluster.administration()
+        var outcome: ChangeOutcome
         do throws(CommandError) {
-            outcome = try await ChangeRun(try cluster.administration()).preview(changes)
+            outcome = try await ChangeRun(administration).preview(changes)
         } catch {
             guard error.number == ErrorCode.unsupported.rawValue else { throw error }
             throw CommandError.olderNodes("compare files with their catalogue")
         }
+        if all { outcome.lines += try await WholeCatalogue(administration).lines(notNamedBy: changes) }
         outcome.tellUncompared()
+        outcome.tellWidened(by: changes)
         // Without a difference a timer sends no mail.
         if outcome.differs || output.output != .table { output.print(outcome.difference) }
         guard !outcome.differs else { throw ExitCode(ExitStatus.checkFailed.rawValue) }

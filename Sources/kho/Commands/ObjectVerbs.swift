@@ -43,14 +43,14 @@ struct DeleteObject<Noun: CatalogueNoun>: AsyncParsableCommand {
     func run() async throws {
         let change = try ObjectChange.named(code, Noun.kind, .delete)
         let run = ChangeRun(try cluster.administration())
-        if dryRun { return output.print(try await run.preview(change), isDryRun: true) }
-        if !yes {
+        if !yes, !dryRun {
             // Refused before somebody is asked, who also sees what goes with the object.
             if Confirmation.isPossible {
                 let outcome = try await run.preview(change)
                 for line in outcome.lines.map(\.detail) where !line.isEmpty {
                     StandardStreams.warn(.relayed(line))
                 }
+                outcome.tellDeletionIsForgotten()
             }
             try Confirmation.ask(
                 "delete \(words: Noun.kind.name) \(code)",
@@ -59,7 +59,8 @@ struct DeleteObject<Noun: CatalogueNoun>: AsyncParsableCommand {
                 remedy: "--yes to delete it, or --dry-run to see whether it can be deleted",
                 refusal: "nothing was deleted")
         }
-        try await run.carryOut(change, output)
+        let outcome = try await run.carryOut(change, isDryRun: dryRun, output)
+        if yes || dryRun { outcome.tellDeletionIsForgotten() }
     }
 }
 
@@ -88,12 +89,13 @@ extension PrincipalCommand {
 
     struct PrincipalState: ParsableArguments {
         @Argument(help: "Principal, as AGENCY/SYSTEM.") var code: String
+        @Flag(help: "Show what would change; change nothing.") var dryRun = false
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
         func set(_ verb: ObjectChange.Verb) async throws {
             let change = try ObjectChange.named(code, .principal, verb)
-            try await ChangeRun(try cluster.administration()).carryOut(change, output)
+            try await ChangeRun(try cluster.administration()).carryOut(change, isDryRun: dryRun, output)
         }
     }
 }
@@ -120,22 +122,27 @@ extension IssuerCommand {
 
     struct IssuerState: ParsableArguments {
         @Argument(help: "Issuer code.") var code: String
+        @Flag(help: "Show what would change; change nothing.") var dryRun = false
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
         func set(_ verb: ObjectChange.Verb) async throws {
             let change = try ObjectChange.named(code, .issuer, verb)
-            try await ChangeRun(try cluster.administration()).carryOut(change, output)
+            try await ChangeRun(try cluster.administration()).carryOut(change, isDryRun: dryRun, output)
         }
     }
 }
 
 extension ChangeRun {
     /// Carries out what was asked for on the command line, and prints what became of it.
-    fileprivate func carryOut(_ change: ObjectChange, _ output: OutputOptions) async throws(CommandError) {
-        let outcome = await apply([change])
+    @discardableResult
+    func carryOut(
+        _ change: ObjectChange, isDryRun: Bool, _ output: OutputOptions
+    ) async throws(CommandError) -> ChangeOutcome {
+        let outcome = isDryRun ? try await preview(change) : await apply([change])
         if let failure = outcome.failure { throw failure }
-        output.print(outcome)
+        output.print(outcome, isDryRun: isDryRun)
+        return outcome
     }
 
     /// What the change would do.

@@ -1,0 +1,48 @@
+import Core
+import Harness
+import Testing
+
+extension ProcessTests {
+    /// One folder of files, before and after the upgrade to the level that keeps what was taken away.
+    @Test func filesWidenAndRestoreRightsOnlyBelowLevel3() async throws {
+        let members = try await Members(storage: 1, founders: 1, older: ["n1", "n2"])
+        defer { members.end() }
+        let cluster = members.cluster, file = members.cluster.folder + "/objects.yaml"
+        for name in ["n2", "n1"] {
+            #expect(cluster.stop(name) == 0)
+            try cluster.start(name)
+        }
+        try await Self.patience("level 2") { (try? await members.call("cluster.upgrade", ["level": 2])) != nil }
+        func apply(_ fields: String...) throws -> CommandResult {
+            let list = fields.map { "{name: \($0), kind: string, sensitivity: personal}" }.joined(separator: ", ")
+            try Files.write(
+                """
+                - {kind: agency, code: a}
+                - {kind: principal, agency: a, code: s}
+                - {kind: data, code: d, owner: a, class: open, fields: [\(list)]}
+                - {kind: agreement, code: g, dataset: d, consumerAgency: a, actions: [get], fields: "*", purpose: p}
+
+                """, to: file)
+            let result = try cluster.run(["apply", "-f", file])
+            #expect(result.status == 0, "\(result.errors)")
+            return result
+        }
+        let delete = ["principal", "delete", "a/s", "--yes"]
+
+        #expect(try apply("x").errors.isEmpty)
+        #expect(try cluster.run(delete).errors.contains("remove it from your files"))
+        #expect(try apply("x", "y").errors.contains("also grants fields that came later"))
+
+        try await members.succeed(["cluster", "upgrade", "--yes"])
+        #expect(try cluster.run(["diff", "-f", file]).status == 0)
+        #expect(try cluster.run(delete).errors.isEmpty)
+        let errors = try apply("x", "y", "z").errors
+        #expect(errors.contains("fields without z") && errors.contains("kho principal activate a/s"), "\(errors)")
+
+        let export = ["catalogue", "export", "--to", cluster.folder + "/exported"]
+        #expect(try [cluster.run(export), cluster.run(export)].map(\.status) == [0, 64])
+        let files = ["agencies", "principals", "datasets", "agreements"].map { "\(export[3])/\($0).yaml" }
+        #expect(try cluster.run(["diff", "--all", "-f"] + files).status == 0)
+        #expect(try cluster.run(["diff", "--all", "-f"] + files.dropLast()).status == 2)
+    }
+}
