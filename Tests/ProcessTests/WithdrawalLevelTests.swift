@@ -38,6 +38,8 @@ extension ProcessTests {
         #expect(try cluster.run(delete).errors.isEmpty)
         let errors = try apply("x", "y", "z").errors
         #expect(errors.contains("fields without z") && errors.contains("kho principal activate a/s"), "\(errors)")
+        try await members.succeed(["principal", "activate", "a/s"])
+        #expect(try cluster.run(["diff", "-f", file]).status == 0)
 
         let export = ["catalogue", "export", "--to", cluster.folder + "/exported"]
         #expect(try [cluster.run(export), cluster.run(export)].map(\.status) == [0, 64])
