@@ -101,7 +101,10 @@ struct AdminSamples {
     static let member: Document = [
         "node": 1, "name": "n1", "voter": true, "peer": "n:1", "admin": "n:2", "client": "", "incarnation": "ff",
     ]
-    static let certificate: Document = ["role": "consumer", "principal": "a/s", "end": "2027-01-01T00:00:00Z"]
+    static let certificate: Document = [
+        "role": "consumer", "principal": "a/s", "end": "2027-01-01T00:00:00Z", "start": "2026-01-01T00:00:00Z",
+        "lastSeen": "2026-02-01T00:00:00Z", "lastIssuedBy": "ab", "lockedOut": true,
+    ]
     static let change: Document = ["kind": "agreement", "verb": "approve", "document": ["code": "w"]]
     static let changed: Document = ["kind": "agreement", "code": "w", "effect": "updated", "warnings": ["careful"]]
     static let line: Document = [
@@ -116,7 +119,8 @@ struct AdminSamples {
         "name": "q1", "role": "query", "version": "0.3.0", "cluster": "thu", "incarnation": "ff", "peer": "q:1",
         "admin": "q:2",
         "client": "q:0", "knownLevel": 2, "starts": 3, "certificateEnd": 40, "certificateStart": 20, "authorityEnd": 50,
-        "authorities": 1, "authorityStart": 10, "certificateFault": .null, "level": 1, "clusterID": "7c", "node": 4,
+        "authorities": 1, "authorityStart": 10, "trusted": [["fingerprint": "ab", "start": 10, "end": 50]],
+        "issuedBy": "ab", "time": 30, "certificateFault": .null, "level": 1, "clusterID": "7c", "node": 4,
     ]
     static let peers: Document = [
         "sent": 1, "received": 2, "dropped": 3, "misbehaved": 4, "silent": 5, "ended": 6, "unreadable": 7,
@@ -141,7 +145,7 @@ struct AdminSamples {
     static let firstStatus = status.without(
         "knownLevel", "starts", "certificateEnd", "certificateStart", "authorityEnd", "authorities", "authorityStart",
         "certificateFault", "level", "lastTerm", "space", "requests", "refusedTokens", "endingCertificates",
-        "endingKeys"
+        "endingKeys", "trusted", "issuedBy", "time"
     ).setting(["followers"], to: [follower.without("deaf")])
 }
 

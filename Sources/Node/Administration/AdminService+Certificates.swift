@@ -1,27 +1,61 @@
+import Catalogue
 import Core
 import QueryService
 import Records
+import Store
 import Wire
 
-/// When clients' certificates end: whoever does not renew his in time is cut off.
+/// What a node says of its own certificates and of those of its clients and administrators.
 extension AdminService {
-    /// Every client that has connected to this node since its start, with the end of its newest certificate.
+    /// Adds the node's clock, the authorities that it trusts, and the one that issued its certificate.
+    func describeTrust(in own: inout NodeDescription) {
+        let tls = runtime.tls.current, authorities = TrustedAuthorities(tls)
+        own.time = WallClock.now()
+        own.trusted = authorities.listed
+        own.issuedBy = authorities.issuer(of: tls)
+    }
+
+    /// Every client and administrator that has connected to this node since its start.
     func clientCertificates(_: NoBody, _ caller: AdminCaller) async throws(Failure) -> [ClientCertificate] {
         let stack = try stack()
         await barrierIfPossible(stack)
-        try authorise(caller, stack)
-        return (stack.query?.certificateEnds.all ?? []).map(Self.certificate)
+        let catalogue = try authorised(caller, stack) { view throws(StoreError) in view.catalogue }
+        let authorities = TrustedAuthorities(runtime.tls.current)
+        return runtime.administrators.all(and: stack.query?.certificateEnds).map { client in
+            // Whoever tries a revoked certificate is not the principal.
+            let last = catalogue.isRevoked(client.last) ? client.newest : client.last
+            var row = Self.certificate(client)
+            row.start = TimestampText.write(client.newest.peer.notBefore * 1_000)
+            row.lastSeen = TimestampText.write(last.time)
+            row.lastIssuedBy = authorities.issuer(ofDER: last.der)
+            row.isLockedOut = !catalogue.accepts(client.newest)
+            return row
+        }
     }
 
-    /// Those that end within 30 days, and did not more than 30 days ago.
+    /// Those of clients that end within 30 days, and did not more than 30 days ago: release 0.3.0 of `kho` reads them.
     static func endingCertificates(_ stack: ReplicaStack, now: Int64 = WallClock.now()) -> [ClientCertificate] {
-        let month: Int64 = 30 * 86_400
-        return (stack.query?.certificateEnds.all ?? []).filter { abs($0.endsAt - now / 1_000) < month }.map(certificate)
+        (stack.query?.certificateEnds.all() ?? [])
+            .filter { abs($0.newest.peer.notAfter - now / 1_000) < Expiries.rememberedSeconds }.map(certificate)
     }
 
-    private static func certificate(_ seen: (name: CertificateName, endsAt: Int64)) -> ClientCertificate {
-        ClientCertificate(
-            role: seen.name.role, principal: "\(seen.name.agency)/\(seen.name.system)",
-            end: TimestampText.write(seen.endsAt * 1_000))
+    private static func certificate(_ client: CertificateEnds.Client) -> ClientCertificate {
+        let peer = client.newest.peer
+        return ClientCertificate(
+            role: peer.name.role, principal: "\(peer.name.agency)/\(peer.name.system)",
+            end: TimestampText.write(peer.notAfter * 1_000))
+    }
+}
+
+extension Catalogue {
+    fileprivate func isRevoked(_ certificate: CertificateEnds.Presented) -> Bool {
+        isRevoked(certificate.peer.name, issuedAt: certificate.peer.notBefore)
+    }
+
+    /// Whether the certificate names an active principal and is not revoked.
+    func accepts(_ certificate: CertificateEnds.Presented) -> Bool {
+        let name = certificate.peer.name
+        guard let role = Role(rawValue: name.role), !isRevoked(certificate) else { return false }
+        return principal(role: role, agency: name.agency, system: name.system) != nil
     }
 }

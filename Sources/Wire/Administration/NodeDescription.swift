@@ -24,6 +24,12 @@ package struct NodeDescription: AdminObject {
     /// The number of authorities that it trusts.
     package var authorities: Int64?
     package var authorityStart: Int64?
+    /// The authorities that it trusts, in the order of its file. Release 0.3.0 does not send this and the next two.
+    package var trusted: [Authority]?
+    /// The fingerprint of the one that issued its certificate.
+    package var issuedBy: String?
+    /// Its clock.
+    package var time: Int64?
     /// Why it does not use its new certificate files.
     package var certificateFault: String?
     /// The cluster's level as this node has applied it; nil before it joins a cluster.
@@ -49,6 +55,9 @@ package struct NodeDescription: AdminObject {
         coder.optional("authorityEnd", &authorityEnd)
         coder.optional("authorities", &authorities)
         coder.optional("authorityStart", &authorityStart)
+        coder.optional("trusted", &trusted)
+        coder.optional("issuedBy", &issuedBy)
+        coder.optional("time", &time)
         coder.nullable("certificateFault", &certificateFault)
         coder.optional("level", &level)
         coder.group(&place, marker: "clusterID")
@@ -56,6 +65,31 @@ package struct NodeDescription: AdminObject {
 
     /// `knownLevel`, or 0 for release 0.1.0, which knows no other.
     package var newestLevel: Int64 { knownLevel ?? 0 }
+
+    /// A certificate authority.
+    package struct Authority: AdminObject {
+        /// The SHA-256 of its certificate: 64 hexadecimal digits.
+        package var fingerprint = ""
+        package var start: Int64 = 0
+        package var end: Int64 = 0
+
+        package init() {}
+        package init(fingerprint: String, start: Int64, end: Int64) {
+            (self.fingerprint, self.start, self.end) = (fingerprint, start, end)
+        }
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.required("fingerprint", &fingerprint)
+            coder.required("start", &start)
+            coder.required("end", &end)
+        }
+
+        /// As tables and metrics show the fingerprint.
+        package var shortFingerprint: String { Self.short(fingerprint) }
+
+        /// The first eight digits of a fingerprint.
+        package static func short(_ fingerprint: String) -> String { String(fingerprint.prefix(8)) }
+    }
 
     /// A node's cluster and its number there.
     package struct Place: AdminObject {
