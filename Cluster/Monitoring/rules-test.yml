@@ -111,3 +111,52 @@ tests:
               summary: the newest backup is more than 26 hours old, or there is none
               cause: backups fail, or their node is down. They were made by n2
               command: kho node backup NODE FILE
+
+  # Day 40 is 3456000, day 400 is 34560000.
+  - name: certificates and keys that expire
+    interval: 1m
+    input_series:
+      - series: 'kho_client_certificate_end_timestamp_seconds{job="kho",instance="n1",role="administrator"}'
+        values: '86400x10 34560000x10'
+      - series: 'kho_client_certificate_end_timestamp_seconds{job="kho",instance="q1",role="consumer"}'
+        values: '3456000x20'
+      - {series: 'kho_issuer_key_end_timestamp_seconds{job="kho",instance="n1"}', values: '86400x10 34560000x10'}
+      - {series: 'kho_issuer_key_end_timestamp_seconds{job="kho",instance="q1"}', values: '86400x20'}
+    alert_rule_test:
+      - eval_time: 5m
+        alertname: KhoClientCertificateExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kho, role: administrator}
+            exp_annotations:
+              summary: a certificate of the role administrator expires within 30 days
+              cause: it was not renewed, or its holder has not connected with the new one to each node that saw the old one
+              command: kho cert status
+      - eval_time: 5m
+        alertname: KhoIssuerKeyExpires
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kho}
+            exp_annotations:
+              summary: the last key of an issuer of tokens expires within 30 days
+              cause: its next key is not registered yet
+              command: kho cert status
+      - {eval_time: 15m, alertname: KhoClientCertificateExpires}
+      - {eval_time: 15m, alertname: KhoIssuerKeyExpires}
+
+  # n2 gets the last ca.crt after 30 hours.
+  - name: a change of the authority that one node misses
+    interval: 5m
+    input_series:
+      - {series: 'kho_authority_end_timestamp_seconds{job="kho",instance="n1",fingerprint="bb"}', values: '9x400'}
+      - {series: 'kho_authority_end_timestamp_seconds{job="kho",instance="n2",fingerprint="bb"}', values: '9x400'}
+      - {series: 'kho_authority_end_timestamp_seconds{job="kho",instance="n2",fingerprint="aa"}', values: '8x360'}
+    alert_rule_test:
+      - {eval_time: 23h, alertname: KhoTwoAuthorities}
+      - eval_time: 25h
+        alertname: KhoTwoAuthorities
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kho}
+            exp_annotations:
+              summary: the nodes trust more than one certificate authority
+              cause: a change of the authority is not finished, or its last ca.crt has not reached every node
+              command: kho cert status
+      - {eval_time: 31h, alertname: KhoTwoAuthorities}

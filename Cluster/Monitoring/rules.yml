@@ -1,5 +1,5 @@
-# Alerts for a Kho cluster. Nodes judge for themselves (kho_alarm), so there are five. Each waits three minutes: a
-# restart of one node, or of all, is no alert. `instance` is the node's name, as prometheus.yml sets it.
+# Alerts for a Kho cluster. Nodes judge for themselves (kho_alarm), so there are few. Each waits at least three
+# minutes: a restart of one node, or of all, is no alert. `instance` is the node's name, as prometheus.yml sets it.
 groups:
   - name: kho
     rules:
@@ -52,6 +52,35 @@ groups:
             {{- else if eq $alarm "CERTIFICATE" }}its certificate or authority ends soon, or its new files do not fit
             {{- else }}see "Alarms" in docs/operation.md{{ end }}
           command: kho cluster health
+
+      # A node's own certificate and its last authority are the alarm CERTIFICATE.
+      - alert: KhoClientCertificateExpires
+        expr: min by (job, role) (kho_client_certificate_end_timestamp_seconds) - time() < 30 * 86400
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "a certificate of the role {{ $labels.role }} expires within 30 days"
+          cause: it was not renewed, or its holder has not connected with the new one to each node that saw the old one
+          command: kho cert status
+
+      - alert: KhoIssuerKeyExpires
+        expr: max by (job) (kho_issuer_key_end_timestamp_seconds) - time() < 30 * 86400
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: the last key of an issuer of tokens expires within 30 days
+          cause: its next key is not registered yet
+          command: kho cert status
+
+      # Two authorities on one node, or different ones on two. A planned change has a day.
+      - alert: KhoTwoAuthorities
+        expr: count by (job) (count by (job, fingerprint) (kho_authority_end_timestamp_seconds)) > 1
+        for: 1d
+        labels: {severity: warning}
+        annotations:
+          summary: the nodes trust more than one certificate authority
+          cause: a change of the authority is not finished, or its last ca.crt has not reached every node
+          command: kho cert status
 
       # The newest backup of any node, remembered over restarts. Also where there was none while Prometheus has watched.
       - alert: KhoBackupOld

@@ -50,7 +50,10 @@ import Testing
             figures: NodeFigures(status: status, alarms: alarms.map { ($0, $0 == "DEAF") }, deaf: [], connections: 3),
             level: .first, leaderChanges: 2, requests: requests,
             certificateEnds: [("certificate", 2_000_000_000), ("ca", 2_100_000_000)], newestBackup: 1_900_000_000,
-            process: .now(), freeBytes: 1 << 40)
+            process: .now(), freeBytes: 1 << 40,
+            expiries: Expiries(
+                authorities: (1...9).map { .init(fingerprint: "0000000\($0)ff", start: 0, end: $0 * 1_000) },
+                clients: [("consumer", 11), ("gateway", 12), ("administrator", 13)], issuers: 14))
     }
 
     @Test func theTextIsWhatPrometheusReads() throws {
@@ -77,6 +80,9 @@ import Testing
             "kho_connections": 3, "kho_connections_limit": 10_000, "kho_state_bytes": 2,
             "kho_state_limit_bytes": 64 * 1_073_741_824,
             "kho_certificate_end_timestamp_seconds{file=\"ca\"}": 2_100_000_000,
+            "kho_authority_end_timestamp_seconds{fingerprint=\"00000002\"}": 2,
+            "kho_client_certificate_end_timestamp_seconds{role=\"administrator\"}": 13,
+            "kho_issuer_key_end_timestamp_seconds": 14,
             "kho_backup_timestamp_seconds": 1_900_000_000,
         ]
         for (series, value) in expected { #expect(metrics[series] == value, "\(series) \(metrics[series] ?? .nan)") }

@@ -40,6 +40,8 @@ extension ProcessTests {
             #expect(
                 metrics["kho_log_index{stage=\"applied\"}"] ?? 0 > 0 && metrics["kho_leader_changes_total"] ?? 0 > 0)
             #expect(metrics["kho_disk_free_bytes"] ?? 0 > 0)
+            #expect(metrics.families["kho_authority_end_timestamp_seconds"]?.samples.count == 1)
+            #expect(metrics["kho_client_certificate_end_timestamp_seconds{role=\"administrator\"}"] ?? 0 > 1e9)
             #expect((metrics.families["kho_member_follows"]?.samples.count ?? 0) == (node == leader ? 3 : 0))
             #expect((metrics.families["kho_requests_total"] != nil) == (node == query))
             // What somebody reads who is woken by it.

@@ -19,6 +19,7 @@ struct MetricsPage {
     let newestBackup: Int64?
     let process: ProcessFigures
     let freeBytes: Int?
+    var expiries = Expiries()
 
     var text: String {
         var page = MetricsText()
@@ -26,6 +27,7 @@ struct MetricsPage {
         if let figures { addReplica(figures, to: &page) }
         if let requests { addClients(requests, to: &page) }
         addFiles(to: &page)
+        expiries.add(to: &page)
         addProcess(to: &page)
         return page.text
     }

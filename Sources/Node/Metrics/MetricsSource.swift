@@ -33,7 +33,7 @@ struct MetricsSource: Sendable {
             level: stack?.store.level, leaderChanges: monitor.leaderChanges, requests: await stack?.query?.requests(),
             certificateEnds: [("certificate", tls.notAfter), ("ca", tls.authorityEnd)],
             newestBackup: runtime.newestBackup.withLock { $0 }, process: .now(),
-            freeBytes: DiskSpace(at: runtime.configuration.data)?.freeBytes)
+            freeBytes: DiskSpace(at: runtime.configuration.data)?.freeBytes, expiries: .take(runtime))
     }
 }
 
