@@ -1,3 +1,4 @@
+import ArgumentParser
 import Console
 import Core
 import Foundation
@@ -21,24 +22,25 @@ import Testing
         return (process.terminationStatus, String(decoding: data, as: UTF8.self))
     }
 
-    func withFolder(_ body: (CertificateFolder) throws -> Void) throws {
+    func withFolder(_ body: (CertificateFolder) async throws -> Void) async throws {
         let path = FileManager.default.temporaryDirectory.path + "/kho-certificates-\(SystemRandom.uint64())"
         defer { try? FileManager.default.removeItem(atPath: path) }
-        try body(CertificateFolder(path))
+        try await body(CertificateFolder(path))
     }
 
     /// Runs a command of the tool within this process.
-    func kho(_ arguments: String...) throws {
+    func kho(_ arguments: String...) async throws {
         var command = try Kho.parseAsRoot(arguments)
-        try command.run()
+        guard var asynchronous = command as? any AsyncParsableCommand else { return try command.run() }
+        try await asynchronous.run()
     }
 
-    @Test func theCommandsOfAClusterMakeCertificatesThatOpenSSLTakes() throws {
-        try withFolder { folder in
-            try kho("cert", "ca", "--cluster", "bac-giang", "--dir", folder.path)
-            try kho("cert", "node", "--name", "n1", "--host", "127.0.0.1", "--host", "::1", "--host", "n1.kho.example", "--dir", folder.path)
-            try kho("cert", "client", "--role", "administrator", "--agency", "operations", "--system", "admin", "--name", "admin", "--dir", folder.path)
-            try kho("cert", "client", "--role", "gateway", "--agency", "so-tttt", "--system", "lgsp", "--dir", folder.path)
+    @Test func theCommandsOfAClusterMakeCertificatesThatOpenSSLTakes() async throws {
+        try await withFolder { folder in
+            try await kho("cert", "ca", "--cluster", "bac-giang", "--dir", folder.path)
+            try await kho("cert", "node", "--name", "n1", "--host", "127.0.0.1", "--host", "::1", "--host", "n1.kho.example", "--dir", folder.path)
+            try await kho("cert", "client", "--role", "administrator", "--agency", "operations", "--system", "admin", "--name", "admin", "--dir", folder.path)
+            try await kho("cert", "client", "--role", "gateway", "--agency", "so-tttt", "--system", "lgsp", "--dir", folder.path)
 
             for (name, purpose) in [("n1", "sslserver"), ("n1", "sslclient"), ("admin", "sslclient"), ("so-tttt-lgsp", "sslclient")] {
                 let verified = try openssl("verify", "-x509_strict", "-purpose", purpose, "-CAfile", folder.certificate("ca"), folder.certificate(name))
@@ -68,11 +70,11 @@ import Testing
         }
     }
 
-    @Test func anotherAuthoritysCertificateIsNotTaken() throws {
-        try withFolder { one in
-            try withFolder { two in
-                for folder in [one, two] { try kho("cert", "ca", "--cluster", "c", "--dir", folder.path) }
-                try kho("cert", "node", "--name", "n1", "--host", "127.0.0.1", "--dir", two.path)
+    @Test func anotherAuthoritysCertificateIsNotTaken() async throws {
+        try await withFolder { one in
+            try await withFolder { two in
+                for folder in [one, two] { try await kho("cert", "ca", "--cluster", "c", "--dir", folder.path) }
+                try await kho("cert", "node", "--name", "n1", "--host", "127.0.0.1", "--dir", two.path)
                 let verified = try openssl("verify", "-CAfile", one.certificate("ca"), two.certificate("n1"))
                 #expect(verified.status != 0)
                 let info = try #require(try two.all().first { $0.name == "n1" }?.info)
@@ -82,55 +84,55 @@ import Testing
         }
     }
 
-    @Test func nothingIsOverwrittenWithoutForce() throws {
-        try withFolder { folder in
-            try kho("cert", "ca", "--cluster", "c", "--dir", folder.path)
+    @Test func nothingIsOverwrittenWithoutForce() async throws {
+        try await withFolder { folder in
+            try await kho("cert", "ca", "--cluster", "c", "--dir", folder.path)
             let before = try Data(contentsOf: URL(fileURLWithPath: folder.key("ca")))
-            #expect(throws: CommandError.self) { try kho("cert", "ca", "--cluster", "c", "--dir", folder.path) }
+            await #expect(throws: CommandError.self) { try await kho("cert", "ca", "--cluster", "c", "--dir", folder.path) }
             #expect(try Data(contentsOf: URL(fileURLWithPath: folder.key("ca"))) == before)
-            try kho("cert", "ca", "--cluster", "c", "--dir", folder.path, "--force")
+            try await kho("cert", "ca", "--cluster", "c", "--dir", folder.path, "--force")
             #expect(try Data(contentsOf: URL(fileURLWithPath: folder.key("ca"))) != before)
-            #expect(throws: CommandError.self) { try kho("cert", "client", "--role", "consumer", "--agency", "a", "--system", "b", "--name", "ca", "--dir", folder.path) }
+            await #expect(throws: CommandError.self) { try await kho("cert", "client", "--role", "consumer", "--agency", "a", "--system", "b", "--name", "ca", "--dir", folder.path) }
         }
     }
 
-    @Test func aCertificateIsRenewedWithItsNamesAndHosts() throws {
-        try withFolder { folder in
-            try kho("cert", "ca", "--cluster", "c", "--dir", folder.path)
-            try kho("cert", "node", "--name", "n1", "--host", "127.0.0.1", "--host", "n1.example", "--days", "59", "--dir", folder.path)
-            try kho("cert", "client", "--role", "consumer", "--agency", "a", "--system", "s", "--days", "90", "--dir", folder.path)
+    @Test func aCertificateIsRenewedWithItsNamesAndHosts() async throws {
+        try await withFolder { folder in
+            try await kho("cert", "ca", "--cluster", "c", "--dir", folder.path)
+            try await kho("cert", "node", "--name", "n1", "--host", "127.0.0.1", "--host", "n1.example", "--days", "59", "--dir", folder.path)
+            try await kho("cert", "client", "--role", "consumer", "--agency", "a", "--system", "s", "--days", "90", "--dir", folder.path)
             func end(_ name: String) throws -> Int64 { try #require(try folder.all().first { $0.name == name }).info.notAfter }
             let before = (try end("n1"), try end("a-s"))
-            try kho("cert", "renew", "--dir", folder.path)
+            try await kho("cert", "renew", "--dir", folder.path)
             #expect(try end("n1") > before.0 && end("a-s") == before.1, "only what ends within 60 days")
             let info = try #require(try folder.all().first { $0.name == "n1" }).info
             #expect(info.hosts == ["127.0.0.1", "n1.example"] && info.name?.description == "kho://c/node/-/n1")
-            try kho("cert", "renew", "a-s", "--dir", folder.path)
+            try await kho("cert", "renew", "a-s", "--dir", folder.path)
             #expect(try end("a-s") > before.1)
-            #expect(throws: CommandError.self) { try kho("cert", "renew", "n9", "--dir", folder.path) }
+            await #expect(throws: CommandError.self) { try await kho("cert", "renew", "n9", "--dir", folder.path) }
         }
     }
 
     /// At each step nodes with the files of the step before and after it believe each other.
-    @Test func anAuthorityIsChangedStepByStep() throws {
-        try withFolder { folder in
-            try kho("cert", "ca", "--cluster", "c", "--dir", folder.path)
-            for name in ["n1", "n2"] { try kho("cert", "node", "--name", name, "--host", "h", "--dir", folder.path) }
+    @Test func anAuthorityIsChangedStepByStep() async throws {
+        try await withFolder { folder in
+            try await kho("cert", "ca", "--cluster", "c", "--dir", folder.path)
+            for name in ["n1", "n2"] { try await kho("cert", "node", "--name", name, "--host", "h", "--dir", folder.path) }
             func copy(_ file: String, _ copy: String) throws { try FileManager.default.copyItem(atPath: file, toPath: folder.path + "/" + copy) }
             func isBelieved(_ certificate: String, by authority: String) throws -> Bool {
                 try openssl("verify", "-CAfile", authority, certificate).status == 0
             }
             try copy(folder.certificate("ca"), "first.pem")
             try copy(folder.certificate("n1"), "old-n1.pem")
-            #expect(throws: CommandError.self) { try kho("cert", "ca", "--only-new", "--dir", folder.path) }
-            try kho("cert", "ca", "--next", "--dir", folder.path)
-            #expect(throws: CommandError.self, "the first change is not finished") { try kho("cert", "ca", "--next", "--dir", folder.path) }
+            await #expect(throws: CommandError.self) { try await kho("cert", "ca", "--only-new", "--dir", folder.path) }
+            try await kho("cert", "ca", "--next", "--dir", folder.path)
+            await #expect(throws: CommandError.self, "the first change is not finished") { try await kho("cert", "ca", "--next", "--dir", folder.path) }
             try copy(folder.certificate("ca"), "both.pem")
-            #expect(throws: CommandError.self, "certificates are still the old one's") { try kho("cert", "ca", "--only-new", "--dir", folder.path) }
-            try kho("cert", "renew", "--dir", folder.path)
+            await #expect(throws: CommandError.self, "certificates are still the old one's") { try await kho("cert", "ca", "--only-new", "--dir", folder.path) }
+            try await kho("cert", "renew", "--dir", folder.path)
             let both = folder.path + "/both.pem"
             #expect(try isBelieved(folder.path + "/old-n1.pem", by: both) && isBelieved(folder.certificate("n1"), by: both))
-            try kho("cert", "ca", "--only-new", "--dir", folder.path)
+            try await kho("cert", "ca", "--only-new", "--dir", folder.path)
             #expect(try isBelieved(folder.certificate("n2"), by: folder.certificate("ca")))
             #expect(try !isBelieved(folder.path + "/old-n1.pem", by: folder.certificate("ca")))
             #expect(try !isBelieved(folder.certificate("n1"), by: folder.path + "/first.pem"))
@@ -151,9 +153,8 @@ import Testing
         let made = try CertificateAuthority.make(cluster: "c", days: 10), other = try CertificateAuthority.make(cluster: "c", days: 10)
         let authority = try CertificateAuthority(certificate: made.certificate, key: made.key)
         #expect(authority.cluster == "c")
-        #expect(throws: CommandError.certificate("ca.key is not the key of ca.crt")) {
-            try CertificateAuthority(certificate: made.certificate, key: other.key)
-        }
+        let error = #expect(throws: CommandError.self) { try CertificateAuthority(certificate: made.certificate, key: other.key) }
+        #expect(error?.message == "ca.key is not the key of ca.crt")
         let name = try #require(CertificateName(cluster: "c", role: "consumer", agency: "a", system: "s"))
         let leaf = try authority.issue(name, days: 1)
         #expect(throws: CommandError.certificate("ca.crt is not the certificate of a cluster's authority")) {
@@ -171,10 +172,10 @@ import Testing
         #expect(throws: CommandError.self) { try authority.issue(name, hosts: [host], days: 1) }
     }
 
-    @Test func listsSayWhoAndHowLong() throws {
-        try withFolder { folder in
-            try kho("cert", "ca", "--cluster", "c", "--dir", folder.path)
-            try kho("cert", "node", "--name", "n1", "--host", "127.0.0.1", "--days", "20", "--dir", folder.path)
+    @Test func listsSayWhoAndHowLong() async throws {
+        try await withFolder { folder in
+            try await kho("cert", "ca", "--cluster", "c", "--dir", folder.path)
+            try await kho("cert", "node", "--name", "n1", "--host", "127.0.0.1", "--days", "20", "--dir", folder.path)
             let rows = try #require(try CertificateReport.list(folder).body["certificates"]?.array)
             #expect(rows.map { $0["name"] } == ["ca", "n1"])
             #expect(rows.map { $0["role"] } == ["authority", "node"])

@@ -18,8 +18,9 @@ extension CertificateTests {
         return lines
     }
 
-    @Test(arguments: ["161b7b3", "f771e61"]) func aReleasesAuthorityIssuesWhatItIssuedThen(release: String) throws {
-        try withFolder { kept in
+    @Test(arguments: ["161b7b3", "f771e61"]) func aReleasesAuthorityIssuesWhatItIssuedThen(release: String) async throws
+    {
+        try await withFolder { kept in
             try FileAccess.makeFolders(kept.path)
             let archive = Self.releases.appending(path: "\(release)/data.tar.xz").path
             let words = ["tar", "-xf", archive, "-C", kept.path, "--strip-components=2", "./certificates"]
@@ -45,8 +46,8 @@ extension CertificateTests {
     }
 
     @Test(arguments: [("rsa", "rsa_keygen_bits:2048"), ("ec", "group:P-384"), ("ed25519", nil)])
-    func anAuthorityWithAnotherKindOfKeyIssues(algorithm: String, option: String?) throws {
-        try withFolder { folder in
+    func anAuthorityWithAnotherKindOfKeyIssues(algorithm: String, option: String?) async throws {
+        try await withFolder { folder in
             try FileAccess.makeFolders(folder.path)
             let (key, certificate) = (folder.key("ca"), folder.certificate("ca"))
             _ =
@@ -55,7 +56,7 @@ extension CertificateTests {
             _ = try openssl(
                 "req", "-x509", "-key", key, "-subj", "/CN=ca", "-addext", "subjectAltName=URI:kho://c", "-out",
                 certificate)
-            try kho("cert", "node", "--name", "n1", "--host", "h", "--dir", folder.path)
+            try await kho("cert", "node", "--name", "n1", "--host", "h", "--dir", folder.path)
             let verified = try openssl("verify", "-CAfile", certificate, folder.certificate("n1"))
             #expect(verified.status == 0, "\(verified.output)")
 

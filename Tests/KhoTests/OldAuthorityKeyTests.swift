@@ -6,21 +6,23 @@ import Testing
 
 /// A directory has both authorities in `ca.crt`, and the old one's `ca.key`.
 @Suite struct OldAuthorityKeyTests {
-    @Test func theChangeIsNotFinishedWithTheOldKey() throws {
+    @Test func theChangeIsNotFinishedWithTheOldKey() async throws {
         let tool = CertificateTests()
-        try tool.withFolder { folder in
-            try tool.kho("cert", "ca", "--cluster", "c", "--dir", folder.path)
-            try tool.kho("cert", "node", "--name", "n1", "--host", "h", "--dir", folder.path)
+        try await tool.withFolder { folder in
+            try await tool.kho("cert", "ca", "--cluster", "c", "--dir", folder.path)
+            try await tool.kho("cert", "node", "--name", "n1", "--host", "h", "--dir", folder.path)
             let oldKey = try FileAccess.bytes(folder.key("ca"))
-            try tool.kho("cert", "ca", "--next", "--dir", folder.path)
+            try await tool.kho("cert", "ca", "--next", "--dir", folder.path)
             try FileAccess.replace(folder.key("ca"), oldKey, mode: 0o600)
             let errors = [
-                #expect(throws: CommandError.self) { try tool.kho("cert", "renew", "--dir", folder.path) },
-                #expect(throws: CommandError.self) { try tool.kho("cert", "ca", "--only-new", "--dir", folder.path) },
+                await #expect(throws: CommandError.self) { try await tool.kho("cert", "renew", "--dir", folder.path) },
+                await #expect(throws: CommandError.self) {
+                    try await tool.kho("cert", "ca", "--only-new", "--dir", folder.path)
+                },
             ]
             #expect(errors.allSatisfy { $0?.message.description.contains("the key of the old authority") == true })
-            #expect(try folder.authorityCertificates().count == 2)
-            try tool.kho("cert", "renew", "n1", "--dir", folder.path)
+            #expect(try folder.authorities().count == 2)
+            try await tool.kho("cert", "renew", "n1", "--dir", folder.path)
         }
     }
 

@@ -18,7 +18,7 @@ import Testing
         #expect(info.authority(among: other.certificate, chain: issued.certificate + real.certificate) == nil)
     }
 
-    @Test func nodesBeforeAndAfterAChangeOfTheAuthorityAreNamed() {
+    @Test func olderNodesAreJudgedByTheStartOfTheirAuthority() {
         func node(newest: Int64, authorities: Int64) -> Result<Document, KhoError> {
             let more: Document = ["authorityStart": .int(newest), "authorities": .int(authorities)]
             return .success(
@@ -28,7 +28,7 @@ import Testing
             node(newest: 1_000, authorities: 1), node(newest: 2_000, authorities: 2),
             node(newest: 2_000, authorities: 1), ClusterLookTests.refused,
         ])
-        #expect(look.distrusting(authorityFrom: 1_000).map(\.name) == ["s3"])
-        #expect(look.distrusting(authorityFrom: 2_000).map(\.name) == ["s1"])
+        #expect(look.distrusting(.init(fingerprint: "a", start: 1_000, end: 0)).map(\.name) == ["s3"])
+        #expect(look.distrusting(.init(fingerprint: "b", start: 2_000, end: 0)).map(\.name) == ["s1"])
     }
 }

@@ -1,54 +1,79 @@
 import Console
 import Core
+import Cryptography
 import Messages
 import Records
 
-/// A running cluster goes over to another authority: for a while both are believed.
+/// A running cluster goes over to another authority: for a while both are trusted.
 struct AuthorityChange {
-    let folder: CertificateFolder
+    private let folder: CertificateFolder
+    /// Those in `ca.crt`, and the first of them.
+    private let authorities: [CertificateInfo], first: CertificateInfo
+    private let cluster: String
 
-    enum Step {
-        case begin(days: Int)
-        case finish
+    /// - Parameter expected: what the caller takes the cluster's name for; nil for whatever it is.
+    init(_ folder: CertificateFolder, cluster expected: String?) throws(CommandError) {
+        let authorities = try folder.authorities()
+        guard let first = authorities.first, let cluster = first.authorityCluster else {
+            throw .certificate("\(folder.certificate("ca")) is not the certificate of a cluster's authority")
+        }
+        if let expected, !expected.utf8.elementsEqual(cluster.utf8) {
+            throw .usage("the authority belongs to cluster \(cluster), not to \(expected)")
+        }
+        (self.folder, self.authorities, self.first, self.cluster) = (folder, authorities, first, cluster)
     }
 
-    /// - Parameter cluster: what the caller takes the cluster's name for; nil for whatever it is.
-    func run(_ step: Step, cluster: String?) throws(CommandError) {
-        let certificates = try folder.authorityCertificates()
-        let path = folder.certificate("ca")
-        // The next authority does not need the key of this one, which may be lost.
-        guard let known = try CertificateInfo(pem: certificates.first ?? "", file: path).authorityCluster else {
-            throw .certificate("\(path) is not the certificate of a cluster's authority")
+    /// `kho cert ca --next`. It does not need the key of the present authority, which may be lost.
+    func begin(days: Int) throws(CommandError) {
+        var end = first.notAfter
+        if folder.hasUnfinishedAuthority {
+            try folder.finishAuthority()
+        } else {
+            try expectOneAuthority()
+            // Nodes tell the newer authority by its start, which has whole seconds.
+            let now = WallClock.now(), isSameSecond = now / 1_000 == first.issuedAt / 1_000
+            let issued = try CertificateAuthority.make(
+                cluster: cluster, days: days, now: now + (isSameSecond ? 1_000 : 0))
+            try folder.write(authority: issued, keeping: [first.certificate.pem])
+            end = issued.notAfter
         }
-        if let cluster, !cluster.utf8.elementsEqual(known.utf8) {
-            throw .usage("the authority belongs to cluster \(known), not to \(cluster)")
+        tell("new authority beside the old one, expires \(TimestampText.write(end))")
+        tell("copy this file to all nodes and clients, then run kho cert renew")
+    }
+
+    private func expectOneAuthority() throws(CommandError) {
+        guard authorities.count == 1 else {
+            throw .usage(
+                "ca.crt holds \(authorities.count) authorities already: an earlier change is not finished",
+                remedy: "\(folder.command("renew")), copy the new certificates, then \(folder.command("ca --only-new"))"
+            )
         }
-        switch step {
-        case let .begin(days):
-            guard certificates.count == 1 else {
-                throw .usage(
-                    "ca.crt holds \(certificates.count) authorities already: an earlier change is not finished",
-                    remedy: "kho cert renew, copy the new certificates, then kho cert ca --only-new")
-            }
-            let issued = try CertificateAuthority.make(cluster: known, days: days)
-            try folder.write(authority: issued, keeping: certificates)
-            tell("new authority beside the old one, expires \(TimestampText.write(issued.notAfter))")
-            tell("copy this file to all nodes and clients, then run kho cert renew")
-        case .finish:
-            guard certificates.count > 1 else {
-                throw .usage("ca.crt holds one authority alone", remedy: "kho cert ca --next to create the next one")
-            }
-            let now = WallClock.now(), authority = try folder.newestAuthority()
-            let old = try folder.all().filter { $0.info.name?.cluster == known && $0.info.notAfter > now }
-                .filter { !authority.signed($0.info) }.map(\.name)
-            guard old.isEmpty else {
-                throw .usage(
-                    "these certificates are still the old authority's, and would be worth nothing: \(old.joined(separator: ", "))",
-                    remedy: "kho cert renew, and copy the new certificates; delete those that nobody uses")
-            }
-            try folder.write(onlyAuthority: authority.certificateText)
-            tell("the new authority alone; copy this file to all nodes and clients")
+        // Another key may be that of a change that was begun elsewhere.
+        guard let key = CertificateFolder.readKey(folder.key("ca")), !first.certificate.belongs(to: key) else { return }
+        throw .certificate(
+            "ca.key is not the key of ca.crt",
+            remedy: "copy the ca.crt that belongs to this key here, or \(CertificateFolder.moveAside(folder.key("ca")))"
+        )
+    }
+
+    /// `kho cert ca --only-new`.
+    func finish(asking check: LockoutCheck) async throws(CommandError) {
+        guard authorities.count > 1 else {
+            throw .usage(
+                "ca.crt holds one authority alone", remedy: "kho cert status shows whether every node has this file")
         }
+        let now = WallClock.now(), authority = try folder.newestAuthority()
+        let issued = try folder.all().filter { $0.info.name?.cluster == cluster && $0.info.notAfter > now }
+        let old = issued.filter { !authority.signed($0.info) }.map(\.name).joined(separator: ", ")
+        guard old.isEmpty else {
+            throw .usage(
+                "these certificates are still the old authority's, and would be worth nothing: \(old)",
+                remedy: "\(folder.command("renew")), and copy the new certificates; move away those that nobody uses")
+        }
+        let successors = issued.compactMap { entry in entry.info.name.map { ($0, entry.info.issuedAt) } }
+        try await check.run(.keepOnly(authority.listed, successors: successors), in: folder)
+        try folder.write(onlyAuthority: authority.certificateText)
+        tell("the new authority alone; copy this file to all nodes and clients")
     }
 
     private func tell(_ text: Message) { StandardStreams.tell("\(folder.certificate("ca")): \(text)") }

@@ -2,6 +2,7 @@ import Console
 import Core
 import Cryptography
 import Glibc
+import Wire
 
 /// A certificate and its key as they are written to files.
 package struct IssuedCertificate: Sendable {
@@ -25,7 +26,7 @@ package struct CertificateAuthority {
 
     private static let millisecondsPerDay: Int64 = 86_400_000
     /// A certificate is valid from a little before now: clocks differ.
-    private static let toleratedClockDifference: Int64 = 3_600_000
+    static let toleratedClockDifference: Int64 = 3_600_000
 
     /// Makes an authority for a new cluster. `now` in milliseconds since 1970.
     package static func make(cluster: String, days: Int, now: Int64 = WallClock.now()) throws(CommandError) -> IssuedCertificate {
@@ -53,7 +54,9 @@ package struct CertificateAuthority {
         }
         let info = CertificateInfo(certificate)
         guard info.isAuthority, let cluster = info.authorityCluster else { throw .certificate("ca.crt is not the certificate of a cluster's authority") }
-        guard certificate.belongs(to: key) else { throw .certificate("ca.key is not the key of ca.crt") }
+        guard certificate.belongs(to: key) else {
+            throw .certificate("ca.key is not the key of ca.crt", remedy: "--dir with a directory that has both files of one authority")
+        }
         self.cluster = cluster
         self.certificate = certificate
         self.key = key
@@ -69,7 +72,7 @@ package struct CertificateAuthority {
     ) throws(CommandError) -> IssuedCertificate {
         guard name.cluster == cluster else { throw .usage("the authority belongs to cluster \(cluster), not to \(name.cluster)") }
         let end = certificate.notAfter
-        guard end > now else { throw .certificate("the authority's certificate has expired", remedy: "kho cert ca --force, then issue new certificates for all nodes and clients") }
+        guard end > now else { throw .certificate("the authority's certificate has expired", remedy: "kho cert ca --next with the same --dir, then kho cert renew") }
         let notAfter = min(Self.wholeSecond(now + Int64(days) * Self.millisecondsPerDay), end)
         var names: [Certificate.Name] = [.uri(name.description)]
         for host in hosts { names.append(try Self.generalName(host)) }
@@ -87,6 +90,9 @@ package struct CertificateAuthority {
 
     /// Its own certificate as PEM, without the others of its file.
     package var certificateText: String { certificate.pem }
+
+    /// As nodes list it.
+    var listed: NodeDescription.Authority { CertificateInfo(certificate).listed }
 
     // MARK: Parts
 

@@ -1,60 +1,40 @@
 import Console
 import Core
 import Glibc
+import Messages
 
 /// The folder of `--dir`: `ca.crt`, `ca.key` and `NAME.crt`, `NAME.key` of each certificate that was issued.
 package struct CertificateFolder {
     package let path: String
+    /// The default of `--dir`.
+    static let usualPath = "certificates"
 
     package init(_ path: String) { self.path = path }
 
     package func certificate(_ name: String) -> String { "\(path)/\(name).crt" }
     package func key(_ name: String) -> String { "\(path)/\(name).key" }
 
-    /// Writes both files, the key readable by its owner only. What is there is replaced only with `force`.
-    package func write(_ issued: IssuedCertificate, name: String, force: Bool) throws(CommandError) {
-        if !force {
-            for file in [certificate(name), key(name)] where FileAccess.exists(file) {
-                throw .file("\(file) already exists", remedy: "--force to overwrite it")
-            }
-        }
-        do throws(FileError) {
-            try FileAccess.makeFolders(path, mode: 0o750)
-            if force {
-                try FileAccess.replace(key(name), Array(issued.key.utf8), mode: 0o600)
-                try FileAccess.replace(certificate(name), Array(issued.certificate.utf8), mode: 0o644)
-            } else {
-                try FileAccess.create(key(name), Array(issued.key.utf8), mode: 0o600)
-                try FileAccess.create(certificate(name), Array(issued.certificate.utf8), mode: 0o644)
-                try FileAccess.syncFolder(of: key(name))
-            }
-        } catch {
-            throw .file(error)
-        }
+    /// A command of `kho cert` for this folder, to paste.
+    func command(_ words: String) -> String {
+        path == Self.usualPath ? "kho cert \(words)" : Message("kho cert \(words) --dir \(shell: path)").description
     }
 
-    /// Writes another authority: its certificate before those of `kept`, which are still believed. The certificate comes first, so that key and certificate fit together
-    /// at each moment.
-    package func write(authority issued: IssuedCertificate, keeping kept: [String]) throws(CommandError) {
-        do throws(FileError) {
-            try FileAccess.replace(certificate("ca"), Array(([issued.certificate] + kept).joined().utf8), mode: 0o644)
-            try FileAccess.replace(key("ca"), Array(issued.key.utf8), mode: 0o600)
-        } catch { throw .file(error) }
+    /// The certificates in `ca.crt`.
+    func authorities() throws(CommandError) -> [CertificateInfo] {
+        guard !FileAccess.isMissing(certificate("ca")) else { throw noAuthority }
+        var all: [CertificateInfo] = []
+        for block in CertificateInfo.blocks(try text(certificate("ca"))) { all.append(try CertificateInfo(pem: block, file: certificate("ca"))) }
+        return all
     }
 
-    /// Leaves one authority's certificate in `ca.crt`.
-    package func write(onlyAuthority certificate: String) throws(CommandError) {
-        do throws(FileError) { try FileAccess.replace(self.certificate("ca"), Array(certificate.utf8), mode: 0o644) } catch {
-            throw .file(error)
-        }
+    private var noAuthority: CommandError {
+        .file("\(path) contains no authority (ca.crt, ca.key)", remedy: "--dir with the directory of the certificates, or kho cert ca --cluster NAME --dir \(shell: path)")
     }
-
-    /// The certificates in `ca.crt`, as PEM.
-    package func authorityCertificates() throws(CommandError) -> [String] { CertificateInfo.blocks(try text(certificate("ca"))) }
 
     package func authority() throws(CommandError) -> CertificateAuthority {
-        guard !FileAccess.isMissing(certificate("ca")), !FileAccess.isMissing(key("ca")) else {
-            throw .file("\(path) contains no authority (ca.crt, ca.key)", remedy: "kho cert ca --cluster NAME --dir \(shell: path)")
+        guard !FileAccess.isMissing(certificate("ca")) else { throw noAuthority }
+        guard !FileAccess.isMissing(key("ca")) else {
+            throw .file("\(key("ca")) does not exist", remedy: "run the command where ca.key is; if that key is lost, \(command("ca --next"))")
         }
         return try CertificateAuthority(certificate: try text(certificate("ca")), key: try text(key("ca")))
     }
@@ -65,7 +45,9 @@ package struct CertificateFolder {
         guard !authority.isSuperseded else {
             throw .certificate(
                 "\(key("ca")) is the key of the old authority, not of the new one in ca.crt",
-                remedy: "copy ca.key from the directory in which kho cert ca --next was run; if that key is lost, remove the new authority from ca.crt and begin again")
+                remedy: hasUnfinishedAuthority
+                    ? .verbatim(command("ca --next"))
+                    : "copy ca.key from the directory in which kho cert ca --next was run; if that key is lost, remove the new authority from ca.crt and begin again")
         }
         return authority
     }
@@ -83,7 +65,12 @@ package struct CertificateFolder {
             if name.hasSuffix(".crt") { names.append(String(name.dropLast(4))) }
         }
         var all: [(name: String, info: CertificateInfo)] = []
-        for name in names.sorted() { all.append((name, try CertificateInfo(pem: try text(certificate(name)), file: certificate(name)))) }
+        for name in names.sorted() {
+            let file = certificate(name), pem = try text(file)
+            do throws(CommandError) { all.append((name, try CertificateInfo(pem: pem, file: file))) } catch {
+                throw .certificate(error.message, remedy: name == "ca" ? "copy the current ca.crt here" : Self.moveAside(file))
+            }
+        }
         return all
     }
 

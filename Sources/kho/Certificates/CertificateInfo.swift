@@ -1,6 +1,7 @@
 import Console
 import Core
 import Cryptography
+import Wire
 
 /// What a certificate says.
 package struct CertificateInfo {
@@ -48,14 +49,19 @@ package struct CertificateInfo {
 
     /// The certificate in the PEM text `authorities` that issued this one, directly or through those in `chain`.
     func authority(among authorities: String, chain: String) -> CertificateInfo? {
-        func read(_ pem: String) -> [Certificate] { Self.blocks(pem).compactMap { Certificate(pem: $0) } }
-        let roots = read(authorities)
-        var between = read(chain).filter(\.isAuthority), last = certificate
-        while true {
-            if let root = roots.first(where: last.isSigned(byKeyOf:)) { return CertificateInfo(root) }
-            guard let next = between.firstIndex(where: last.isSigned(byKeyOf:)) else { return nil }
-            last = between.remove(at: next)
-        }
+        certificate.authority(among: Certificate.all(pem: authorities), chain: Certificate.all(pem: chain)).map { CertificateInfo($0) }
+    }
+
+    /// An authority as nodes list it.
+    var listed: NodeDescription.Authority { .init(fingerprint: certificate.fingerprint, start: notBefore, end: notAfter) }
+
+    /// When `kho cert` issued it, in milliseconds since 1970, rounded down to a second.
+    var issuedAt: Int64 { notBefore + CertificateAuthority.toleratedClockDifference }
+
+    /// Whole days between two times in milliseconds; rounded down, also below zero.
+    static func days(until end: Int64, from now: Int64) -> Int64 {
+        let (days, rest) = (end - now).quotientAndRemainder(dividingBy: 86_400_000)
+        return rest < 0 ? days - 1 : days
     }
 
     private static func text(_ address: [UInt8]) -> String {

@@ -1,30 +1,66 @@
 import Console
 import KhoClient
 
-/// When the newest certificate of each principal ends, as far as query nodes have seen it since their start.
-struct ClientCertificates {
-    private var ends: [String: String] = [:]
+/// The certificates of clients and administrators, as far as the nodes have seen them since their start.
+struct ClientCertificates: Sendable {
+    /// One for each principal, in the order of their names.
+    private(set) var all: [ClientCertificate] = []
+    /// The nodes that have told their state, but not their clients.
+    private(set) var unasked: [String] = []
+
+    /// Those that the cluster accepts.
+    var active: [ClientCertificate] { all.filter { !$0.isLockedOut } }
+
+    /// Joins what several nodes say: the newest certificate of each principal, and its latest connection.
+    init(_ rows: [ClientCertificate] = [], unasked: [String] = []) {
+        let joined = Dictionary(rows.map { ("\($0.principal) \($0.role)", $0) }) { one, other in
+            // Older nodes do not say the start.
+            let key = one.start == nil || other.start == nil ? \ClientCertificate.endTime : \.startTime
+            let last = other.seenTime > one.seenTime ? other : one
+            var row = (other[keyPath: key], other.seenTime) > (one[keyPath: key], one.seenTime) ? other : one
+            (row.lastSeen, row.lastIssuedBy) = (last.lastSeen, last.lastIssuedBy)
+            return row
+        }
+        all = joined.sorted { $0.key < $1.key }.map(\.value)
+        self.unasked = unasked
+    }
 
     static func ends(_ administration: Administration) async throws(CommandError) -> ClientCertificates {
-        let look = try await ClusterLook.take(administration)
-        let queries = look.nodes.filter { $0.servesClients && $0.answer != nil }
-        let endpoints = queries.compactMap(\.endpoint)
-        var found = ClientCertificates()
-        for answer in await administration.askAll(endpoints, .nodeCertificates) {
-            for row in (try? answer.get()) ?? [] {
-                // Times in this form stand in the order of their texts.
-                found.ends[row.principal] = max(row.end, found.ends[row.principal] ?? "")
-            }
-        }
-        return found
+        await ask(try await ClusterLook.take(administration), administration)
+    }
+
+    /// Asks the members that have answered the look.
+    static func ask(_ look: ClusterLook, _ administration: Administration) async -> ClientCertificates {
+        // Release 0.1.0 knows neither levels nor this method.
+        let nodes = look.nodes.filter { $0.identity?.knownLevel != nil && $0.endpoint != nil }
+        let answers = await administration.askAll(nodes.compactMap(\.endpoint), .nodeCertificates)
+        let rows = answers.map { try? $0.get() }
+        return ClientCertificates(
+            rows.flatMap { $0 ?? [] }, unasked: zip(nodes, rows).filter { $0.1 == nil }.map(\.0.name))
+    }
+
+    /// What was seen of a principal of the catalogue; nil if it has not connected.
+    func of(_ principal: Document) -> ClientCertificate? {
+        let name = Self.name(of: principal), role = principal["role"]?.string
+        return all.first { $0.principal == name && $0.role == role }
+    }
+
+    /// As `agency/system`.
+    static func name(of principal: Document) -> String {
+        "\(principal["agency"]?.string ?? "")/\(principal["code"]?.string ?? "")"
     }
 
     /// The principals with another member; null of one that has not connected.
     func added(to principals: [Document]) -> [Document] {
-        principals.map { principal in
-            let name = "\(principal["agency"]?.string ?? "")/\(principal["code"]?.string ?? "")"
-            let end = ends[name].map { Document.string($0) } ?? .null
-            return .object((principal.members ?? []) + [.init("certificateEnd", end)])
-        }
+        principals.map { .object(($0.members ?? []) + [.init("certificateEnd", (of($0)?.end).document)]) }
     }
+}
+
+/// Milliseconds since 1970; 0 where the node does not say.
+extension ClientCertificate {
+    var endTime: Int64 { Self.time(end) }
+    fileprivate var startTime: Int64 { Self.time(start) }
+    var seenTime: Int64 { Self.time(lastSeen) }
+
+    private static func time(_ text: String?) -> Int64 { text.flatMap { TimestampText.parse($0) } ?? 0 }
 }

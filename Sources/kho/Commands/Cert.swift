@@ -10,11 +10,11 @@ struct CertCommand: ParsableCommand {
         discussion: """
             Keep ca.key off the nodes: it can issue a certificate for any identity. A new certificate does not revoke a lost one: kho cert revoke does.
             """,
-        subcommands: [Authority.self, Node.self, Client.self, Renew.self, Revoke.self, Revoked.self, List.self, Expiry.self])
+        subcommands: [Authority.self, Node.self, Client.self, Renew.self, Revoke.self, Revoked.self, Status.self, List.self, Expiry.self])
 
     struct FolderOptions: ParsableArguments {
         @Option(help: ArgumentHelp("Directory of the certificates.", valueName: "directory"), completion: .directory)
-        var dir = "certificates"
+        var dir = CertificateFolder.usualPath
 
         var folder: CertificateFolder { CertificateFolder(dir) }
     }
@@ -28,6 +28,15 @@ struct CertCommand: ParsableCommand {
         mutating func validate() throws { try CertCommand.check(days: days) }
     }
 
+    /// Of the commands that can lock somebody out.
+    struct LockoutOptions: ParsableArguments {
+        @Flag(help: "Go on although a node or a client would be locked out.")
+        var yes = false
+        @OptionGroup var cluster: ClusterOptions
+
+        var check: LockoutCheck { LockoutCheck(access: cluster.access, isOverridden: yes) }
+    }
+
     static func check(days: Int) throws {
         guard (1...36_500).contains(days) else { throw ValidationError("--days must be from 1 to 36500") }
     }
@@ -38,7 +47,15 @@ struct CertCommand: ParsableCommand {
         }
         let issued = try authority.issue(name, hosts: hosts, days: issue.days)
         try folder.write(issued, name: file, force: issue.force)
+        tell(issued, name, as: file, in: folder)
+        warn(ifSuperseded: authority, in: folder)
+    }
+
+    static func tell(_ issued: IssuedCertificate, _ name: CertificateName, as file: String, in folder: CertificateFolder) {
         StandardStreams.tell("\(folder.certificate(file)): \(name), expires \(TimestampText.write(issued.notAfter))")
+    }
+
+    static func warn(ifSuperseded authority: CertificateAuthority, in folder: CertificateFolder) {
         if authority.isSuperseded { StandardStreams.warn("\(folder.key("ca")) is the key of the old authority, not of the new one in ca.crt") }
     }
 
@@ -50,11 +67,13 @@ struct CertCommand: ParsableCommand {
     }
 
     /// `kho cert ca`
-    struct Authority: ParsableCommand {
+    struct Authority: AsyncParsableCommand {
         static let configuration = CommandConfiguration(commandName: "ca", abstract: "Create the certificate authority of a new cluster: ca.crt, ca.key.",
             discussion: """
                 To change the authority of a running cluster: kho cert ca --next, and copy ca.crt to all nodes and clients; kho cert renew, and copy the new \
                 certificates; kho cert ca --only-new, and copy ca.crt again. Nodes take up new files by themselves.
+
+                --only-new first asks the nodes of the context whether anybody still uses the old authority.
                 """)
         @Option(help: ArgumentHelp("Cluster name, a part of every certificate.", valueName: "name"))
         var cluster: String?
@@ -67,6 +86,7 @@ struct CertCommand: ParsableCommand {
         @Flag(help: "Replace an existing authority; its certificates become useless.")
         var force = false
         @OptionGroup var folder: FolderOptions
+        @OptionGroup var lockout: LockoutOptions
 
         mutating func validate() throws {
             try CertCommand.check(days: days)
@@ -74,8 +94,9 @@ struct CertCommand: ParsableCommand {
             guard cluster != nil || next || onlyNew else { throw ValidationError("Missing expected argument '--cluster <name>'") }
         }
 
-        func run() throws {
-            if next || onlyNew { return try AuthorityChange(folder: folder.folder).run(next ? .begin(days: days) : .finish, cluster: cluster) }
+        func run() async throws {
+            if next { return try AuthorityChange(folder.folder, cluster: cluster).begin(days: days) }
+            if onlyNew { return try await AuthorityChange(folder.folder, cluster: cluster).finish(asking: lockout.check) }
             guard let cluster else { return }
             let issued = try CertificateAuthority.make(cluster: cluster, days: days)
             try folder.folder.write(issued, name: "ca", force: force)
@@ -165,8 +186,7 @@ enum CertificateReport {
                 "name": .string(name), "role": .string(info.isAuthority ? "authority" : info.name?.role ?? "unknown"),
                 "uri": (info.name?.description ?? info.authorityCluster.map { "kho://" + $0 }).map { .string($0) } ?? .null,
                 "hosts": .array(info.hosts.map { .string($0) }), "not_after": .string(TimestampText.write(info.notAfter)),
-                // Rounded down, also below zero.
-                "days_left": .int(((info.notAfter - now) - (((info.notAfter - now) % 86_400_000) + 86_400_000) % 86_400_000) / 86_400_000),
+                "days_left": .int(CertificateInfo.days(until: info.notAfter, from: now)),
                 "by_this_authority": authority.map { .bool($0.signed(info)) } ?? .null,
             ]
         }

@@ -5,12 +5,14 @@ import Messages
 
 extension CertCommand {
     /// `kho cert renew`
-    struct Renew: ParsableCommand {
+    struct Renew: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Issue certificates again, with the same names and hosts.",
             discussion: """
                 Without names, renews all certificates in the directory that expire within 60 days or belong to an older \
                 authority. Copy the new files over the old ones: nodes take them up within seconds, without a restart.
+
+                Before a certificate changes its authority, the nodes of the context are asked whether they trust it.
                 """)
 
         /// Days before its end from which a certificate is renewed without being named.
@@ -21,35 +23,59 @@ extension CertCommand {
         @Option(help: ArgumentHelp("Validity in days, at most until the authority expires.", valueName: "days"))
         var days = 365
         @OptionGroup var folder: FolderOptions
+        @OptionGroup var lockout: LockoutOptions
 
         mutating func validate() throws { try CertCommand.check(days: days) }
 
-        func run() throws {
+        func run() async throws {
             let folder = folder.folder
+            guard !names.contains("ca") else {
+                throw CommandError.usage(
+                    "an authority is not renewed, but replaced by the next one",
+                    remedy: .verbatim(folder.command("ca --next")))
+            }
             // With the old key, the new authority's certificates would count as due.
             let authority = try names.isEmpty ? folder.newestAuthority() : folder.authority()
-            let all = try folder.all().filter { $0.info.name?.cluster == authority.cluster }
-            for name in names where !all.contains(where: { $0.name.utf8.elementsEqual(name.utf8) }) {
-                throw CommandError.usage(
-                    "there is no certificate \(folder.certificate(name))", remedy: "kho cert list --dir \(folder.path)")
-            }
-            let due = WallClock.now() + Self.dueDays * 86_400_000
-            let chosen = all.filter { entry in
-                names.isEmpty
-                    ? entry.info.notAfter < due || !authority.signed(entry.info)
-                    : names.contains { $0.utf8.elementsEqual(entry.name.utf8) }
-            }
-            if chosen.isEmpty {
+            let chosen = try choose(in: folder, authority)
+            guard !chosen.isEmpty else {
                 let text: Message =
                     "no certificate expires within \(Self.dueDays) days or belongs to an older authority"
-                StandardStreams.tell("\(folder.path): \(text)")
+                return StandardStreams.tell("\(folder.path): \(text)")
             }
-            for (file, info) in chosen {
-                guard let name = info.name else {
-                    throw CommandError.certificate("\(folder.certificate(file)) has no name of Kho")
-                }
-                let options = try IssueOptions.parse(["--days", "\(days)", "--force"])
-                try CertCommand.issue(name, hosts: info.hosts, as: file, options, in: folder, authority)
+            // A certificate of the same authority is trusted wherever its predecessor is.
+            let changing = chosen.filter { !authority.signed($0.info) }
+            if !changing.isEmpty {
+                let includesNodes = changing.contains { $0.name.role == "node" }
+                try await lockout.check.run(.renew(by: authority.listed, includesNodes: includesNodes), in: folder)
+            }
+            let renewed = try chosen.map {
+                (
+                    name: $0.file, earlier: $0.info,
+                    issued: try authority.issue($0.name, hosts: $0.info.hosts, days: days)
+                )
+            }
+            try folder.write(renewed: renewed)
+            for (entry, new) in zip(chosen, renewed) {
+                CertCommand.tell(new.issued, entry.name, as: entry.file, in: folder)
+            }
+            CertCommand.warn(ifSuperseded: authority, in: folder)
+        }
+
+        private func choose(
+            in folder: CertificateFolder, _ authority: CertificateAuthority
+        ) throws(CommandError) -> [(file: String, name: CertificateName, info: CertificateInfo)] {
+            let all = try folder.all().compactMap { entry in
+                entry.info.name.map { (file: entry.name, name: $0, info: entry.info) }
+            }.filter { $0.name.cluster == authority.cluster }
+            for name in names where !all.contains(where: { $0.file.utf8.elementsEqual(name.utf8) }) {
+                throw .usage(
+                    "there is no certificate \(folder.certificate(name))", remedy: .verbatim(folder.command("list")))
+            }
+            let due = WallClock.now() + Self.dueDays * 86_400_000
+            return all.filter { entry in
+                names.isEmpty
+                    ? entry.info.notAfter < due || !authority.signed(entry.info)
+                    : names.contains { $0.utf8.elementsEqual(entry.file.utf8) }
             }
         }
     }

@@ -35,7 +35,12 @@ extension CertCommand {
             let administration = try cluster.administration()
             let look = try await ClusterLook.take(administration)
             try expectTrusted(info, chain: text, look)
-            let age = (WallClock.now() - info.notBefore) / 86_400_000
+            guard info.notBefore <= look.clusterTime, look.clusterTime < info.notAfter else {
+                throw CommandError.certificate(
+                    "\(olderThan) is not valid by the nodes' clocks, so its holder would be locked out",
+                    remedy: "check this machine's clock, then issue another successor with kho cert renew")
+            }
+            let age = (look.clusterTime - info.notBefore) / 86_400_000
             guard yes || age < Self.usualDays else {
                 throw CommandError.usage(
                     "\(olderThan) was issued \(age) days ago: is it the lost one? It would stay valid",
@@ -93,7 +98,7 @@ extension CertCommand {
                     "\(olderThan) was not issued by an authority in \(path), so its holder would be locked out",
                     remedy: "--context of the cluster that the certificate is for, or --ca with the current ca.crt")
             }
-            let names = look.distrusting(authorityFrom: authority.notBefore).map(\.name).joined(separator: ", ")
+            let names = look.distrusting(authority.listed).map(\.name).joined(separator: ", ")
             guard names.isEmpty else {
                 throw .certificate(
                     "the authority of \(olderThan) is not trusted on \(names), so its holder would be locked out",

@@ -113,8 +113,8 @@ struct TokenCommand: ParsableCommand {
             discussion: """
                 Use it where a system or a bus can send only a fixed header. Whoever has the token can use it until it ends, or until its key is taken out of \
                 the issuer, so keep it like a password. An RSA key signs with RS256, a key on the curve P-256 with ES256:
-                openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out system.key
-                openssl pkey -in system.key -pubout
+                openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out NEW-FILE
+                openssl pkey -in NEW-FILE -pubout
                 The second command prints what the issuer's "keys" take (kho issuer apply).
                 """)
         @Option(help: ArgumentHelp("Private key to sign with (PEM).", valueName: "file"), completion: .file())

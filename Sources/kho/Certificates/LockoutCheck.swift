@@ -1,0 +1,59 @@
+import Console
+import Core
+import KhoClient
+import Messages
+
+/// Asks the cluster before its certificates are changed, if this machine can reach it.
+struct LockoutCheck {
+    let access: ClusterAccess
+    /// `--yes`: lockouts are warnings.
+    let isOverridden: Bool
+
+    /// A node reloads its files within 5 s, and they may have been copied a moment ago.
+    private static let reloadTime = Duration.seconds(7)
+
+    /// Throws if the change would lock somebody out. Warns and returns if the cluster cannot be asked. Takes at most
+    /// the time limit.
+    func run(_ change: Lockouts.Change, in folder: CertificateFolder) async throws(CommandError) {
+        // A context that was asked for by name must be usable.
+        let configured = try access.contextName == nil ? try? access.administration() : access.administration()
+        guard let administration = configured, let caller = CallerCertificate(administration.tls) else {
+            return warnUnasked("no context names nodes and a certificate")
+        }
+        guard try folder.authorities().contains(where: { caller.trusts($0.listed) }) else {
+            return warnUnasked("the context belongs to another authority")
+        }
+        let began = ContinuousClock.now, end = began + access.timeout.duration
+        var lockouts = Lockouts(of: change, caller: caller, look: await Self.look(administration, until: end))
+        // A look that is cut short would take nodes for silent.
+        let lastLook = min(began + Self.reloadTime, end - .seconds(2))
+        while lockouts.awaitsNodes, !isOverridden, ContinuousClock.now < lastLook {
+            try? await Task.sleep(for: .milliseconds(250))
+            let look = await Self.look(administration, until: end)
+            // Silence does not end a reason that is known.
+            if case .success = look { lockouts = Lockouts(of: change, caller: caller, look: look) }
+        }
+        guard isOverridden || lockouts.reasons.isEmpty else {
+            var error = CommandError.usage(
+                "nothing was changed, because somebody would be locked out",
+                remedy: "do what these lines say and repeat the command, or add --yes to accept the lockout")
+            error.details = lockouts.reasons
+            throw error
+        }
+        for line in lockouts.reasons + lockouts.doubts { StandardStreams.warn(line) }
+    }
+
+    private func warnUnasked(_ reason: Message) { StandardStreams.warn(Lockouts.unasked(because: reason)) }
+
+    /// Three rounds of questions share the time: to the context's nodes, to the other members, and for the clients.
+    private static func look(
+        _ administration: Administration, until end: ContinuousClock.Instant
+    ) async -> Result<ClusterLook, CommandError> {
+        var settings = administration.settings
+        settings.deadline = (end - .now) / 3
+        let hurried = Administration(endpoints: administration.endpoints, tls: administration.tls, settings: settings)
+        do throws(CommandError) { return .success(try await ClusterLook.take(hurried).withHolders(hurried)) } catch {
+            return .failure(error)
+        }
+    }
+}

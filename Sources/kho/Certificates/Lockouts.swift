@@ -1,0 +1,116 @@
+import Console
+import Core
+import KhoClient
+import Messages
+
+/// Who would be locked out by a change of certificates. A pure value.
+struct Lockouts {
+    enum Change {
+        /// Certificates of another authority are replaced by those of this one.
+        case renew(by: NodeDescription.Authority, includesNodes: Bool)
+        /// All other authorities are removed. `successors`: its certificates in the folder, and when they were issued.
+        case keepOnly(NodeDescription.Authority, successors: [(name: CertificateName, issuedAt: Int64)])
+    }
+
+    /// What speaks against the change, each with what to do.
+    private(set) var reasons: [Message] = []
+    /// What could not be found out.
+    private(set) var doubts: [Message] = []
+    /// Whether a reason ends when a node reloads its files.
+    private(set) var awaitsNodes = false
+
+    /// - Parameter look: with its clients, or why no node answers.
+    init(of change: Change, caller: CallerCertificate, look: Result<ClusterLook, CommandError>) {
+        switch change {
+        case .renew(let authority, let includesNodes):
+            if includesNodes { expectTrust(of: caller, in: authority) }
+            guard let look = answer(look, to: caller, about: authority) else { return }
+            expectTrust(of: look, in: authority)
+        case .keepOnly(let authority, let successors):
+            expectTrust(of: caller, in: authority)
+            if caller.trusts(authority), caller.issuedBy != authority.fingerprint {
+                reasons.append("your certificate \(caller.path) is of the old authority: copy the renewed one there")
+            }
+            guard let look = answer(look, to: caller, about: authority) else { return }
+            expectNodes(of: look, issuedBy: authority)
+            expectClients(of: look, issuedBy: authority, successors)
+        }
+    }
+
+    /// The warning of a change that goes on although the nodes were not asked.
+    static func unasked(because reason: Message) -> Message {
+        "could not ask the nodes whether this locks somebody out: \(reason)"
+    }
+
+    /// A node that refuses the handshake of a certificate of the new authority has answered the question too.
+    private mutating func answer(
+        _ look: Result<ClusterLook, CommandError>, to caller: CallerCertificate,
+        about authority: NodeDescription.Authority
+    ) -> ClusterLook? {
+        guard case .failure(let error) = look else { return try? look.get() }
+        let isRefused = error.details.contains { $0.description.contains("does not trust this certificate") }
+        if isRefused, caller.issuedBy == authority.fingerprint {
+            reasons.append("the nodes refuse your certificate of the new authority: copy ca.crt there")
+            awaitsNodes = true
+        } else {
+            doubts.append(Self.unasked(because: error.headline))
+        }
+        return nil
+    }
+
+    private mutating func expectTrust(of caller: CallerCertificate, in authority: NodeDescription.Authority) {
+        guard !caller.trusts(authority) else { return }
+        reasons.append("your \(caller.authorityPath) lacks the new authority: copy ca.crt there")
+    }
+
+    private mutating func expectTrust(of look: ClusterLook, in authority: NodeDescription.Authority) {
+        let unaware = look.distrusting(authority)
+        if !unaware.isEmpty {
+            reasons.append(.relayed(ClusterLook.unaware(unaware)))
+            awaitsNodes = true
+        }
+        for node in look.nodes where node.identity?.trusts(authority) == nil {
+            doubts.append(
+                "\(node.name) did not say which authorities it trusts: copy ca.crt there before its certificate")
+        }
+    }
+
+    private mutating func expectNodes(of look: ClusterLook, issuedBy authority: NodeDescription.Authority) {
+        for node in look.nodes {
+            switch node.identity?.isIssued(by: authority) {
+            case false?:
+                reasons.append("\(node.name) still uses a certificate of the old authority: copy its new files there")
+                awaitsNodes = true
+            case nil where node.identity != nil: doubts.append("\(node.name) did not say which certificate it uses")
+            case true? where !look.holders.clients.unasked.contains(node.name): break
+            default: reasons.append("\(node.name) does not answer: copy its new files there and start khod")
+            }
+        }
+    }
+
+    /// A client that has not connected since its successor was issued may well have it.
+    private mutating func expectClients(
+        of look: ClusterLook, issuedBy authority: NodeDescription.Authority,
+        _ successors: [(name: CertificateName, issuedAt: Int64)]
+    ) {
+        var unseen: [String] = []
+        for client in look.holders.clients.active {
+            guard let issuer = client.lastIssuedBy, issuer != authority.fingerprint else { continue }
+            let issued = successors.filter { "\($0.name.agency)/\($0.name.system)" == client.principal }
+            guard let renewed = issued.map(\.issuedAt).max() else {
+                reasons.append(
+                    "\(client.principal) has no new certificate in this directory: kho cert client issues one")
+                continue
+            }
+            // A certificate has whole seconds.
+            if client.seenTime >= renewed + 1_000 {
+                reasons.append("\(client.principal) still connects with its old certificate: copy its new files there")
+            } else {
+                unseen.append(client.principal)
+            }
+        }
+        guard !unseen.isEmpty else { return }
+        doubts.append(
+            "not seen with a new certificate yet, and locked out without one: \(unseen.joined(separator: ", "))")
+    }
+}

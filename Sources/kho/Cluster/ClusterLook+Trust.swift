@@ -1,0 +1,74 @@
+import KhoClient
+
+extension NodeDescription {
+    /// Nil if the node does not say. Release 0.3.0 says only when its newest authority begins, and how many it has.
+    func trusts(_ authority: Authority) -> Bool? {
+        if let trusted { return trusted.contains { $0.fingerprint == authority.fingerprint } }
+        return authorityStart.map { authority.start == $0 || authority.start < $0 && authorities != 1 }
+    }
+
+    /// Whether its certificate is of the newest authority; nil if the node does not say. No certificate begins before
+    /// its authority.
+    func isIssued(by newest: Authority) -> Bool? {
+        guard trusted == nil else { return issuedBy == newest.fingerprint }
+        return certificateStart.map { $0 >= newest.start && trusts(newest) == true }
+    }
+
+    /// How many authorities it trusts; 0 if it does not say.
+    fileprivate var authorityCount: Int { trusted?.count ?? Int(authorities ?? 0) }
+}
+
+/// Which authorities the nodes and the caller trust.
+extension ClusterLook {
+    /// The members that are known not to trust the authority.
+    func distrusting(_ authority: NodeDescription.Authority) -> [Node] {
+        nodes.filter { $0.identity?.trusts(authority) == false }
+    }
+
+    /// Those that the caller or a node trusts, each once, the newest first.
+    var authorities: [NodeDescription.Authority] {
+        var known: Set<String> = []
+        return (callersAuthorities + nodes.flatMap { $0.identity?.trusted ?? [] })
+            .filter { known.insert($0.fingerprint).inserted }.sorted { $0.start > $1.start }
+    }
+
+    private var callersAuthorities: [NodeDescription.Authority] {
+        (holders.caller?.trusted ?? []).filter { $0.end > clusterTime }
+    }
+
+    /// The next step of a change of the authority; none if all trust the same one alone.
+    var authorityChange: [String] {
+        guard let newest = authorities.first else { return [] }
+        let unaware = distrusting(newest)
+        guard unaware.isEmpty else { return [Self.unaware(unaware)] }
+        if holders.caller?.trusts(newest) == false {
+            return ["your ca.crt lacks the new authority of the nodes: copy the current ca.crt here"]
+        }
+        let behind = nodes.filter { $0.identity?.isIssued(by: newest) == false }
+        guard behind.isEmpty else {
+            return ["\(Self.subject(behind, "has", "have")) a certificate of the old authority: kho cert renew"]
+        }
+        let counts = nodes.map { $0.identity?.authorityCount ?? 0 }
+        let both = zip(nodes, counts).filter { $0.1 > 1 }.map(\.0)
+        guard !both.isEmpty else {
+            guard counts.contains(1), callersAuthorities.contains(where: { $0 != newest }) else { return [] }
+            return ["your ca.crt still holds the old authority: copy the current ca.crt here"]
+        }
+        let subject = Self.subject(both, "still trusts", "still trust")
+        let isRemoved = counts.contains(1) || callersAuthorities == [newest]
+        return [
+            isRemoved
+                ? "\(subject) the old authority too: copy ca.crt there"
+                : "\(subject) the old authority too: kho cert ca --only-new"
+        ]
+    }
+
+    /// The finding about nodes that lack the new authority.
+    static func unaware(_ nodes: [Node]) -> String {
+        "\(subject(nodes, "does", "do")) not trust the new authority yet: copy ca.crt there"
+    }
+
+    private static func subject(_ nodes: [Node], _ singular: String, _ plural: String) -> String {
+        "\(nodes.map(\.name).joined(separator: ", ")) \(nodes.count == 1 ? singular : plural)"
+    }
+}
