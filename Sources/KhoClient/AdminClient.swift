@@ -3,8 +3,8 @@ import Wire
 
 /// Asks the administration port of a cluster's nodes, one after the other until one can answer.
 package final class AdminClient: Sendable {
-    private let settings: KhoSettings
-    private let connector: Connector
+    let settings: KhoSettings
+    let connector: Connector
     private let requester: Requester
 
     /// An answer, with the form in which it came.

@@ -1,23 +1,56 @@
 import Core
+import NIOCore
+import NIOSSL
 import Synchronization
+import Transport
 
-/// When the newest certificate of each client ends that has connected since the start: whoever does not renew it in time is
-/// cut off. Shared by all event loops; asked once for a connection.
+/// The certificates with which clients have connected to a port since the start: a client that does not renew its own
+/// in time is cut off. Shared by all event loops; told once for a connection.
 package final class CertificateEnds: Sendable {
-    private let ends = Mutex<[CertificateName: Int64]>([:])
+    /// A certificate that a connection presented.
+    package struct Presented: Sendable {
+        package let peer: TLSPeer
+        package let der: [UInt8]
+        /// When, in milliseconds since 1970.
+        package let time: Int64
+    }
 
-    /// - Parameter end: seconds since 1970.
-    func note(_ name: CertificateName, endsAt end: Int64) {
-        ends.withLock { ends in
-            // As many as there can be principals.
-            guard ends[name] != nil || ends.count < Limits.catalogueObjects else { return }
-            ends[name] = max(end, ends[name] ?? .min)
+    /// What one client has presented.
+    package struct Client: Sendable {
+        /// The certificate that was issued last.
+        package var newest: Presented
+        /// That of its latest connection.
+        package var last: Presented
+
+        fileprivate func merged(with other: Client) -> Client {
+            func age(_ client: Client) -> (Int64, Int64) { (client.newest.peer.notBefore, client.newest.time) }
+            return Client(
+                newest: age(other) >= age(self) ? other.newest : newest,
+                last: other.last.time >= last.time ? other.last : last)
         }
     }
 
-    /// In the order of their names.
-    package var all: [(name: CertificateName, endsAt: Int64)] {
-        ends.withLock { $0.map { (name: $0.key, endsAt: $0.value) } }
-            .sorted { $0.name.description.utf8.lexicographicallyPrecedes($1.name.description.utf8) }
+    private let clients = Mutex<[CertificateName: Client]>([:])
+
+    package init() {}
+
+    /// Notes the other end of a connection whose handshake is complete. On the connection's event loop.
+    package func note(_ peer: TLSPeer, on pipeline: ChannelPipeline.SynchronousOperations) {
+        let der = try? pipeline.nioSSL_peerCertificate()?.toDERBytes()
+        let presented = Presented(peer: peer, der: der ?? [], time: WallClock.now())
+        let client = Client(newest: presented, last: presented)
+        clients.withLock { clients in
+            // As many as there can be principals.
+            guard clients[peer.name] != nil || clients.count < Limits.catalogueObjects else { return }
+            clients[peer.name] = clients[peer.name]?.merged(with: client) ?? client
+        }
+    }
+
+    /// The clients of this port and of another one, in the order of their names.
+    package func all(and other: CertificateEnds? = nil) -> [Client] {
+        let more = other?.clients.withLock { $0 } ?? [:]
+        return clients.withLock { $0 }.merging(more) { $0.merged(with: $1) }
+            .map { (name: $0.key.description, client: $0.value) }
+            .sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) }.map(\.client)
     }
 }

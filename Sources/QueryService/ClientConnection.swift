@@ -131,7 +131,7 @@ final class ClientConnection: ChannelInboundHandler {
             worker.audit(.unauthenticated(certificate: peer.name.description, remote: remote))
             return fatal(WireError(.unauthenticated))
         }
-        worker.certificateEnds.note(peer.name, endsAt: peer.notAfter)
+        worker.certificateEnds.note(peer, on: context.pipeline.syncOperations)
         guard let number = worker.occupancy.enter(principalText) else {
             return fatal(WireError(.throttled, retryAfterMilliseconds: 1_000))
         }

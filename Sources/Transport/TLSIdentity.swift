@@ -21,7 +21,9 @@ package struct TLSFiles: Equatable, Sendable {
 
 /// What a program's TLS files hold, read at one moment.
 package struct TLSContent: Equatable, Sendable {
-    fileprivate let certificate, key, authority: [UInt8]
+    /// PEM.
+    package let certificate, authority: [UInt8]
+    fileprivate let key: [UInt8]
 
     /// Blocks on the disk.
     package init(reading files: TLSFiles) throws(TransportError) {

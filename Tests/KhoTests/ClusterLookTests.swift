@@ -67,7 +67,7 @@ import Testing
         let refused: [Document] = [
             ["issuer": "lgsp", "rule": 3, "name": "issuer", "count": 9, "alarm": false], ["issuer": "lgsp", "rule": 5, "name": "signature", "count": 9, "alarm": true],
         ]
-        let keys: [Document] = [["issuer": "lgsp", "days": 21], ["issuer": "sso", "days": 1]]
+        let keys: [Document] = [["issuer": "lgsp", "days": 21], ["issuer": "sso", "days": 1], ["issuer": "old", "days": -1]]
         let look = Self.look(
             [
                 .success(with(Self.status("leader", applied: 184_211), [.init("endingKeys", .array(keys))])),
@@ -76,7 +76,7 @@ import Testing
         #expect(
             look.healthReport.rendered(.table).split(separator: "\n").suffix(8) == [
                 "alarms        no    q2 TOKENS (issuer lgsp, rule 5)", "versions      yes   0.1.0",
-                "keys          warn  one of issuer lgsp ends in 21 days, one of issuer sso ends in 1 day: register the next one beside it (kho issuer apply)",
+                "keys          warn  one of issuer lgsp ends in 21 days, one of issuer sso ends in 1 day, all of issuer old have ended: register the next one beside it (kho issuer apply)",
                 "certificates  yes   none ends within 30 days",
                 "space         yes   no state and no disk is 80 % full", "upgrade       yes   level 0",
                 "clients       yes   query nodes: q2", "maintenance   yes   no node is drained",

@@ -25,6 +25,7 @@ extension ErrorGuide {
             8003, "a file cannot be read or written",
             causes: [
                 "The path is wrong.", "The user has no permission to read or write the file.", "The disk is full.",
+                "The directory has no authority (`ca.crt`, `ca.key`), or a file of this name exists.",
             ],
             remedies: ["See the path and its owner with `ls -l`, and the free space with `df -h`."]),
         Entry(
@@ -45,7 +46,7 @@ extension ErrorGuide {
         Entry(
             8006, "a certificate or key cannot be created or read",
             causes: [
-                "The directory has no authority (`ca.crt`, `ca.key`), or a file of this name exists.",
+                "`ca.key` is not the key of the newest authority in `ca.crt`, or a file is not in PEM format.",
                 "The authority's certificate has expired.",
             ],
             remedies: ["Give the directory of the certificates with `--dir`.", "See what is there: `kho cert list`."]),
@@ -124,7 +125,9 @@ extension ErrorGuide {
                 "A file in `[tls]` is missing, is not in PEM format, or cannot be read by the user that runs khod.",
                 "The key does not belong to the certificate, or the certificate has expired.",
             ],
-            remedies: ["Check the files: `kho config check`.", "Issue a new certificate: `kho cert node --force`."]),
+            remedies: [
+                "Check the files: `kho config check`.", "See which certificates have expired: `kho cert expiry`.",
+            ]),
         Entry(
             8108, "the connections between the nodes cannot be set up",
             causes: ["`listen.peer` names an address that this machine does not have, or a port that is in use."],

@@ -70,6 +70,7 @@ final class AdminConnection: ChannelInboundHandler {
                 return fatal(WireError(.unauthenticated, detail: detail), context)
             }
             certificateEndsAt = peer.notAfter
+            if !service.isOwn(peer.name) { service.runtime.administrators.note(peer, on: context.pipeline.syncOperations) }
         }
         context.fireUserInboundEventTriggered(event)
     }

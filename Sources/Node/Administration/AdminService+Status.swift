@@ -26,6 +26,7 @@ extension AdminService {
         own.authorityEnd = tls.authorityEnd * 1_000
         own.authorities = Int64(tls.authorities)
         own.authorityStart = tls.authorityStart * 1_000
+        describeTrust(in: &own)
         own.certificateFault = runtime.certificates.fault
         own.level = runtime.stack.map { Int64($0.store.level.rawValue) }
         own.place = identity.place.map { .init(clusterID: $0.cluster.description, number: Int64($0.node.rawValue)) }

@@ -33,12 +33,17 @@ extension AdminService {
         return try found.get()
     }
 
-    /// Keys of active issuers that end within 30 days.
+    /// Keys of active issuers that end within 30 days. If all have ended: the last, with days below 0.
     static func endingKeys(_ catalogue: Catalogue, at time: LogTime) -> [NodeStatus.EndingKey] {
         let day: Int64 = 86_400_000
-        return catalogue.issuers.filter(\.active).flatMap { issuer in
-            issuer.keys.map { $0.until.milliseconds - time.milliseconds }.filter { (1...30 * day).contains($0) }
-                .sorted().map { NodeStatus.EndingKey(issuer: issuer.code, days: $0 / day) }
+        return catalogue.issuers.filter(\.active).flatMap { issuer -> [NodeStatus.EndingKey] in
+            let left = issuer.keys.map { $0.until.milliseconds - time.milliseconds }.sorted()
+            if let last = left.last, last <= 0 {
+                return [NodeStatus.EndingKey(issuer: issuer.code, days: last / day - 1)]
+            }
+            return left.filter { (1...30 * day).contains($0) }.map {
+                NodeStatus.EndingKey(issuer: issuer.code, days: $0 / day)
+            }
         }
     }
 

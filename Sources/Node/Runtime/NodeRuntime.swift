@@ -3,6 +3,7 @@ import Glibc
 import Logging
 import NIOCore
 import NIOPosix
+import QueryService
 import Synchronization
 import Transport
 
@@ -15,6 +16,8 @@ package final class NodeRuntime: Sendable {
     private let directory: DataDirectory
     let tls: RenewableIdentity
     let certificates: CertificateWatch
+    /// The certificates that the administration port has seen.
+    let administrators = CertificateEnds()
     private let failed: @Sendable (NodeError) -> Void
     private let state: Mutex<State>
     private let administration = Mutex<AdminServer?>(nil)

@@ -1,23 +1,3 @@
-/// The newest certificate with which a principal has connected to a node since its start.
-package struct ClientCertificate: AdminObject {
-    package var role = ""
-    /// As `agency/system`.
-    package var principal = ""
-    /// When it expires, as RFC 3339 in UTC.
-    package var end = ""
-
-    package init() {}
-    package init(role: String, principal: String, end: String) {
-        (self.role, self.principal, self.end) = (role, principal, end)
-    }
-
-    package mutating func codeMembers(_ coder: inout MemberCoder) {
-        coder.required("role", &role)
-        coder.required("principal", &principal)
-        coder.required("end", &end)
-    }
-}
-
 /// The request of `node.drain`.
 package struct DrainRequest: AdminRequestBody {
     /// False ends the draining.

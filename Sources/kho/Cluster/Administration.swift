@@ -38,7 +38,7 @@ struct Administration: Sendable {
             let client = try AdminClient(endpoints: endpoints.map(\.description), tls: tls, settings: settings)
             defer { client.close() }
             // One round over the endpoints: nobody there shows at once and not only at the deadline.
-            _ = try await client.node()
+            CallerCertificate.warnOfExpiry(tls, at: try await client.nodeTime())
             return try await client.reply(call, request, deadline: max(settings.deadline, patience))
         } catch {
             failure = error
@@ -60,7 +60,7 @@ struct Administration: Sendable {
         do throws(KhoError) {
             let client = try AdminClient(endpoints: [endpoint.description], tls: tls, settings: settings)
             defer { client.close() }
-            _ = try await client.node()
+            CallerCertificate.warnOfExpiry(tls, at: try await client.nodeTime())
             return .success(try await client.call(call, request))
         } catch {
             return .failure(error)

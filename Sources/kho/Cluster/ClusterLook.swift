@@ -42,6 +42,8 @@ struct ClusterLook: Sendable {
     var clusterID: String
     /// When the answers had come.
     var taken = MonotonicTime.now()
+    /// Empty until `withHolders`.
+    var holders = Holders()
 
     /// Entries that a node may be behind the newest commit before it is called lagging. A storage node shows up to 16,384 at once, while others come.
     static let lagEntries: Int64 = 50_000

@@ -33,7 +33,9 @@ struct ClusterAccess: Sendable {
         let tls = try settings.tls()
         EventLoops.use(1)
         do throws(KhoError) {
-            return try await KhoClient.connect(endpoints: endpoints.value.map(\.description), tls: tls, settings: clientSettings)
+            let client = try await KhoClient.connect(endpoints: endpoints.value.map(\.description), tls: tls, settings: clientSettings)
+            if let now = try? await client.nodeTime() { CallerCertificate.warnOfExpiry(tls, at: now) }
+            return client
         } catch {
             throw CommandError(error)
         }

@@ -154,7 +154,7 @@ extension ClusterLook {
     /// Keys that check tokens: their issuers need others in time.
     private var keys: Check {
         let ending = (newestReplica?.endingKeys ?? []).map { key in
-            "one of issuer \(key.issuer) ends in \(Self.counted(Int(key.days), "day"))"
+            key.days < 0 ? "all of issuer \(key.issuer) have ended" : "one of issuer \(key.issuer) ends in \(Self.counted(Int(key.days), "day"))"
         }
         guard !ending.isEmpty else { return Check(name: "keys", holds: true, finding: "no issuer's key ends within 30 days") }
         return Check(

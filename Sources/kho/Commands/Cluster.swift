@@ -48,7 +48,8 @@ struct ClusterCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let look = try await ClusterLook.take(try cluster.administration())
+            let administration = try cluster.administration()
+            let look = try await ClusterLook.take(administration).withHolders(administration)
             output.print(look.healthReport)
             let failed = look.checks.filter { !$0.holds }
             guard failed.isEmpty else {

@@ -24,7 +24,9 @@ struct TransferOptions: ParsableArguments {
         let end = MonotonicTime.now().adding(milliseconds: timeout.milliseconds)
         while true {
             do throws(KhoError) {
-                return try await KhoClient.connect(endpoints: endpoints.value.map(\.description), tls: tls, settings: connecting)
+                let client = try await KhoClient.connect(endpoints: endpoints.value.map(\.description), tls: tls, settings: connecting)
+                if let now = try? await client.nodeTime() { CallerCertificate.warnOfExpiry(tls, at: now) }
+                return client
             } catch {
                 // A node that answers, and has no leader at this moment.
                 guard error.isRefusedByANode, MonotonicTime.now() < end else {

@@ -116,7 +116,7 @@ final class Identity {
         if (!pem.find()) throw KhoException.invalid(file + ": is no private key in PEM");
         if (!pem.group(1).isEmpty()) {
             throw KhoException.invalid(file + ": holds an " + pem.group(1) + "PRIVATE KEY, and PKCS #8 without a password is"
-                    + " needed: openssl pkcs8 -topk8 -nocrypt -in " + file + " -out new.key");
+                    + " needed: openssl pkcs8 -topk8 -nocrypt -in " + file + " -out NEW-FILE");
         }
         try {
             PKCS8EncodedKeySpec encoded = new PKCS8EncodedKeySpec(Base64.getMimeDecoder().decode(pem.group(2)));
