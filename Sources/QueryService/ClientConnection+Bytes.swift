@@ -59,6 +59,17 @@ extension ClientConnection {
         reservedBytes = needed
     }
 
+    /// The connection is idle: frees what has grown with its traffic and is empty now.
+    func shrink() {
+        if inbound.isEmpty { inbound = [] }
+        if out.bytes.isEmpty { out = ByteWriter() }
+        if queue.isEmpty { queue.removeAll() }
+        if shortLane.isEmpty { shortLane = FairLane() }
+        if longLane.isEmpty { longLane = FairLane() }
+        guard state.requestsInFlight == 0 else { return }
+        (requestBytes, requestContexts, scans, cancelled) = (RequestBytes(), [:], [:], [])
+    }
+
     /// The connection has ended, and occupies nothing.
     func giveEverythingBack() {
         worker.occupancy.give(heldBytes + reservedBytes, of: principalText)
