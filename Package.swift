@@ -109,7 +109,7 @@ let package = Package(
         // Nodes talk to each other.
         .target(name: "Peers", dependencies: ["Admission", "Transport", "Core", log] + nio, swiftSettings: common),
         .target(name: "Admission", dependencies: ["Core"], swiftSettings: common),
-        .target(name: "Transport", dependencies: ["Core", "CEpoll"] + nio, swiftSettings: common),
+        .target(name: "Transport", dependencies: ["Core", "CEpoll", "CKhoPlatform"] + nio, swiftSettings: common),
 
         // Replication.
         .target(name: "Replica", dependencies: ["Raft", "SegmentLog", "Store", "Cryptography", "Core", "CKhoPlatform"], swiftSettings: common),

@@ -27,7 +27,7 @@ final class ClientConnection: ChannelInboundHandler {
     @exclusivity(unchecked) private var splitter = FrameSplitter(frameBytesMax: Limits.greetingFrameBytes)
     private var patience: Patience
     /// Bytes received and not yet taken apart.
-    private(set) var inbound: [UInt8] = []
+    var inbound: [UInt8] = []
     /// Those of them that are counted among the bytes that all connections hold.
     var heldBytes = 0
     /// Counted among its principal's connections.
@@ -47,7 +47,8 @@ final class ClientConnection: ChannelInboundHandler {
     /// Requests that the worker does not have yet.
     var queue = RequestQueue()
     /// Requests that the worker is to answer: the short ones, and those that may take long.
-    let shortLane = FairLane<LoopWorker.Item>(), longLane = FairLane<LoopWorker.Item>()
+    @exclusivity(unchecked) var shortLane = FairLane<LoopWorker.Item>()
+    @exclusivity(unchecked) var longLane = FairLane<LoopWorker.Item>()
     /// The worker's turn in which one was answered last.
     var lastTurn = 0
     /// Streams whose answers are no longer wanted.
@@ -56,7 +57,7 @@ final class ClientConnection: ChannelInboundHandler {
     @exclusivity(unchecked) var requestBytes = RequestBytes()
     @exclusivity(unchecked) var reservedBytes = 0
     /// Frames that wait to be written.
-    @exclusivity(unchecked) var out = ByteWriter(capacity: 4_096)
+    @exclusivity(unchecked) var out = ByteWriter()
     /// Bytes of the largest frame that the client takes.
     private(set) var frameBytesMax = Limits.frameBytes
     private(set) var isOpen = false
@@ -108,7 +109,6 @@ final class ClientConnection: ChannelInboundHandler {
         gathered = GetBatch.Gathered()
         queue.removeAll()
         inbound = []
-        worker.occupancy.freed((isReadingPaused ? outgoingBytesMax : 0) + heldBytes + reservedBytes)
         giveEverythingBack()
         worker.occupancy.handlesEnded(presented?.count ?? 0)
         presented = nil

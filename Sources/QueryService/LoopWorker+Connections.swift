@@ -9,10 +9,6 @@ extension LoopWorker {
         let wall = settings.wallClock()
         for connection in Array(connections.values) { connection.checkPatience(now, wallMilliseconds: wall) }
         if isDrained { drainAll(.goingAway) }
-        if now >= givesBackAt, occupancy.takeFreed() {
-            givesBackAt = now.adding(milliseconds: 60_000)
-            settings.giveMemoryBack()
-        }
     }
 
     /// Ends connections whose certificates are revoked, before anything is answered from a snapshot that says so.

@@ -71,8 +71,6 @@ final class LoopWorker: @unchecked Sendable {
     var isDrained = false
     /// The state is damaged: nobody is answered from it, behind a barrier or not.
     private var isOutOfService = false
-    /// Memory is given back to the system from then on: who wants some meanwhile waits for milliseconds, so not often.
-    var givesBackAt = MonotonicTime(nanoseconds: 0)
 
     init(
         eventLoop: any EventLoop, number: Int, replica: Replica, store: StateStore, settings: QuerySettings, occupancy: Occupancy,

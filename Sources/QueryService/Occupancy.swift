@@ -57,21 +57,6 @@ final class Occupancy: Sendable {
         }
     }
 
-    // MARK: What ended connections leave
-
-    /// Bytes that ended connections had. The C library keeps them for the next ones.
-    private let freed = Atomic(0)
-    /// From so many on it is worth while to give them back to the system.
-    static let freedBytesMin = 32 << 20
-
-    /// A connection has ended that had so many bytes.
-    func freed(_ bytes: Int) { if bytes > 0 { freed.add(bytes, ordering: .relaxed) } }
-
-    /// Whether memory is to be given back to the system now.
-    func takeFreed() -> Bool {
-        freed.load(ordering: .relaxed) >= Self.freedBytesMin && freed.exchange(0, ordering: .relaxed) >= Self.freedBytesMin
-    }
-
     // MARK: Handles
 
     /// Handles by token of all connections.

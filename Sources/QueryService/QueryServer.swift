@@ -56,7 +56,6 @@ package final class QueryServer: Sendable {
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.socketOption(.so_keepalive), value: 1)
             .childChannelOption(.maxMessagesPerRead, value: 4)
-            .childChannelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: 64 << 10))
             .childChannelOption(
                 .writeBufferWaterMark, value: .init(low: settings.outgoingBytesMax / 4, high: settings.outgoingBytesMax))
             .childChannelInitializer { [self] channel in initialise(channel, tls.current) }
@@ -91,8 +90,9 @@ package final class QueryServer: Sendable {
     private func initialise(_ channel: any Channel, _ tls: NIOSSLContext) -> EventLoopFuture<Void> {
         guard let worker = worker(of: channel.eventLoop) else { return channel.close() }
         return channel.eventLoop.makeCompletedFuture {
-            try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: tls))
-            try channel.pipeline.syncOperations.addHandler(ClientConnection(worker: worker))
+            let connection = ClientConnection(worker: worker)
+            try IdleMemory.add(to: channel, tls: tls, shrink: connection.shrink)
+            try channel.pipeline.syncOperations.addHandler(connection)
             worker.polling.watch(channel)
         }
     }

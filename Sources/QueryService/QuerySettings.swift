@@ -26,8 +26,6 @@ package struct QuerySettings: Sendable {
     /// principal has less than `outgoingBytesMax`, and `outgoingBytesMin` at the least.
     var outgoingBytesPerPrincipal = 256 << 20
     var outgoingBytesMin = 256 << 10
-    /// Has the system take back memory that was freed. Called on event loops; must not block.
-    package var giveMemoryBack: @Sendable () -> Void = {}
     /// Bytes of requests of one connection that are under way.
     package var requestBytesMax = Limits.requestBytesInFlight
     /// Handles by token of all connections.

@@ -54,14 +54,6 @@ import Wire
         #expect([1, 64, 128, 1_000, 2_000].map(settings.outgoingBytesMax(ofConnection:)) == [4 << 20, 4 << 20, 2 << 20, 268_435, 256 << 10])
     }
 
-    @Test func memoryIsGivenBackWhenMuchWasFreed() {
-        let occupancy = Occupancy(connectionsPerPrincipalMax: 1, bytesMax: 1, bytesPerPrincipalMax: 1)
-        occupancy.freed(Occupancy.freedBytesMin - 1)
-        #expect(!occupancy.takeFreed())
-        occupancy.freed(1)
-        #expect(occupancy.takeFreed() && !occupancy.takeFreed())
-    }
-
     /// Each once, and nothing for what was never counted; a large write is told apart.
     @Test func requestsCountUntilTheyAreAnswered() {
         var requests = RequestBytes()

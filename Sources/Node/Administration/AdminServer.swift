@@ -1,7 +1,6 @@
 import Core
 import NIOCore
 import NIOPosix
-import NIOSSL
 import QueryService
 import Synchronization
 import Transport
@@ -47,7 +46,7 @@ final class AdminServer: Sendable {
                 .childChannelOption(.writeBufferWaterMark, value: .init(low: Limits.outgoingBytesPerConnection / 4, high: Limits.outgoingBytesPerConnection))
                 .childChannelInitializer { [service, clocks, connections] channel in
                     channel.eventLoop.makeCompletedFuture {
-                        try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: tls.current))
+                        try IdleMemory.add(to: channel, tls: tls.current)
                         let connection = AdminConnection(service: service, clusterName: clusterName, clocks: clocks)
                         try channel.pipeline.syncOperations.addHandler(connection)
                         connections.add(channel)

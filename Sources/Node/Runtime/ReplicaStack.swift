@@ -1,7 +1,5 @@
 import Admission
-import CKhoPlatform
 import Core
-import Dispatch
 import Logging
 import NIOCore
 import Peers
@@ -99,7 +97,6 @@ final class ReplicaStack: Sendable {
                 node: identity.name, version: Version.current, clusterName: identity.clusterName, clusterID: place.cluster)
             settings.connectionsMax = bounds.connections
             settings.busyPollMicroseconds = bounds.busyPollMicroseconds
-            settings.giveMemoryBack = { DispatchQueue.global(qos: .utility).async { kho_give_memory_back() } }
             let lines = QueryAudit(audit, loop: loops.peers.next())
             query = QueryServer(settings: settings, group: loops.clients, replica: replica, store: store, audit: { lines.take($0) })
             queryAudit = lines

@@ -112,7 +112,7 @@ package final class HTTPPort: Sendable {
         channel.closeFuture.whenComplete { [self] _ in connections.withLock { $0[name] = nil } }
         return channel.eventLoop.makeCompletedFuture {
             let pipeline = channel.pipeline.syncOperations
-            if let tls { try pipeline.addHandler(NIOSSLServerHandler(context: tls)) }
+            try IdleMemory.add(to: channel, tls: tls)
             var limits = NIOHTTPDecoderLimitConfiguration()
             limits.maxHeaderFieldSize = Limits.webHeaderBytes
             limits.maxHeaderListSize = Limits.webHeaderBytes
