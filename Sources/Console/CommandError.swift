@@ -139,7 +139,7 @@ extension FileError {
     fileprivate var remedy: Message {
         switch code {
         case ENOENT: "ls -l \(shell: folder), then use the right path"
-        case EACCES, EPERM, EROFS: "ls -ld \(shell: path); this user has no permission to \(operation) it"
+        case EACCES, EPERM, EROFS: "ls -ld \(shell: path); this user lacks the permission"
         case ENOSPC, EDQUOT: "free disk space (df -h shows it), then repeat the command"
         case EISDIR, ENOTDIR: "ls -ld \(shell: path), then use the right path"
         default: "check the path and the disk, then repeat the command"

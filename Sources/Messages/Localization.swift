@@ -26,7 +26,7 @@ package struct Localization: Sendable {
 
     private var isOn: Bool { language != .english || untranslated != nil }
 
-    /// The message, with its values as they are.
+    /// The message, with its values untranslated.
     package func text(_ message: Message) -> String {
         isOn ? shown(message.description, Vietnamese.sentences.translation(of: message)) : message.description
     }
@@ -36,10 +36,29 @@ package struct Localization: Sendable {
         isOn ? shown(text, Vietnamese.sentences.translation(of: text)) : text
     }
 
-    /// A word that stands alone, as the heading of a column or a state in it.
+    /// A word that stands alone, as the heading of a column or a state in it; or a cell of findings.
     package func word(_ text: String) -> String {
         guard isOn else { return text }
-        return shown(text, Vietnamese.words.translation(of: text) ?? Vietnamese.sentences.translation(of: text))
+        let whole = Vietnamese.cell(text)
+        let findings = text.split(separator: "; ", omittingEmptySubsequences: false)
+        guard whole == nil, findings.count > 1 else { return shown(text, whole) }
+        // One finding of a newer node must not keep the others English.
+        return findings.map { sentence(String($0)) }.joined(separator: "; ")
+    }
+
+    /// A quantity, given as `1234`, `1,234` or `0.8`. Not for numbers that name something or are typed back.
+    package func number(_ text: String) -> String { language == .english ? text : Notation.number(text) ?? text }
+
+    /// A time, size, rate or duration, as `2026-12-31T08:00:00Z`, `2.1 GiB`, `1,500/s` or `2h 03m`. Other texts stay.
+    package func measure(_ text: String) -> String {
+        language == .english ? text : Notation.time(text) ?? Notation.measure(text) ?? text
+    }
+
+    /// Whether the answer to a question is yes. `c` is so in Vietnamese only: in English it may mean "cancel".
+    package func isYes(_ answer: String) -> Bool {
+        let words = answer.lowercased().split(whereSeparator: \.isWhitespace)
+        // Strings are equal whether their accents are composed or not.
+        return words.count == 1 && (["y", "yes", "có"] + (language == .english ? [] : ["c", "co"])).contains(words[0])
     }
 
     /// Each line as a sentence, with the blanks around it. A line with a mark below it, as `^`, is quoted, and stays.

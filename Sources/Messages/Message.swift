@@ -5,13 +5,15 @@ import Core
 ///     let message: Message = "there is no context \"\(name)\" in \(path)"
 ///
 /// has the template `there is no context "%1" in %2` in `vi.po`. An interpolated `Message` or error is translated too.
-/// Any other argument is a value and is copied as it is.
+/// Any other argument is a value and is copied; a figure gets the notation of the language.
 package struct Message: Equatable, Sendable, ExpressibleByStringInterpolation, CustomStringConvertible {
     enum Argument: Sendable {
         case value(String)
         case message(Message)
         /// A finished English sentence, in which only patterns can find the values.
         case relayed(String)
+        /// What stands alone in a table.
+        case word(String)
     }
 
     /// The text around the arguments: one more than there are arguments.
@@ -33,6 +35,9 @@ package struct Message: Equatable, Sendable, ExpressibleByStringInterpolation, C
         return "\(value)\(words: String(decoding: sentence.utf8.dropFirst(value.utf8.count), as: UTF8.self))"
     }
 
+    /// A word or findings as the cell of a table has them.
+    package static func word(_ word: String) -> Message { Message(Argument.word(word)) }
+
     /// Text that is never translated.
     package static func verbatim(_ text: String) -> Message { Message(.value(text)) }
 
@@ -51,7 +56,7 @@ package struct Message: Equatable, Sendable, ExpressibleByStringInterpolation, C
     package var description: String {
         filled { argument in
             switch argument {
-            case .value(let text), .relayed(let text): text
+            case .value(let text), .relayed(let text), .word(let text): text
             case .message(let message): message.description
             }
         }

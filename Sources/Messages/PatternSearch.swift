@@ -5,51 +5,67 @@
 struct PatternSearch {
     private let table: PhraseTable
     private let sentence: [UInt8]
-    /// Parts of the sentence that have no translation.
-    private var failed: Set<Range<Int>> = []
-    /// The table's patterns by the first byte of a part.
+    /// The places in the sentence of each byte.
+    private var places = [[Int]](repeating: [], count: 256)
+    /// The parts that were looked up, with their translations if they have one.
+    private var known: [Range<Int>: [UInt8]?] = [:]
+    /// The patterns whose texts are all in the sentence, by the first byte of a part.
     private var patterns: [UInt8: [PhraseTable.Pair]] = [:]
+    /// Whether no value may take in a neighbour behind `; ` or `, `, which would stay English.
+    private let keepsFindingsApart: Bool
     private var depth = 0
     /// Patterns that were compared, and places at which a value could end.
     private var steps = 0
 
-    /// Sentences within each other: place, object, member, message and a suggestion are five.
-    private static let depthMax = 8
-    /// Parts that are looked up; no sentence of Kho has more.
-    private static let partsMax = 200
+    /// Sentences within each other. Each item of a list takes up to two, and a list may name every member.
+    private static let depthMax = 128
     /// Some milliseconds. Only what others wrote is so long, and then it stays English.
-    private static let stepsMax = 200_000
+    private static let stepsMax = 500_000
 
-    init(table: PhraseTable, sentence: [UInt8]) {
+    init(table: PhraseTable, sentence: [UInt8], keepsFindingsApart: Bool) {
         self.table = table
         self.sentence = sentence
+        self.keepsFindingsApart = keepsFindingsApart
+        for (place, byte) in sentence.enumerated() { places[Int(byte)].append(place) }
     }
 
     /// Nil if the part has none.
     mutating func translation(of part: Range<Int>) -> [UInt8]? {
-        guard !part.isEmpty, depth < Self.depthMax, failed.count < Self.partsMax, !failed.contains(part) else {
-            return nil
-        }
-        let text = sentence[part], first = sentence[part.lowerBound]
-        if CommandText.isCommand(text) { return Array(text) }
-        if let pair = table.pair(withTemplate: [String(decoding: text, as: UTF8.self)]) { return pair.filled(with: []) }
+        guard !part.isEmpty, depth < Self.depthMax, steps < Self.stepsMax else { return nil }
+        if let text = known[part] { return text }
         depth += 1
         defer { depth -= 1 }
-        let candidates = patterns[first] ?? table.patterns(beginningWith: first)
+        let text = search(part)
+        known.updateValue(text, forKey: part)
+        return text
+    }
+
+    private mutating func search(_ part: Range<Int>) -> [UInt8]? {
+        let bytes = sentence[part], first = sentence[part.lowerBound], text = string(part)
+        steps += part.count
+        if CommandText.isCommand(bytes) { return Array(bytes) }
+        if let pair = table.pair(withTemplate: [text]) { return pair.filled(with: []) }
+        if let figure = Notation.time(text) ?? Notation.measure(text) { return Array(figure.utf8) }
+        let candidates =
+            patterns[first]
+            ?? table.patterns(beginningWith: first) { has($0.beginning) && $0.marks.allSatisfy { has($0.following) } }
         patterns[first] = candidates
         var values = [[UInt8]](repeating: [], count: 10)
         // A value has at least one byte.
         for pair in candidates where pair.rank <= 2 * part.count {
             steps += 1
-            guard steps < Self.stepsMax else { return nil }
             guard let rest = rest(of: part, after: pair.beginning) else { continue }
-            if matches(pair.marks[...], rest, isFirst: pair.beginning.isEmpty, &values) {
-                return pair.filled(with: values)
-            }
+            if matches(pair, from: 0, rest, &values) { return pair.filled(with: values) }
         }
-        if CommandText.isOptions(text) { return Array(text) }
-        failed.insert(part)
-        return nil
+        return CommandText.isOptions(bytes) ? Array(bytes) : Notation.duration(text).map { Array($0.utf8) }
+    }
+
+    private func string(_ part: Range<Int>) -> String { String(decoding: sentence[part], as: UTF8.self) }
+
+    /// Whether the sentence has this text anywhere.
+    private func has(_ literal: String) -> Bool {
+        guard let first = literal.utf8.first else { return true }
+        return places[Int(first)].contains { rest(of: $0..<sentence.count, after: literal) != nil }
     }
 
     /// Nil if the part does not begin with the literal.
@@ -62,13 +78,15 @@ struct PatternSearch {
         return place..<part.upperBound
     }
 
-    /// Whether the marks match the whole part. A value ends at the first place from which the rest matches.
+    /// Whether the marks from this one on match the whole part. A value ends at the first place from which the rest
+    /// matches.
     private mutating func matches(
-        _ marks: ArraySlice<PhraseTable.Mark>, _ part: Range<Int>, isFirst: Bool = false, _ values: inout [[UInt8]]
+        _ pair: PhraseTable.Pair, from place: Int, _ part: Range<Int>, _ values: inout [[UInt8]]
     ) -> Bool {
-        guard let mark = marks.first, !part.isEmpty else { return marks.isEmpty && part.isEmpty }
-        let next = mark.following.utf8.first, stopsAtColon = isFirst && mark.kind == .any
-        let takesAll = next == nil && !stopsAtColon && (mark.kind == .any || mark.kind == .phrase)
+        guard place < pair.marks.count, !part.isEmpty else { return place == pair.marks.count && part.isEmpty }
+        let mark = pair.marks[place], next = mark.following.utf8.first
+        let stopsAtColon = place == 0 && pair.beginning.isEmpty && mark.kind == .any
+        let takesAll = next == nil && !stopsAtColon && mark.kind != .word && mark.kind != .number
         var end = takesAll ? part.upperBound : part.lowerBound + 1
         while end <= part.upperBound {
             defer { end += 1 }
@@ -79,14 +97,31 @@ struct PatternSearch {
             }
             guard end == part.upperBound ? next == nil : sentence[end] == next,
                 let rest = rest(of: end..<part.upperBound, after: mark.following),
-                matches(marks.dropFirst(), rest, &values)
+                matches(pair, from: place + 1, rest, &values),
+                let text = value(part.lowerBound..<end, of: pair, at: place)
             else { continue }
-            let value = part.lowerBound..<end
-            if let text = mark.kind == .phrase ? translation(of: value) : Array(sentence[value]) {
-                values[mark.number] = text
-                return true
-            }
+            values[mark.number] = text
+            return true
         }
         return false
+    }
+
+    /// What the part becomes as the value of a mark; nil if it cannot be that.
+    private mutating func value(_ part: Range<Int>, of pair: PhraseTable.Pair, at place: Int) -> [UInt8]? {
+        let mark = pair.marks[place]
+        if mark.kind == .phrase {
+            // In "$1 compared at…" the phrase is not the findings before.
+            let isSubject = place == 0 && pair.beginning.isEmpty && mark.following.hasLetters
+            return isSubject && keepsFindingsApart && hasFindings(part) ? nil : translation(of: part)
+        }
+        if mark.kind == .reason, let text = translation(of: part) { return text }
+        return keepsFindingsApart && hasFindings(part) ? nil : Array(pair.written(string(part), at: place).utf8)
+    }
+
+    /// Whether it is more than one text or a list of names, such as `n1, n2`.
+    private func hasFindings(_ part: Range<Int>) -> Bool {
+        let ends = sentence[part].split(separator: UInt8(ascii: " ")).dropLast().map(\.last)
+        let commas = ends.count { $0 == UInt8(ascii: ",") }
+        return ends.contains(UInt8(ascii: ";")) || commas > 0 && commas < ends.count
     }
 }

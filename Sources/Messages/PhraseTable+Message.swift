@@ -9,7 +9,7 @@ extension PhraseTable {
     private func joined(_ message: Message) -> String? {
         var isWhole = true
         let text = message.filled { argument in
-            let part = translation(of: argument, isPhrase: false)
+            let part = translation(of: argument, value: Pair.named)
             isWhole = isWhole && part != nil
             return part ?? ""
         }
@@ -20,31 +20,43 @@ extension PhraseTable {
     private func exactTranslation(of message: Message) -> String? {
         guard let pair = pair(withTemplate: message.literals) else { return nil }
         var values = [[UInt8]](repeating: [], count: 10)
-        for (mark, argument) in zip(pair.marks, message.arguments) {
-            guard let text = translation(of: argument, isPhrase: mark.kind == .phrase) else { return nil }
+        for (place, mark) in pair.marks.enumerated() {
+            let text = translation(of: message.arguments[place]) { value in
+                switch mark.kind {
+                case .phrase: translation(of: value)
+                case .reason: translation(of: value) ?? value
+                case .any, .word, .number: pair.written(value, at: place)
+                }
+            }
+            guard let text else { return nil }
             values[mark.number] = Array(text.utf8)
         }
         return String(decoding: pair.filled(with: values), as: UTF8.self)
     }
 
-    /// `isPhrase`: the entry says that a `String` in this place is a phrase of Kho's own.
-    private func translation(of argument: Message.Argument, isPhrase: Bool) -> String? {
+    /// `value`: what becomes of a `String` in this place.
+    private func translation(of argument: Message.Argument, value: (String) -> String?) -> String? {
         switch argument {
-        case .value(let text): isPhrase ? translation(of: text) : text
+        case .value(let text): value(text)
+        case .word(let text): Vietnamese.cell(text)
         case .relayed(let text): text.hasLetters ? translation(of: text) : text
         case .message(let message): translation(of: message)
         }
     }
 
     /// For a command line, or a template that is made of several entries. Patterns see a placeholder for each value,
-    /// so they cannot take it for English. A template whose `String`s are phrases only fits with them in place.
+    /// so they cannot take it for English; they see figures, to write them anew. A template whose `String`s are phrases
+    /// only fits with them in place.
     private func composedTranslation(of message: Message) -> String? {
         var values: [String] = []
         func masked(_ message: Message) -> String {
             message.filled { argument in
                 switch argument {
-                case .value(let text) where text.hasLetters:
-                    values.append(text)
+                case .value(let text) where text.hasLetters && !Notation.isFigure(text):
+                    values.append(Pair.named(text))
+                    return "\0\(values.count - 1)\0"
+                case .word(let text):
+                    values.append(Vietnamese.cell(text) ?? text)
                     return "\0\(values.count - 1)\0"
                 case .value(let text), .relayed(let text): return text.replacing("\0", with: "\\0")
                 case .message(let message): return masked(message)

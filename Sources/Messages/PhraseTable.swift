@@ -3,8 +3,9 @@
 ///     dataset %1 has no record %2 that you may see
 ///     tập dữ liệu %1 không có bản ghi %2 mà bạn được xem
 ///
-/// `%1` is any text, `@1` a text without a space and `#1` a number; these are copied as they are. `$1` is a phrase of
-/// Kho's own, which is translated too; if it cannot be, the whole sentence is not.
+/// `%1` is any text, `@1` a text without a space and `#1` a number; these are copied, figures in Vietnamese notation.
+/// `$1` is a phrase of Kho's own, which is translated too; if it cannot be, the whole sentence is not. `&1` is a reason
+/// that may come from a library: it is translated if it can be, and copied if not.
 ///
 /// A `Message` is looked up by its template. A finished sentence is matched against the entries as patterns.
 struct PhraseTable: Sendable {
@@ -14,11 +15,12 @@ struct PhraseTable: Sendable {
         case word = 0x40  // @
         case number = 0x23  // #
         case phrase = 0x24  // $
+        case reason = 0x26  // &
 
         /// Whether such a value can have this byte.
         func takes(_ byte: UInt8) -> Bool {
             switch self {
-            case .any, .phrase: true
+            case .any, .phrase, .reason: true
             case .word: byte != UInt8(ascii: " ")
             case .number: (0x30...0x39).contains(byte) || ",.".utf8.contains(byte)
             }
@@ -80,15 +82,17 @@ struct PhraseTable: Sendable {
         return pair?.marks.count == literals.count - 1 ? pair : nil
     }
 
-    /// The entries with marks that can match a text with this first byte, the most specific first.
-    func patterns(beginningWith byte: UInt8) -> [Pair] {
-        (patterns[Int(byte)] + (byte == 0 ? [] : patterns[0]))
+    /// The chosen entries with marks that can match a text with this first byte, the most specific first.
+    func patterns(beginningWith byte: UInt8, where isChosen: (Pair) -> Bool) -> [Pair] {
+        (patterns[Int(byte)] + (byte == 0 ? [] : patterns[0])).filter { isChosen(pairs[$0]) }
             .sorted { pairs[$0].rank != pairs[$1].rank ? pairs[$0].rank > pairs[$1].rank : $0 < $1 }.map { pairs[$0] }
     }
 
     /// Of a finished sentence; nil if there is none. A command line is the same in each language.
-    func translation(of sentence: String) -> String? {
-        var search = PatternSearch(table: self, sentence: Array(sentence.utf8))
+    ///
+    /// - Parameter asFindings: `; ` and `, ` separate findings, and are not a part of a user's text.
+    func translation(of sentence: String, asFindings: Bool = false) -> String? {
+        var search = PatternSearch(table: self, sentence: Array(sentence.utf8), keepsFindingsApart: asFindings)
         return search.translation(of: 0..<sentence.utf8.count).map { String(decoding: $0, as: UTF8.self) }
     }
 

@@ -10,4 +10,10 @@ enum Vietnamese {
 
     /// Words that stand alone, as headings and states. A sentence never takes its parts from here.
     static let words = PhraseTable(entries.filter { $0.context == "word" })
+
+    /// Of what stands alone in a table: a word, or findings that are joined by `; ` and `, `.
+    static func cell(_ text: String) -> String? {
+        words.translation(of: text) ?? sentences.translation(of: text, asFindings: true)
+            ?? sentences.translation(of: text)
+    }
 }

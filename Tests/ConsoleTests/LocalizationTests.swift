@@ -53,8 +53,8 @@ import Testing
     @Test func dataStaysAsItIs() {
         #expect(
             report.rendered(.table, in: vietnamese) == """
-                STATE    TRẠNG THÁI   TÊN        ĐẠT  yes
-                healthy  bình thường  no answer  có   ‹không cung cấp›
+                STATE    TRẠNG THÁI   TÊN        ĐÁNH GIÁ  yes
+                healthy  bình thường  no answer  đạt       ‹không cung cấp›
 
                 """)
     }
@@ -70,10 +70,65 @@ import Testing
         #expect(record.rendered(.table, in: vietnamese) == "name     yes\nrecords  5\n")
     }
 
+    @Test func aCheckIsPassedOrNot() {
+        let report = Report(
+            schema: "s/1", body: ["rows": [["ok": true, "active": true], ["ok": false, "active": false]]], rows: "rows",
+            columns: [.init("OK", "ok"), .init("ACTIVE", "active")])
+        #expect(report.rendered(.table, in: vietnamese) == "ĐÁNH GIÁ   HOẠT ĐỘNG\nđạt        có\nkhông đạt  không\n")
+        #expect(report.rendered(.table, in: Localization(.english)) == "OK   ACTIVE\nyes  yes\nno   no\n")
+    }
+
+    private static let time: Document = "2026-12-26T06:30:07Z"
+
+    @Test func figuresOfATableAreVietnameseAndRecordsAreNot() {
+        let row: Document = [
+            "count": 12_480, "size": 1_536, "sync": .double(0.8), "until": Self.time, "code": Self.time, "port": 7_402,
+        ]
+        let report = Report(
+            schema: "s/1", body: ["rows": [row]], rows: "rows",
+            columns: [
+                .init("", "count", .count), .init("", "count"), .init("", "size", .bytes),
+                .init("", "sync", .milliseconds), .init("", "sync"), .init("", "until"), .init("", "code"),
+                .init("", "port"), .named("", "count"), .named("", "sync"), .named("", "until"),
+            ])
+        #expect(
+            report.rendered(.table, in: vietnamese) == """
+
+                12.480  12.480  1,5 KiB  0,8 ms  0,8  26/12/2026 13:30:07  2026-12-26T06:30:07Z  7402  12480  0.8  \
+                2026-12-26T06:30:07Z
+
+                """)
+        for format in [OutputFormat.json, .yaml, .csv] {
+            #expect(report.rendered(format, in: vietnamese) == report.rendered(format, in: Localization(.english)))
+        }
+    }
+
+    @Test func membersOfAListAreKnownByTheirNames() {
+        var report = Report(
+            schema: "s/1",
+            body: [
+                "index": 12_480, "records": 12_480, "logTime": 1_798_266_607_000, "effect": "created",
+                "space": ["diskBytes": 1_536], "followers": [["node": 1_000, "state": "probe"], ["node": 2]],
+            ])
+        #expect(
+            report.rendered(.table, in: vietnamese) == """
+                vị trí                 12480
+                số bản ghi             12.480
+                thời gian của nhật ký  26/12/2026 13:30:07
+                tác động               đã tạo
+                dung lượng             toàn bộ đĩa: 1,5 KiB
+                các nút theo sau       nút: 1000, trạng thái: đang dò vị trí; nút: 2
+
+                """)
+        report.listed = report.body
+        #expect(report.rendered(.table, in: vietnamese) == report.rendered(.table, in: Localization(.english)))
+    }
+
     @Test func progressIsTranslated() {
         var state = ProgressState(title: "import", total: 240_000, unit: "lines")
         state.done = 120_000
         let line = state.line(elapsedMilliseconds: 3_000, columns: 80, bar: false, in: vietnamese)
-        #expect(line == "nhập  50%  120,000/240,000 dòng  40,000/s  còn 3s")
+        #expect(line == "nhập  50%  120.000/240.000 dòng  40.000/giây  còn 3 giây")
+        #expect(HumanText.width(state.line(elapsedMilliseconds: 3_000, columns: 50, bar: true, in: vietnamese)) < 50)
     }
 }

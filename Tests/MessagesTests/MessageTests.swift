@@ -43,6 +43,35 @@ import Testing
         #expect(vietnamese.text(message) == "dataset a: something new")
     }
 
+    @Test func aReasonIsTranslatedIfItCanBe() {
+        for (reason, text) in [("no answer", "không trả lời"), ("MDB_PANIC; see there", "MDB_PANIC; see there")] {
+            #expect(vietnamese.text("the state is damaged: \(reason)") == "dữ liệu bị hỏng: " + text)
+            #expect(vietnamese.sentence("the state is damaged: \(reason)") == "dữ liệu bị hỏng: " + text)
+        }
+    }
+
+    @Test func theStandardInputHasAVietnameseName() {
+        let name = "standard input"
+        #expect(vietnamese.text("\(name + ":3"): \(Message("no answer"))") == "đầu vào chuẩn:3: không trả lời")
+        #expect(vietnamese.sentence("\(name) is compressed by gzip") == "đầu vào chuẩn được nén bằng gzip")
+        #expect(vietnamese.text("\(name + ".csv") is empty") == "standard input.csv trống")
+    }
+
+    @Test func aWordIsTranslatedAsInATable() {
+        #expect(vietnamese.text("\(Message.word("leader")): \(Message("no answer"))") == "nút chủ: không trả lời")
+    }
+
+    @Test func yesIsUnderstoodInBothLanguages() {
+        let english = Localization(.english)
+        for answer in ["y", "Y", "yes", " YES ", "có", "CÓ", "Có\r", "co\u{301}", "CO\u{301}"] {
+            #expect(vietnamese.isYes(answer) && english.isYes(answer), "\(answer)")
+        }
+        for answer in ["c", "C", "co"] { #expect(vietnamese.isYes(answer) && !english.isYes(answer), "\(answer)") }
+        for answer in ["", " ", "n", "k", "không", "không có", "có không", "chưa", "cô", "cò", "có?", "yess"] {
+            #expect(!vietnamese.isYes(answer) && !english.isYes(answer), "\(answer)")
+        }
+    }
+
     /// Every template of `vi.po`, with values that are sentences of `vi.po` themselves.
     @Test(arguments: [1, 2, 3] as [UInt64]) func noValueIsEverTranslated(seed: UInt64) {
         var random = SeededRandom(seed: seed)
@@ -54,8 +83,9 @@ import Testing
             var values = [Int: String]()
             for mark in marks {
                 let value = entries[Int.random(in: entries.indices, using: &random)].id
-                values[mark.number] = mark.kind == .phrase ? "không trả lời" : value
-                mark.kind == .phrase ? text.appendInterpolation(Message("no answer")) : text.appendInterpolation(value)
+                let isPhrase = mark.kind == .phrase || mark.kind == .reason
+                values[mark.number] = isPhrase ? "không trả lời" : value
+                isPhrase ? text.appendInterpolation(Message("no answer")) : text.appendInterpolation(value)
                 text.appendLiteral(mark.following)
             }
             let translation = PhraseTable.cut(entry.translation)

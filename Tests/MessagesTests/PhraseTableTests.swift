@@ -23,7 +23,7 @@ import Testing
         ("there is no record no answer", "không có bản ghi no answer"),
         ("there is no record e\u{301}\r\n", "không có bản ghi e\u{301}\r\n"),
         ("there is no record 5 in units", "trong units không có bản ghi 5"),
-        ("delete 12,480 records of units", "xóa 12,480 bản ghi của units"),
+        ("delete 12,480 records of units", "xóa 12.480 bản ghi của units"),
         ("dataset units: no answer, there is no record 5", "tập dữ liệu units: không trả lời, không có bản ghi 5"),
         ("n1: dataset units: /data is full", "n1: tập dữ liệu units: /data đã đầy"),
         ("kho member remove n3 --yes", "kho member remove n3 --yes"),
@@ -40,10 +40,34 @@ import Testing
     ])
     func whatIsNotWhollyKnownHasNoTranslation(_ english: String) { #expect(table.translation(of: english) == nil) }
 
+    /// Findings of `kho cluster health`: some begin or end with a value, and some have a separator themselves.
+    private static let findings = [
+        "n1, n2 do not believe the new authority yet: copy ca.crt there", "query nodes: q1, q2", "no node leads",
+        "n3 does not use its new files: /etc/kho/n3.crt: the TLS library refuses it: BAD_KEY",
+        "2 of 3 voters answer, 2 are needed", "3 nodes compared at log index 1,200", "n1 (Connection refused)",
+        "the authority ends: " + (1...12).map { "n\($0) in \($0) days" }.joined(separator: ", ") + "; kho cert renew",
+    ]
+
+    @Test(arguments: findings) func joinedFindingsAreTranslatedEachByItself(_ first: String) throws {
+        func alone(_ text: String) throws -> String { try #require(Vietnamese.cell(text)) }
+        for parts in Self.findings.map({ [first, $0] }) + [[first] + Self.findings] {
+            #expect(try alone(parts.joined(separator: "; ")) == parts.map(alone).joined(separator: "; "))
+        }
+    }
+
+    @Test func aUsersTextInARelayedSentenceIsNoFinding() {
+        let text = Vietnamese.sentences.translation(of: "there is no agency a; no answer")
+        #expect(text == "không có cơ quan a; no answer")
+    }
+
+    @Test func anUnknownFindingLeavesTheOthersOfACellTranslated() {
+        #expect(Localization(.vietnamese).word("no node leads; something new") == "không có nút chủ; something new")
+    }
+
     /// No text that a node or a file brings may keep the tool busy.
     @Test(.timeLimit(.minutes(1))) func aLookUpEnds() {
         for text in [": ", ", ", "a: ", "no answer, ", "no answer: "] {
-            _ = Vietnamese.sentences.translation(of: String(repeating: text, count: 200) + "x")
+            _ = Vietnamese.cell(String(repeating: text, count: 200) + "x")
         }
     }
 }

@@ -7,23 +7,43 @@ enum Sources {
     /// The path of `vi.po`.
     static let translations = folder.appending(path: "CTranslations/vi.po").path
 
+    /// A string literal of one line.
+    struct Literal {
+        /// The code before it, from the last line that has some.
+        var lead: String
+        /// Its text, cut at its interpolations.
+        var pieces: [String]
+    }
+
+    /// A file, by its path from `Sources`.
+    static func text(_ path: String) throws -> String {
+        try String(contentsOf: folder.appending(path: path), encoding: .utf8)
+    }
+
     /// The texts of all string literals, cut at their interpolations, and the names of all enum cases.
-    static func pieces() throws -> Set<String> {
-        var pieces: Set<String> = []
-        for path in try FileManager.default.subpathsOfDirectory(atPath: folder.path) where path.hasSuffix(".swift") {
+    static func pieces() throws -> Set<String> { Set(try scan { _ in true }.flatMap(\.pieces)) }
+
+    /// Those of the files that are chosen by their paths from `Sources`.
+    static func literals(where isChosen: (String) -> Bool) throws -> [Literal] {
+        try scan(where: isChosen).flatMap(\.literals)
+    }
+
+    private static func scan(where isChosen: (String) -> Bool) throws -> [(pieces: [String], literals: [Literal])] {
+        let paths = try FileManager.default.subpathsOfDirectory(atPath: folder.path)
+        return try paths.filter { $0.hasSuffix(".swift") && isChosen($0) }.map { path in
             try Data(contentsOf: folder.appending(path: path)).withUnsafeBytes { bytes in
                 var scanner = Scanner(bytes: bytes.bindMemory(to: UInt8.self))
                 scanner.code()
-                pieces.formUnion(scanner.pieces)
+                return (scanner.pieces, scanner.literals)
             }
         }
-        return pieces
     }
 
     /// As much of Swift's grammar as finds string literals.
     private struct Scanner {
         let bytes: UnsafeBufferPointer<UInt8>
         var pieces: [String] = []
+        var literals: [Literal] = []
         var place = 0
 
         private mutating func skip(_ text: StaticString) -> Bool {
@@ -65,8 +85,9 @@ enum Sources {
 
         private mutating func literal(isLong: Bool, isRaw: Bool) {
             var piece: [UInt8] = []
+            var whole = Literal(lead: lead(before: place - 1), pieces: [])
             func finishPiece() {
-                pieces.append(String(decoding: piece, as: UTF8.self))
+                whole.pieces.append(String(decoding: piece, as: UTF8.self))
                 piece = []
             }
             while place < bytes.count {
@@ -87,6 +108,13 @@ enum Sources {
                 }
             }
             finishPiece()
+            pieces += whole.pieces
+            if !isLong { literals.append(whole) }
+        }
+
+        private func lead(before end: Int) -> String {
+            let code = bytes[..<end].lastIndex { $0 != 0x20 && $0 != 0x0A } ?? 0
+            return String(decoding: bytes[(bytes[..<code].lastIndex(of: 0x0A) ?? 0)..<end], as: UTF8.self)
         }
     }
 }

@@ -68,6 +68,12 @@ import Testing
         }
     }
 
+    @Test func numbersHaveVietnameseSeparators() {
+        for pair in sentences + words {
+            #expect(!pair.vietnamese.contains(/[0-9],[0-9]{3}|[0-9]\.[0-9] (giây|ms|%|.iB)/), "\(pair.vietnamese)")
+        }
+    }
+
     @Test func textsAreComposed() {
         for pair in sentences + words { #expect(TextRules.isNFC(pair.vietnamese), "\(pair.vietnamese)") }
     }

@@ -23,17 +23,20 @@ package struct ProgressState: Sendable, Equatable {
     ) -> String {
         let title = localization.word(title)
         let rate = elapsedMilliseconds == 0 ? 0 : Double(done) * 1_000 / Double(elapsedMilliseconds)
+        let speed = localization.measure("\(HumanText.grouped(Int(rate)))/s")
         var parts: [String] = []
         if let total, total > 0 {
             let share = min(1, Double(done) / Double(total))
             parts.append("\(Int(share * 100))%")
             parts.append(localization.sentence("\(HumanText.grouped(done)) of \(HumanText.grouped(total)) \(unit)"))
-            parts.append("\(HumanText.grouped(Int(rate)))/s")
+            parts.append(speed)
             if rate > 0, done < total {
                 let time = HumanText.duration(seconds: Int((Double(total - done) / rate).rounded(.up)))
                 parts.append(localization.sentence(time + " left"))
             }
             if bar {
+                // A line that wraps cannot be drawn over.
+                if HumanText.width(([title] + parts).joined(separator: "  ")) >= columns { parts.remove(at: 2) }
                 let room = columns - 1 - HumanText.width(([title] + parts).joined(separator: "  ")) - 4
                 if room >= 10 {
                     let width = min(room, 30)
@@ -42,7 +45,7 @@ package struct ProgressState: Sendable, Equatable {
                 }
             }
         } else {
-            parts = [localization.sentence("\(HumanText.grouped(done)) \(unit)"), "\(HumanText.grouped(Int(rate)))/s"]
+            parts = [localization.sentence("\(HumanText.grouped(done)) \(unit)"), speed]
         }
         return ([title] + parts).joined(separator: "  ")
     }

@@ -22,8 +22,10 @@ package struct Report: Sendable {
     /// What the table and the CSV file show instead of a body that is one row: a flat object. Its names are those of fields or of keys in a file, and so
     /// the same in each language.
     package var listed: Document?
-    /// Members of a body that is one row whose texts are words of Kho's own.
+    /// Members of a body that is one row whose texts are words of Kho's own, besides `usualWords`.
     package var words: Set<String> = []
+    /// Members that hold such words in every report.
+    private static let usualWords: Set<String> = ["role", "state", "effect", "certificateFault"]
     /// A line above the table.
     package var heading: String?
     package var emphasis: (@Sendable (String, Document) -> Emphasis?)?
@@ -86,7 +88,10 @@ package struct Report: Sendable {
         var out = ""
         for (name, member) in zip(names, members) {
             let gap = String(repeating: " ", count: width - HumanText.width(name) + 2)
-            let text = Table.text(member.value, words.contains(member.name) ? .words : .plain, localization)
+            let text =
+                listed == nil
+                ? Table.text(of: member, words: words.union(Self.usualWords), localization)
+                : Table.text(member.value, .plain, localization)
             out += name + gap + (emphasis?(member.name, member.value).map { $0.applied(to: text, colours) } ?? text) + "\n"
         }
         return out

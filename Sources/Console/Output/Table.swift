@@ -7,13 +7,13 @@ import Records
 package struct Table: Sendable {
     /// How a column's values are shown.
     package enum Style: Sendable {
-        /// Texts to the left, numbers to the right, as they are.
+        /// Texts to the left, numbers to the right. In Vietnamese the member's name tells which are figures.
         case plain
         /// Whole numbers with separators of thousands.
         case count
         /// Bytes, as `2.1 GiB`.
         case bytes
-        /// Milliseconds since 1970, as a time in UTC.
+        /// Milliseconds since 1970, as a time: in UTC, or in Vietnamese that of Vietnam.
         case time
         /// Milliseconds, as `0.3 ms`.
         case milliseconds
@@ -66,7 +66,9 @@ package struct Table: Sendable {
         func title(_ localization: Localization) -> String { isNamed ? title : localization.word(title) }
 
         func cell(in row: Document, _ localization: Localization) -> String {
-            shown?(row).map { localization.word(HumanText.escaped($0)) } ?? Table.text(value(in: row), style, localization)
+            if let text = shown?(row) { return localization.word(HumanText.escaped(text)) }
+            guard style == .plain, !isNamed else { return Table.text(value(in: row), style, localization) }
+            return Table.text(value(in: row), of: member, localization)
         }
     }
 
@@ -133,11 +135,11 @@ package struct Table: Sendable {
         switch (value, style) {
         case (.null, _): "–"
         case let (.bool(value), _): value ? localization.yes : localization.no
-        case let (.int(number), .count): HumanText.grouped(number)
-        case let (.int(number), .bytes): ByteSize.text(Int(number))
-        case let (.int(number), .time): TimestampText.write(number)
-        case let (.int(number), .milliseconds): "\(number).0 ms"
-        case let (.double(number), .milliseconds): tenths(number) + " ms"
+        case let (.int(number), .count): localization.number(HumanText.grouped(number))
+        case let (.int(number), .bytes): localization.measure(ByteSize.text(Int(number)))
+        case let (.int(number), .time): localization.measure(TimestampText.write(number))
+        case let (.int(number), .milliseconds): localization.measure("\(number).0 ms")
+        case let (.double(number), .milliseconds): localization.measure(tenths(number) + " ms")
         case let (.int(number), _): String(number)
         case let (.double(number), _): "\(number)"
         case let (.string(text), .words): text.isEmpty ? "" : localization.word(HumanText.escaped(text))

@@ -19,7 +19,6 @@ enum Confirmation {
             throw .usage("\(act) needs a confirmation, and there is no terminal to ask on", remedy: remedy)
         }
         StandardStreams.prompt("\(question)? [y/N]")
-        let answer = readLine()?.lowercased() ?? ""
-        guard answer == "y" || answer == "yes" else { throw CommandError(8009, refusal) }
+        guard Localization.current.isYes(readLine() ?? "") else { throw CommandError(8009, refusal) }
     }
 }
