@@ -2,6 +2,7 @@ import ArgumentParser
 import Configuration
 import Console
 import KhoClient
+import Messages
 
 /// `kho cluster`
 struct ClusterCommand: ParsableCommand {
@@ -53,7 +54,7 @@ struct ClusterCommand: ParsableCommand {
             let failed = look.checks.filter { !$0.holds }
             guard failed.isEmpty else {
                 throw CommandError.checkFailed(
-                    "the cluster is not healthy", details: failed.map { .relayed("\($0.name): \($0.finding)") }, remedy: "kho cluster status")
+                    "the cluster is not healthy", details: failed.map { "\(Message.word($0.name)): \(Message.word($0.finding))" }, remedy: "kho cluster status")
             }
         }
     }

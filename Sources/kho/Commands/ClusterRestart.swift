@@ -32,7 +32,7 @@ extension ClusterCommand {
                     schema: "kho.cluster.restart/1", body: ["nodes": .array(try await restart.run(nodes))],
                     rows: "nodes",
                     columns: [
-                        .init("NAME", "name"), .init("ROLE", "role"), .init("FROM", "from"),
+                        .init("NAME", "name"), .init("ROLE", "role", .words), .init("FROM", "from"),
                         .init("VERSION", "version"),
                         .init("SECONDS", "seconds"),
                     ]))
