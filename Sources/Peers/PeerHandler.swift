@@ -52,6 +52,7 @@ final class PeerHandler: ChannelInboundHandler {
     private var isRenewing = false
     /// What the connection was begun with.
     var tls: NIOSSLContext?
+    var trust: PeerTrust?
     /// A certificate has been renewed, or is about to end, so that another connection should take this one's place.
     private var isOutdated = false
     /// The other side has taken everything, and said so by its own farewell.
@@ -155,7 +156,9 @@ final class PeerHandler: ChannelInboundHandler {
         case let (.greeting(peer), .hello): welcome(peer, body)
         case (.greeting, .refusal):
             let reason = body.first.flatMap { PeerRefusal(rawValue: $0) }
-            refuse(.byPeer, reason?.description ?? "for an unknown reason", tell: false)
+            // Printable ASCII only, since it is written to the log.
+            let words = String(decoding: body.dropFirst().filter { (0x20..<0x7F).contains($0) }, as: UTF8.self)
+            refuse(.byPeer, (reason?.description ?? "for an unknown reason") + (words.isEmpty ? "" : ": \(words)"), tell: false)
         case (.greeting, _): refuse(.malformed)
         case (.open, .ping), (.ended, _): break
         case (.open, _), (.securing, _): misbehaved("a frame that does not belong here")
@@ -171,7 +174,7 @@ final class PeerHandler: ChannelInboundHandler {
             return refuse(fault, "\(hello.sender.node)")
         }
         if case let .refuse(reason) = shared.delegate.admits(hello.sender, standing: hello.standing, certificate: peer, begun: begun) {
-            return refuse(.notAdmitted, "\(hello.sender.node): \(reason)")
+            return refuse(.notAdmitted, "\(hello.sender.node): \(reason)", words: reason)
         }
         phase = .open(hello, peer)
         timer?.cancel()
@@ -189,11 +192,11 @@ final class PeerHandler: ChannelInboundHandler {
         }
     }
 
-    /// Ends the handshake for this reason and tells the other side the reason's number. On an open connection: nothing.
-    func refuse(_ reason: PeerRefusal, _ detail: String = "", tell: Bool = true) {
+    /// Ends the handshake for this reason and tells the other side the reason's number and the `words`. On an open connection: nothing.
+    func refuse(_ reason: PeerRefusal, _ detail: String = "", words: String = "", tell: Bool = true) {
         switch phase {
         case .open, .ended: return
-        case .greeting where tell && reason != .tls: write(.refusal, [reason.rawValue])
+        case .greeting where tell && reason != .tls: write(.refusal, [reason.rawValue] + words.utf8.prefix(PeerHello.bytesMax - 1))
         case .greeting, .securing: break
         }
         shared.meters.countRefused(reason)
@@ -241,6 +244,14 @@ final class PeerHandler: ChannelInboundHandler {
         if shared.wallClock() / 1_000 >= peer.notAfter {
             shared.meters.countEnded()
             return end(.lost("the other side's certificate has expired"))
+        }
+        if let context, trust?.holds(context.pipeline.syncOperations, now: shared.wallClock()) == false {
+            // The other side may have had a new certificate for long. The caller gets one tick to replace the connection without loss.
+            guard case .dialled = side, !isOutdated else {
+                shared.meters.countEnded()
+                return end(.lost("the authority of the other side's certificate is no longer trusted"))
+            }
+            isOutdated = true
         }
         let isEnding = shared.wallClock() / 1_000 + Self.renewalSeconds >= peer.notAfter
         if case .dialled = side, isEnding || shared.isOutdated(tls) { isOutdated = true }

@@ -46,8 +46,8 @@ final class PeerShared: Sendable {
         var configuration = NIOSSLHandler.Configuration()
         configuration.maximumPreservedOutboundBufferCapacity = 1 << 20
         let pipeline = channel.pipeline.syncOperations
-        let context = (isServer ? server : client).current
-        handler.tls = context
+        let (context, trust) = (isServer ? server : client).begin()
+        (handler.tls, handler.trust) = (context, trust)
         if isServer {
             try pipeline.addHandler(NIOSSLServerHandler(context: context, customVerificationCallback: nil, configuration: configuration))
         } else {

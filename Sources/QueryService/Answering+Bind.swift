@@ -7,8 +7,10 @@ import Wire
 /// BIND: a handle for the certificate's principal, for nobody in particular, or for the system that a signed token names.
 extension Answering {
     func bind(_ token: [UInt8], _ view: borrowing ReadView) {
-        guard let name = connection.certificate, !connection.isRevoked(in: view.catalogue) else {
-            return refuseUnauthenticated()
+        guard let name = connection.certificate else { return refuseUnauthenticated() }
+        guard !connection.isRevoked(in: view.catalogue) else {
+            worker.audit(connection.refusal(of: party))
+            return connection.fail(stream, connection.revocation)
         }
         // Without a quorum, so that open datasets can be read: the older state says who it is, if it is known how old that is.
         guard basis != .older(since: nil) else { return unavailable() }

@@ -1,4 +1,3 @@
-import Catalogue
 import Core
 import NIOCore
 import NIOSSL
@@ -18,9 +17,10 @@ final class ClientConnection: ChannelInboundHandler {
     private(set) var remote = "?"
     /// Nil before the handshake.
     private(set) var certificate: CertificateName?
-    private var certificateEndsAt: Int64 = .max
+    private(set) var certificateEndsAt: Int64 = .max
     /// Seconds since 1970.
-    private var certificateBegan: Int64 = 0
+    private(set) var certificateBegan: Int64 = 0
+    var trust: PeerTrust
 
     // What is marked as unchecked here is a value that calls nothing while it changes, so nothing can come back to it: that is not checked for each request.
     @exclusivity(unchecked) var state = ServerConnectionState(port: .client)
@@ -71,8 +71,9 @@ final class ClientConnection: ChannelInboundHandler {
     /// Bytes that may wait to be written.
     private(set) var outgoingBytesMax: Int
 
-    init(worker: LoopWorker) {
+    init(worker: LoopWorker, trust: PeerTrust) {
         self.worker = worker
+        self.trust = trust
         let settings = worker.settings
         outgoingBytesMax = settings.outgoingBytesMax
         patience = Patience(
@@ -142,7 +143,7 @@ final class ClientConnection: ChannelInboundHandler {
             context.channel.setOption(.writeBufferWaterMark, value: mark).whenFailure { _ in }
         }
         // A session that is resumed does not show its certificate again.
-        endIfExpired(worker.settings.wallClock())
+        endIfExpiredOrUntrusted(worker.settings.wallClock())
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) { close() }
@@ -355,27 +356,10 @@ final class ClientConnection: ChannelInboundHandler {
         let isOver = patience.isOver(
             isGreeted: state.phase != .awaitingHello, receivedBytes: inbound.count, outgoingBytes: outgoingBytes, now: now)
         if isOver { return misbehaved(state.failed(.tooSlow)) }
-        endIfExpired(wallMilliseconds)
+        endIfExpiredOrUntrusted(wallMilliseconds)
         dropEndedHandles(now: wallMilliseconds)
         // The client goes on with another connection, and so with other keys.
         if isOpen, state.phase == .open, tlsBytes > worker.settings.tlsKeyBytesMax { drain(.goingAway) }
-    }
-
-    func isRevoked(in catalogue: Catalogue) -> Bool {
-        certificate.map { catalogue.isRevoked($0, issuedAt: certificateBegan) } ?? false
-    }
-
-    /// Its certificate is worth nothing since the snapshot that the loop answers from now on.
-    func endIfRevoked(in catalogue: Catalogue) {
-        guard isOpen, isRevoked(in: catalogue) else { return }
-        worker.audit(.unauthenticated(certificate: certificate?.description ?? "?", remote: remote))
-        fatal(WireError(.unauthenticated))
-    }
-
-    private func endIfExpired(_ wallMilliseconds: Int64) {
-        guard isOpen, certificateEndsAt <= wallMilliseconds / 1_000 else { return }
-        worker.audit(.unauthenticated(certificate: certificate?.description ?? "?", remote: remote))
-        fatal(WireError(.unauthenticated))
     }
 
     // MARK: Figures

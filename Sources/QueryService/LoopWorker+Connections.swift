@@ -3,7 +3,7 @@ import Store
 
 /// Which connections may stay.
 extension LoopWorker {
-    /// Closes connections that are too slow or whose certificate has ended.
+    /// Closes connections that are too slow or whose certificate has expired or is no longer trusted.
     func sweep() {
         let now = settings.clock()
         let wall = settings.wallClock()

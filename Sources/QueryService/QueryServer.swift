@@ -59,7 +59,7 @@ package final class QueryServer: Sendable {
             .childChannelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: 64 << 10))
             .childChannelOption(
                 .writeBufferWaterMark, value: .init(low: settings.outgoingBytesMax / 4, high: settings.outgoingBytesMax))
-            .childChannelInitializer { [self] channel in initialise(channel, tls.current) }
+            .childChannelInitializer { [self] channel in initialise(channel, tls) }
         let channel = try await bootstrap.bind(host: host, port: port).get()
         listener.withLock { $0 = channel }
         if let worker = worker(of: channel.eventLoop) { try await channel.eventLoop.submit { worker.polling.watch(channel) }.get() }
@@ -88,11 +88,12 @@ package final class QueryServer: Sendable {
         _ = try await start(host: place.host, port: place.port, identity: place.identity)
     }
 
-    private func initialise(_ channel: any Channel, _ tls: NIOSSLContext) -> EventLoopFuture<Void> {
+    private func initialise(_ channel: any Channel, _ tls: RenewableContext) -> EventLoopFuture<Void> {
         guard let worker = worker(of: channel.eventLoop) else { return channel.close() }
         return channel.eventLoop.makeCompletedFuture {
-            try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: tls))
-            try channel.pipeline.syncOperations.addHandler(ClientConnection(worker: worker))
+            let (context, trust) = tls.begin()
+            try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: context))
+            try channel.pipeline.syncOperations.addHandler(ClientConnection(worker: worker, trust: trust))
             worker.polling.watch(channel)
         }
     }

@@ -3,9 +3,11 @@ import Synchronization
 
 /// A program's TLS identity, which another one may replace while the program runs, and the contexts made from it.
 package final class RenewableIdentity: Sendable {
+    package typealias Maker = @Sendable (TLSIdentity) throws(TransportError) -> NIOSSLContext
+
     private struct State {
         var identity: TLSIdentity
-        var contexts: [RenewableContext] = []
+        var contexts: [(context: RenewableContext, make: Maker)] = []
     }
 
     private let state: Mutex<State>
@@ -17,10 +19,10 @@ package final class RenewableIdentity: Sendable {
     /// A context that follows the identity. Kept as long as the identity: for services, not for connections.
     ///
     /// - Parameter make: makes it from the identity, now and at each renewal.
-    package func context(_ make: @escaping RenewableContext.Maker) throws(TransportError) -> RenewableContext {
+    package func context(_ make: @escaping Maker) throws(TransportError) -> RenewableContext {
         try state.withLock { state throws(TransportError) in
-            let context = RenewableContext(try make(state.identity), make)
-            state.contexts.append(context)
+            let context = RenewableContext(try make(state.identity), trusting: state.identity.authority)
+            state.contexts.append((context, make))
             return context
         }
     }
@@ -29,26 +31,9 @@ package final class RenewableIdentity: Sendable {
     package func renew(_ identity: TLSIdentity) throws(TransportError) {
         try state.withLock { state throws(TransportError) in
             var made: [NIOSSLContext] = []
-            for context in state.contexts { made.append(try context.make(identity)) }
-            for (context, new) in zip(state.contexts, made) { context.take(new) }
+            for entry in state.contexts { made.append(try entry.make(identity)) }
+            for (entry, new) in zip(state.contexts, made) { entry.context.replace(new, trusting: identity.authority) }
             state.identity = identity
         }
     }
-}
-
-/// The TLS context of a service for its next connection.
-package final class RenewableContext: Sendable {
-    package typealias Maker = @Sendable (TLSIdentity) throws(TransportError) -> NIOSSLContext
-
-    fileprivate let make: Maker
-    private let context: Mutex<NIOSSLContext>
-
-    fileprivate init(_ context: NIOSSLContext, _ make: @escaping Maker) {
-        self.context = Mutex(context)
-        self.make = make
-    }
-
-    package var current: NIOSSLContext { context.withLock { $0 } }
-
-    fileprivate func take(_ new: NIOSSLContext) { context.withLock { $0 = new } }
 }

@@ -70,7 +70,7 @@ package struct TLSIdentity: Sendable {
     package let content: TLSContent
     private let chain: [NIOSSLCertificate]
     private let key: NIOSSLPrivateKey
-    private let authority: [NIOSSLCertificate]
+    let authority: [NIOSSLCertificate]
 
     /// Reads the three files and checks that they fit together at this time (milliseconds since 1970). Blocks on the disk.
     package init(files: TLSFiles, now: Int64 = WallClock.now()) throws(TransportError) {
@@ -102,6 +102,12 @@ package struct TLSIdentity: Sendable {
 
     /// When the own certificate ends, as `2026-01-31T12:00:00Z`.
     package var end: String { Self.time(Int(notAfter)) }
+
+    /// Whether the own certificates name one of the authorities as their issuer. Finds files that were mixed up; checks no signature.
+    package var namesTrustedIssuer: Bool {
+        let authorities = authority.map(CertificateLinks.init)
+        return chain.contains { authorities.contains(where: CertificateLinks($0).names(asIssuer:)) }
+    }
 
     /// A context for accepting connections: TLS 1.3, a certificate of the authority is demanded. Expensive; make it once.
     ///

@@ -76,6 +76,30 @@ import Wire
         }
     }
 
+    @Test func aConnectionEndsWithItsAuthority() async throws {
+        try await with { service, group, port in
+            let files = try TestCertificates.changingAuthority([
+                "n1": "kho://thu/node/-/n1", "admin": "kho://thu/administrator/ops/admin",
+            ])
+            let identity = RenewableIdentity(try files.identity("new-n1", authority: "both"))
+            let server = AdminServer(service: service, group: group)
+            try await server.start(address: "127.0.0.1:\(port)", identity: identity, clusterName: "thu")
+            func connect(_ name: String) async throws -> RawClient {
+                let client = try await RawClient(port: port, identity: try files.identity(name, authority: "both"))
+                try client.send(Hello(client: "test", clientVersion: "0"), 0)
+                _ = try await client.answer(0)
+                return client
+            }
+            let (new, old) = (try await connect("new-admin"), try await connect("old-admin"))
+            try identity.renew(try files.identity("new-n1", authority: "new"))
+            try await old.waitUntilClosed()
+            #expect(old.frames.last?.error == WireError(.unauthenticated, detail: PeerTrust.endedText))
+            try new.send(Ping(number: 1), 0)
+            _ = try await new.wait { $0.first { $0.opcode == Opcode.pong.rawValue } }
+            await server.stop()
+        }
+    }
+
     @Test func aSlowConnectionIsToldSo() async throws {
         try await with { service, group, port in
             let ahead = Atomic<UInt64>(0)

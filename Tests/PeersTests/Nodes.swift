@@ -89,7 +89,7 @@ final class Node: Sendable {
 
     init(
         _ number: UInt32, readers count: Int = 0, cluster: ClusterID = Node.cluster, clusterName: String = "test", certificate: String? = nil, authority: String = "authority",
-        port: Int = 0, limits: PeerLimits = Node.limits, wallClock: @escaping @Sendable () -> Int64 = { WallClock.now() }
+        tls: RenewableIdentity? = nil, port: Int = 0, limits: PeerLimits = Node.limits, wallClock: @escaping @Sendable () -> Int64 = { WallClock.now() }
     ) async throws {
         id = NodeID(number)
         readers = count > 0 ? MultiThreadedEventLoopGroup(numberOfThreads: count) : nil
@@ -98,7 +98,7 @@ final class Node: Sendable {
         network = try PeerNetwork(
             identity: PeerIdentity(cluster: cluster, node: id, incarnation: Incarnation(UInt64(number) * 100)), clusterName: clusterName,
             listen: Endpoint(host: "127.0.0.1", port: port),
-            tls: RenewableIdentity(try Certificates.shared.get().identity(certificate ?? "n\(number)", authority: authority)), group: group,
+            tls: try tls ?? RenewableIdentity(Certificates.shared.get().identity(certificate ?? "n\(number)", authority: authority)), group: group,
             readers: readers.map { Array($0.makeIterator()) } ?? [], delegate: recorder,
             logger: logger, limits: limits, wallClock: wallClock)
         try await network.start()

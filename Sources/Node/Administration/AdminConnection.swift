@@ -22,11 +22,13 @@ final class AdminConnection: ChannelInboundHandler {
     private var caller: AdminCaller?
     /// Seconds since 1970 at which its certificate ends.
     private var certificateEndsAt = Int64.max
+    private var trust: PeerTrust
     /// Looks once a second whether the certificate still holds, and whether the connection is too slow.
     private var watch: RepeatedTask?
     private var remote = "?"
 
-    init(service: AdminService, clusterName: String, clocks: AdminServer.Clocks) {
+    init(service: AdminService, clusterName: String, clocks: AdminServer.Clocks, trust: PeerTrust) {
+        self.trust = trust
         self.service = service
         self.clusterName = clusterName
         self.clocks = clocks
@@ -53,8 +55,12 @@ final class AdminConnection: ChannelInboundHandler {
         let isSlow = patience.isOver(
             isGreeted: state.phase != .awaitingHello, receivedBytes: inbound.count, outgoingBytes: 0, now: clocks.monotonic())
         if isSlow { return fatal(state.failed(.tooSlow), context) }
-        guard clocks.wall() / 1_000 >= certificateEndsAt else { return }
-        fatal(WireError(.unauthenticated, detail: "the certificate has expired"), context)
+        guard caller != nil else { return }
+        if clocks.wall() / 1_000 >= certificateEndsAt {
+            fatal(WireError(.unauthenticated, detail: "the certificate has expired"), context)
+        } else if !trust.holds(context.pipeline.syncOperations, now: clocks.wall()) {
+            fatal(WireError(.unauthenticated, detail: PeerTrust.endedText), context)
+        }
     }
 
     func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {

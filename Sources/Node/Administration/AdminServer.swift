@@ -47,8 +47,9 @@ final class AdminServer: Sendable {
                 .childChannelOption(.writeBufferWaterMark, value: .init(low: Limits.outgoingBytesPerConnection / 4, high: Limits.outgoingBytesPerConnection))
                 .childChannelInitializer { [service, clocks, connections] channel in
                     channel.eventLoop.makeCompletedFuture {
-                        try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: tls.current))
-                        let connection = AdminConnection(service: service, clusterName: clusterName, clocks: clocks)
+                        let (context, trust) = tls.begin()
+                        try channel.pipeline.syncOperations.addHandler(NIOSSLServerHandler(context: context))
+                        let connection = AdminConnection(service: service, clusterName: clusterName, clocks: clocks, trust: trust)
                         try channel.pipeline.syncOperations.addHandler(connection)
                         connections.add(channel)
                     }

@@ -67,25 +67,3 @@ final class CertificateWatch: Sendable {
         logger.notice("new certificate files are in use", metadata: ["expires": "\(new.end)"])
     }
 }
-
-/// When a fault of the files is told: not before it has lasted, since nobody copies three files at once. A pure value.
-struct LastingFault {
-    static let milliseconds = 30_000.0
-
-    private var since: MonotonicTime?
-    private(set) var told: String?
-
-    /// - Parameter fault: what was found now; nil for nothing.
-    /// - Returns: What is to be told: a fault that has lasted, once.
-    mutating func found(_ fault: String?, now: MonotonicTime) -> String? {
-        guard let fault else {
-            self = LastingFault()
-            return nil
-        }
-        let begun = since ?? now
-        since = begun
-        guard now.milliseconds(since: begun) >= Self.milliseconds, fault != told else { return nil }
-        told = fault
-        return fault
-    }
-}
