@@ -51,11 +51,14 @@ final class Connection: Sendable {
     /// Stands for the principal in requests.
     let handle: UInt32
     let principal: String
+    /// What it was made with.
+    let tls: NIOSSLContext
     private let mailbox: Mailbox
     private let handler: NIOLoopBound<ConnectionHandler>
     private let nextID = Atomic<UInt64>(1)
 
-    private init(endpoint: Endpoint, greeting: Greeting, mailbox: Mailbox) {
+    private init(endpoint: Endpoint, greeting: Greeting, mailbox: Mailbox, tls: NIOSSLContext) {
+        self.tls = tls
         self.endpoint = endpoint
         welcome = greeting.welcome
         handle = greeting.bound.handle
@@ -71,7 +74,7 @@ final class Connection: Sendable {
     ///
     /// - Parameter resolver: finds a name's addresses; nil for the system's.
     static func dial(
-        _ endpoint: Endpoint, _ dialling: Dialling, _ tls: NIOSSLContext, resolver: (any Resolver & Sendable)? = nil
+        _ endpoint: Endpoint, _ dialling: Dialling, _ tls: RenewableContext, resolver: (any Resolver & Sendable)? = nil
     ) async throws(DialError) -> Connection {
         // An address is no name for SNI, and the library then compares the certificate with the address connected to; nor does it need
         // the resolver, whose threads may be busy.
@@ -82,7 +85,8 @@ final class Connection: Sendable {
             .channelOption(ChannelOptions.tcpOption(.tcp_nodelay), value: 1)
         let prepare: @Sendable (any Channel) -> EventLoopFuture<Candidate> = { channel in
             channel.eventLoop.makeCompletedFuture {
-                let secure = try NIOSSLClientHandler(context: tls, serverHostname: address == nil ? endpoint.host : nil)
+                let (context, trust) = tls.begin()
+                let secure = try NIOSSLClientHandler(context: context, serverHostname: address == nil ? endpoint.host : nil)
                 let mailbox = Mailbox()
                 let ready = channel.eventLoop.makePromise(of: Greeting.self)
                 let handler = ConnectionHandler(host: endpoint.host, dialling: dialling, mailbox: mailbox, ready: ready)
@@ -90,7 +94,8 @@ final class Connection: Sendable {
                     ready.fail(error)
                     throw error
                 }
-                return Candidate(mailbox: mailbox, greeting: ready.futureResult)
+                trust.watch(channel)
+                return Candidate(mailbox: mailbox, greeting: ready.futureResult, tls: context)
             }
         }
         do {
@@ -102,7 +107,7 @@ final class Connection: Sendable {
                     host: endpoint.host, port: endpoint.port, channelInitializer: prepare)
             }
             return Connection(
-                endpoint: endpoint, greeting: try await candidate.greeting.get(), mailbox: candidate.mailbox)
+                endpoint: endpoint, greeting: try await candidate.greeting.get(), mailbox: candidate.mailbox, tls: candidate.tls)
         } catch {
             throw error as? DialError ?? DialError(DialError.text(of: error))
         }
@@ -113,6 +118,7 @@ final class Connection: Sendable {
     private struct Candidate: Sendable {
         let mailbox: Mailbox
         let greeting: EventLoopFuture<Greeting>
+        let tls: NIOSSLContext
     }
 
     /// Sends a request and waits for its answer. Cancelling the task sends CANCEL.

@@ -20,15 +20,26 @@ final class Connector: Sendable {
         /// The endpoint to be tried next.
         var next = 0
         var nextWaiter: UInt64 = 0
+        /// Reloads the certificate files until the connector is closed.
+        var watch: Task<Void, any Error>?
     }
 
     let dialling: Dialling
-    private let tls: NIOSSLContext
+    let identity: ClientIdentity
     private let state = Mutex(State())
 
-    init(dialling: Dialling, tls: NIOSSLContext) {
+    init(dialling: Dialling, identity: ClientIdentity) {
         self.dialling = dialling
-        self.tls = tls
+        self.identity = identity
+        let watch = Task<Void, any Error> { [weak self] in
+            while true {
+                try await Task.sleep(for: .seconds(ClientIdentity.reloadSeconds))
+                guard let self else { return }
+                self.identity.reload()
+                await self.replaceOutdatedConnection()
+            }
+        }
+        state.withLock { $0.watch = watch }
     }
 
     /// The connection, made if there is none: every endpoint is tried once. Throws `unreachable` when none answers, `timedOut` at the
@@ -79,6 +90,22 @@ final class Connector: Sendable {
         if isCurrent { connection.retire() }
     }
 
+    /// Whether the certificate files in use are others than those that the connection was made with.
+    func isOutdated(_ connection: Connection) -> Bool { connection.tls !== identity.context.current }
+
+    /// Connects again with new certificate files. The old connection stays if that fails: the node may not trust them yet.
+    func replaceOutdatedConnection() async {
+        guard case let .ready(old) = state.withLock({ $0.phase }), old.isUsable, isOutdated(old),
+            let new = try? await Connection.dial(old.endpoint, dialling, identity.context)
+        else { return }
+        let isReplaced = state.withLock { state -> Bool in
+            guard case let .ready(current) = state.phase, current === old else { return false }
+            state.phase = .ready(new)
+            return true
+        }
+        if isReplaced { old.retire() } else { new.close() }
+    }
+
     /// There is no connection that takes requests.
     var isWithoutConnection: Bool {
         state.withLock { if case let .ready(connection) = $0.phase { !connection.isUsable } else { true } }
@@ -91,6 +118,7 @@ final class Connector: Sendable {
         let phase = state.withLock { state -> Phase in
             let phase = state.phase
             state.phase = .closed
+            state.watch?.cancel()
             return phase
         }
         switch phase {
@@ -117,17 +145,20 @@ final class Connector: Sendable {
         let first = state.withLock { $0.next }
         var reasons: [String] = []
         var refusal: WireError?
+        identity.reload()
+        let note = identity.fault.map { "; new certificate files are not used: \($0)" } ?? ""
         for step in 0..<count {
             let place = (first + step) % count
             let endpoint = dialling.endpoints[place]
             do throws(DialError) {
-                let connection = try await Connection.dial(endpoint, dialling, tls)
+                let connection = try await Connection.dial(endpoint, dialling, identity.context)
                 return publish(.success(connection), next: (place + 1) % count)
             } catch {
-                reasons.append("\(endpoint): \(error.text)")
+                reasons.append("\(endpoint): \(error.text)\(note)")
                 if let error = error.error, error.retry == .never { refusal = error }
             }
         }
+        if refusal?.isRevocation == true { refusal?.detail += note }
         publish(.failure(refusal.map { .node($0) } ?? .unreachable(reasons)), next: first)
     }
 

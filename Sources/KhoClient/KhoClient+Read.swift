@@ -33,6 +33,13 @@ extension KhoClient {
         return try await describe("", dataset, after: DatasetID(0), deadline).datasets.first
     }
 
+    /// Makes a read that returns nothing, to see whether reads are answered. Returns the node's name. Throws at once if no node can be connected.
+    package func probe(_ consistency: Consistency) async throws(KhoError) -> String {
+        _ = try await connector.connection(by: deadline(nil))
+        _ = try await describe("", DatasetID(0), after: DatasetID(.max), nil, consistency)
+        return try await connector.connection(by: deadline(nil)).welcome.node
+    }
+
     private func describe(
         _ code: String, _ dataset: DatasetID, after: DatasetID, _ deadline: Duration?, _ consistency: Consistency = .linearizable
     ) async throws(KhoError) -> Description {

@@ -9,6 +9,9 @@ import Wire
 ///
 /// The connection is made with the first call or by `connect`, kept, and made anew when it is lost. Every call ends within the deadline of the
 /// settings or of its options.
+///
+/// The certificate files are read again every 5 s and before each connection, so renewed ones need no restart. Files that do not fit together
+/// are not used.
 public final class KhoClient: Sendable {
     let settings: KhoSettings
     let connector: Connector
@@ -63,6 +66,15 @@ public final class KhoClient: Sendable {
         return KhoIdentity(
             principal: principal ?? connection.principal, node: connection.welcome.node, clusterName: connection.welcome.clusterName,
             clusterID: connection.welcome.clusterID)
+    }
+
+    /// The certificate files in use.
+    package var certificates: ClientIdentity { connector.identity }
+
+    /// Reads the certificate files now. Blocks on the disk; the connection is replaced in the background.
+    package func reloadCertificates() {
+        connector.identity.reload()
+        Task { [connector] in await connector.replaceOutdatedConnection() }
     }
 
     /// Whom the node takes the caller for, on the connection that there is.
@@ -135,11 +147,8 @@ extension Connector {
             throw .invalid("the program's name and version have at most \(Limits.nameBytes) bytes each")
         }
         let endpoints = try Dialling.endpoints(endpoints)
-        do throws(TransportError) {
-            let identity = try TLSIdentity(files: TLSFiles(certificate: tls.certificate, key: tls.key, authority: tls.authority))
-            let context = try identity.clientContext(protocols: ["kho/1"], verifiesHost: tls.verifiesHost)
-            self.init(
-                dialling: Dialling(endpoints: endpoints, port: port, cluster: identity.name.cluster, settings: settings), tls: context)
-        } catch { throw .identity(error.description) }
+        let identity = try port == .administration ? ClientIdentity.shared(tls) : ClientIdentity(tls)
+        let cluster = identity.current.name.cluster
+        self.init(dialling: Dialling(endpoints: endpoints, port: port, cluster: cluster, settings: settings), identity: identity)
     }
 }

@@ -24,3 +24,12 @@ extension KhoError {
     /// Whether no connection could be made although a node answered.
     package var isRefusedByANode: Bool { refusalNumbers.contains { $0 != nil } }
 }
+
+extension WireError {
+    /// Whether the node says that the caller's certificate was revoked. That has no number of its own: the client port
+    /// answers `UNAUTHENTICATED` and the administration port `DENIED`, both with this detail.
+    package var isRevocation: Bool {
+        (errorClass == .unauthenticated || errorClass == .denied) && detail.hasPrefix("this certificate of ")
+            && detail.contains(" was revoked")
+    }
+}

@@ -96,6 +96,11 @@ final class Requester: Sendable {
     private func recover(from error: WireError, on connection: Connection, _ attempt: inout Attempt) async throws(KhoError) {
         // The caller's handle has ended. The next attempt asks for another, and hears if the caller's token has ended too.
         if caller != nil, error.code == .unknownHandle { return try await attempt.waitOrThrow(.node(error)) }
+        // The administration port keeps the connection of a revoked certificate. Its successor may be on the disk.
+        if error.isRevocation {
+            connector.identity.reload()
+            if connector.isOutdated(connection) { return connector.leave(connection) }
+        }
         switch error.retry {
         // A condition that does not hold is an answer of the write itself; any other refusal may be of this attempt alone.
         case .never: throw error.code == .conflict ? .node(error) : attempt.verdict(.node(error))

@@ -26,12 +26,10 @@ extension ClientTests {
     @Suite struct AddressTests {
         private func dial(_ node: ScriptedNode, _ addresses: Addresses) async throws -> Connection {
             let files = try Certificates.shared.get().tls("consumer")
-            let identity = try TLSIdentity(
-                files: TLSFiles(certificate: files.certificate, key: files.key, authority: files.authority))
             let dialling = Dialling(
                 endpoints: try Dialling.endpoints(["localhost:\(node.port)"]), port: .client,
                 cluster: Certificates.cluster, settings: patient)
-            let tls = try identity.clientContext(protocols: ["kho/1"], verifiesHost: true)
+            let tls = try ClientIdentity(files).context
             return try await Connection.dial(dialling.endpoints[0], dialling, tls, resolver: addresses)
         }
 

@@ -72,8 +72,7 @@ extension ProcessTests {
         #expect(after.status == 2 && after.errors.contains("no query node takes clients"), "\(after.errors)")
     }
 
-    /// First new ones of the same authority, then another authority by the steps of the manual. Programs that run for long
-    /// read their files when they start, so each step has new clients.
+    /// First new ones of the same authority, then another authority by the steps of the manual.
     @Test func certificatesAreRenewedUnderLoad() async throws {
         let supervised = try await SupervisedCluster(queryNodes: 2)
         defer { supervised.end() }

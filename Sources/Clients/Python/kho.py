@@ -13,6 +13,7 @@ the same number, so that the cluster applies it once.
 
 from __future__ import annotations
 
+import base64
 import datetime
 import decimal
 import enum
@@ -21,6 +22,7 @@ import hashlib
 import itertools
 import os
 import random
+import re
 import select
 import socket
 import ssl
@@ -1007,9 +1009,12 @@ class _Connection:
     """A greeted connection that threads share. There is no thread of its own: of those that wait for an answer, one
     reads for all, and hands that over when it has its own."""
 
-    def __init__(self, address: str, tls: ssl.SSLContext, settings: _Settings, until: float) -> None:
+    def __init__(self, address: str, identity: _Identity, settings: _Settings, until: float) -> None:
         host, port = _address(address)
         self.address = address
+        #: What it was made with, and the authorities that were trusted then.
+        self.identity = identity
+        self.authorities = identity.authorities()
         self._silence = settings.silence
         self._lock = threading.Lock()
         #: Held while a frame is written, so that frames do not mix.
@@ -1026,7 +1031,7 @@ class _Connection:
         #: By a token's digest: handle and principal.
         self.bound: dict[bytes, tuple[bytes, str]] = {}
         self._in, self._out = ssl.MemoryBIO(), ssl.MemoryBIO()
-        self._tls = tls.wrap_bio(self._in, self._out, server_hostname=host)
+        self._tls = identity.context.wrap_bio(self._in, self._out, server_hostname=host)
         self._socket = socket.create_connection((host, port), timeout=max(0.001, until - time.monotonic()))
         try:
             self._prepare_socket()
@@ -1173,9 +1178,9 @@ class _Connection:
             if not self._requests:
                 self._finish(_Lost("the connection was left", False))
 
-    def close(self) -> None:
+    def close(self, why: str = "the client was closed") -> None:
         with self._lock:
-            self._finish(_Lost("the client was closed", False))
+            self._finish(_Lost(why, False))
 
     # Writing
 
@@ -1649,6 +1654,7 @@ class Caller:
             try:
                 request = connection.begin(_SCAN, body, attempt.until)
                 while True:
+                    self._cluster.replace_outdated(attempt)
                     opcode, batch = connection.next(request, attempt.until)
                     if opcode == _ERROR:
                         raise _decoded(_error, batch)
@@ -1807,6 +1813,11 @@ class Caller:
             if error.number == _UNKNOWN_HANDLE:
                 # The token's time is over, or so the next BIND says. Nothing was done.
                 return attempt.wait(error)
+            if cluster.reload() is not connection.identity:
+                # It may be the certificate that is refused, and its successor is on the disk.
+                return cluster.leave(connection)
+            if cluster.fault and " was revoked" in error.args[0]:
+                error.args = (error.args[0] + cluster.fault,)
         if error._retry == _NEVER:
             if error.number in _FINAL:
                 raise error
@@ -1892,6 +1903,8 @@ class Caller:
 
 
 _SCAN_CREDIT_FIRST: Final = 2
+#: How often a client that is in use reads its certificate files.
+_RELOAD_SECONDS: Final = 5
 
 
 def _decoded(decode: Any, *arguments: Any) -> Any:
@@ -1906,10 +1919,13 @@ class _Cluster:
     """The way to a cluster that all callers of a client share: one connection, kept and made anew, and the sessions of
     writes."""
 
-    def __init__(self, nodes: list[str], tls: ssl.SSLContext, settings: _Settings) -> None:
+    def __init__(self, nodes: list[str], identity: _Identity, settings: _Settings) -> None:
         self.settings = settings
         self._nodes = nodes
-        self._tls = tls
+        self._identity = identity
+        #: Why new certificate files are not used, as the end of a sentence; empty if there are none.
+        self.fault = ""
+        self._reload_at = time.monotonic() + _RELOAD_SECONDS
         self._closed = False
         self.forget()
 
@@ -1917,6 +1933,7 @@ class _Cluster:
         """Begins anew, as in a child of the process that made it."""
         self._guard = threading.Lock()
         self._dialling = threading.Lock()
+        self._reloading = threading.Lock()
         self._current: _Connection | None = None
         self._addresses = list(self._nodes)
         self._next = 0
@@ -1940,6 +1957,7 @@ class _Cluster:
 
     def connection(self, attempt: _Attempt) -> _Connection:
         """The connection, made if there is none: every address is tried once, then again until the deadline."""
+        self.replace_outdated(attempt)
         while True:
             rounds = self._rounds
             connection = self._current
@@ -1965,13 +1983,44 @@ class _Cluster:
                 attempt.fail(failure)
             attempt.wait(failure, failure._retry_after)
 
+    def reload(self) -> _Identity:
+        """Reads the certificate files, and uses them from now on if they are new and fit. What is in use."""
+        with self._reloading:
+            try:
+                self._identity, self.fault = self._identity.successor(), ""
+            except Invalid as error:
+                self.fault = f"; new certificate files are not used: {error.args[0]}"
+            return self._identity
+
+    def replace_outdated(self, attempt: _Attempt) -> None:
+        """When it is time, reads the certificate files and connects again if they have changed. The old connection
+        stays if that fails, since the node may not trust them yet; but not if an authority has gone, which may be the
+        node's."""
+        if time.monotonic() < self._reload_at or not self._dialling.acquire(blocking=False):
+            return
+        try:
+            identity, old = self.reload(), self._current
+            if old is None:
+                return
+            if not old.authorities <= identity.authorities():
+                old.close("an authority is no longer trusted")
+            elif old.identity is not identity:
+                # The call keeps half of its time.
+                now = time.monotonic()
+                if self._dial(now + min(self.settings.connect_timeout, (attempt.until - now) / 2)) is not None:
+                    old.leave()
+        finally:
+            self._reload_at = time.monotonic() + _RELOAD_SECONDS
+            self._dialling.release()
+
     def _dial(self, until: float) -> _Connection | None:
         reasons, refusal = [], None
+        identity = self.reload()
         for place in range(len(self._addresses)):
             address = self._addresses[(self._next + place) % len(self._addresses)]
             try:
                 connection = _Connection(
-                    address, self._tls, self.settings, min(until, time.monotonic() + self.settings.connect_timeout)
+                    address, identity, self.settings, min(until, time.monotonic() + self.settings.connect_timeout)
                 )
             except (_Lost, _TimedOut, _Violation, OSError) as error:
                 reasons.append(f"{address}: {_reason(error)}")
@@ -1989,7 +2038,7 @@ class _Cluster:
             connection.close()
             return None
         if refusal is None:
-            refusal = Unavailable("no node answers: " + "; ".join(reasons))
+            refusal = Unavailable("no node answers: " + "; ".join(reasons) + self.fault)
             refusal._retry = _LATER
         self._failure = refusal
         self._rounds += 1
@@ -2021,7 +2070,8 @@ class Client(Caller):
 
     `nodes` are addresses of query nodes, `host:port`; one is enough, since it names the others. `certificate`, `key`
     and `authority` are paths of PEM files. Connects with the first call. Made once and shared by all threads; after a
-    fork the child has connections and sessions of its own.
+    fork the child has connections and sessions of its own. The files are read again before each connection, and every
+    5 s while calls are made, so renewed ones need no restart. Files that do not fit together are not used.
 
     `deadline`: seconds that a call may last, retries included. `connect_timeout`: seconds for connecting to one node.
     `silence`: a node that owes an answer and says nothing for so many seconds is asked for a sign of life, and left
@@ -2048,7 +2098,7 @@ class Client(Caller):
             _address(node)
         _hello(program, program_version)
         settings = _Settings(deadline, connect_timeout, silence, program, program_version)
-        cluster = _Cluster(addresses, _context(certificate, key, authority), settings)
+        cluster = _Cluster(addresses, _Identity(certificate, key, authority), settings)
         _clusters.add(cluster)
         super().__init__(cluster, b"")
 
@@ -2083,33 +2133,104 @@ def _is_address(text: str) -> bool:
     return True
 
 
-def _context(
-    certificate: str | os.PathLike[str], key: str | os.PathLike[str], authority: str | os.PathLike[str]
-) -> ssl.SSLContext:
-    """TLS 1.3 with certificates on both sides."""
-    for path in (certificate, key, authority):
-        try:
-            with open(path, "rb"):
+class _Identity:
+    """A client's certificate, key and authorities, as their files were at one moment."""
+
+    def __init__(self, *paths: str | os.PathLike[str]) -> None:
+        """`paths`: of the certificate, the key and the authority."""
+        self._paths = [os.path.abspath(path) for path in paths]
+        self._content = self._read()
+        self.context = _context(ssl.PROTOCOL_TLS_CLIENT, *self._paths)
+        described: list[Any] = self.context.get_ca_certs()
+        self._ends = {
+            certificate: ssl.cert_time_to_seconds(description["notAfter"])
+            for certificate, description in zip(self.context.get_ca_certs(True), described, strict=True)
+        }
+        names = re.search(rb"\x86(?:\x81)?(.)(kho://.*)", self._certificate(), re.DOTALL)
+        #: The certificate's URI `kho://cluster/role/agency/system`, found in DER by its tag and length.
+        self._name = names[2][: names[1][0]].decode(errors="replace") if names else "nobody"
+        self._refusal = self._verify()
+
+    def authorities(self) -> set[bytes]:
+        """Those that have not expired."""
+        return {certificate for certificate, end in self._ends.items() if end > time.time()}
+
+    def successor(self) -> _Identity:
+        """What the files hold now: this, if they have not changed. Raises `Invalid` if they must not replace it."""
+        if self._read() == self._content:
+            return self
+        new = _Identity(*self._paths)
+        certificate, _, authority = self._paths
+        if new._read() != new._content:
+            raise Invalid(f"{certificate}: the files changed while they were read")
+        if new._name != self._name:
+            raise Invalid(f"{certificate}: names {new._name}, not {self._name}; restart the program to change its name")
+        # A client may have been given the nodes' authority alone, and not its own.
+        if new._refusal is not None and not (self._refusal and self._refusal[0] == new._refusal[0] == _UNKNOWN_ISSUER):
+            raise Invalid(f"{certificate}: not valid under {authority}: {new._refusal[1]}")
+        return new
+
+    def _read(self) -> list[bytes]:
+        content = []
+        for path in self._paths:
+            try:
+                with open(path, "rb") as file:
+                    content.append(file.read())
+            except OSError as error:
+                raise Invalid(f"{path}: {error.strerror}") from None
+        # The library skips a certificate that is cut off.
+        for path, data in zip(self._paths, content, strict=True):
+            if data.count(b"-----BEGIN ") != data.count(b"-----END "):
+                raise Invalid(f"{path}: the file is cut off; copy it again")
+        return content
+
+    def _certificate(self) -> bytes:
+        """The first of its file, as DER."""
+        pem = re.search(rb"-----BEGIN [A-Z0-9 ]*CERTIFICATE-----([^-]*)", self._content[0])
+        return base64.b64decode(pem[1]) if pem else b""
+
+    def _verify(self) -> tuple[int, str] | None:
+        """Shows the certificate to a server that trusts the same authorities, in memory. OpenSSL's number and text of
+        why it is refused, or None."""
+        server = _context(ssl.PROTOCOL_TLS_SERVER, *self._paths)
+        server.verify_mode = ssl.CERT_REQUIRED
+        client = _context(ssl.PROTOCOL_TLS_CLIENT, *self._paths)
+        client.check_hostname = False
+        client.verify_mode = ssl.CERT_NONE
+        up, down = ssl.MemoryBIO(), ssl.MemoryBIO()
+        # TLS 1.3 takes two turns of each side.
+        for side in [client.wrap_bio(down, up), server.wrap_bio(up, down, server_side=True)] * 2:
+            try:
+                side.do_handshake()
+            except ssl.SSLWantReadError:
                 pass
-        except OSError as error:
-            raise Invalid(f"{os.fspath(path)}: {error.strerror}") from None
-    context = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+            except ssl.SSLCertVerificationError as error:
+                return error.verify_code, error.verify_message
+            except ssl.SSLError as error:
+                return 0, _reason(error)
+        return None
+
+
+#: X509_V_ERR_UNABLE_TO_GET_ISSUER_CERT_LOCALLY of OpenSSL.
+_UNKNOWN_ISSUER: Final = 20
+
+
+def _context(protocol: int, certificate: str, key: str, authority: str) -> ssl.SSLContext:
+    """TLS 1.3 with certificates on both sides."""
+    context = ssl.SSLContext(protocol)
     context.minimum_version = ssl.TLSVersion.TLSv1_3
     context.set_alpn_protocols(["kho/1"])
     try:
         context.load_verify_locations(authority)
-    except ssl.SSLError:
-        raise Invalid(f"{os.fspath(authority)}: no certificate in the form PEM") from None
+    except OSError:
+        raise Invalid(f"{authority}: no certificate in the form PEM") from None
     try:
         # The password keeps the library from asking for one at the terminal.
         context.load_cert_chain(certificate, key, password=" ")
-    except ssl.SSLError as error:
-        if error.reason == "KEY_VALUES_MISMATCH":
-            raise Invalid(f"{os.fspath(key)}: not the key of the certificate {os.fspath(certificate)}") from None
-        raise Invalid(
-            f"{os.fspath(certificate)}, {os.fspath(key)}: "
-            "no certificate and its key in the form PEM, without a password"
-        ) from None
+    except OSError as error:
+        if isinstance(error, ssl.SSLError) and error.reason == "KEY_VALUES_MISMATCH":
+            raise Invalid(f"{key}: not the key of the certificate {certificate}") from None
+        raise Invalid(f"{certificate}, {key}: no certificate and its key in the form PEM, without a password") from None
     return context
 
 

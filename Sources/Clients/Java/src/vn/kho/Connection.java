@@ -27,6 +27,8 @@ final class Connection {
     private record Outgoing(byte[] frame, Pending pending) {}
 
     final String address;
+    /** What it was made with. */
+    final Identity identity;
     private final SSLSocket tls;
     private final Socket plain;
     private final InputStream in;
@@ -52,7 +54,9 @@ final class Connection {
      * @param plain the socket below it, which can be closed whatever the other does
      * @param greetBy until when the node must have greeted, by {@link System#nanoTime}
      */
-    Connection(String address, SSLSocket tls, Socket plain, long silenceNanos, long greetBy) throws IOException {
+    Connection(String address, Identity identity, SSLSocket tls, Socket plain, long silenceNanos, long greetBy)
+            throws IOException {
+        this.identity = identity;
         this.address = address;
         this.tls = tls;
         this.plain = plain;

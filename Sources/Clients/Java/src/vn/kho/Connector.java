@@ -23,6 +23,10 @@ final class Connector {
         volatile KhoException refusal;
     }
 
+    /** How often the certificate files are read while there is a connection. */
+    private static final long RELOAD_NANOS = 5_000_000_000L;
+
+    final CertificateFiles files;
     private final Settings settings;
     private final Dialler dialler;
     private final long silenceNanos;
@@ -43,6 +47,7 @@ final class Connector {
 
     Connector(Settings settings) {
         this.settings = settings;
+        files = new CertificateFiles(settings);
         dialler = new Dialler(settings);
         silenceNanos = settings.silence().toNanos();
     }
@@ -70,6 +75,10 @@ final class Connector {
         if (isClosed) throw new Stopped(Stopped.Why.CLOSED, false, "the client is closed");
         if (round != null && round.isOver.getCount() > 0) return round;
         if (round != null && round.connection != null && round.connection.isUsable()) return round;
+        return begin();
+    }
+
+    private synchronized Round begin() {
         Round next = new Round();
         round = next;
         start(() -> dial(next), "kho-read");
@@ -87,11 +96,12 @@ final class Connector {
     private void dial(Round round) {
         StringBuilder reasons = new StringBuilder("no node answers");
         boolean areStrangers = true;
+        Identity identity = files.reload();
         for (String node : nodes()) {
             String reason;
             boolean isStranger = false;
             try {
-                Connection connection = dialler.dial(node, this::watch);
+                Connection connection = dialler.dial(node, identity, this::watch);
                 publish(round, connection);
                 lastFailure = null;
                 Thread.currentThread().setName("kho-read " + node);
@@ -111,7 +121,7 @@ final class Connector {
             lastFailure = node + ": " + reason;
             reasons.append("; ").append(lastFailure);
         }
-        round.reasons = reasons.toString();
+        round.reasons = reasons + files.fault();
         // Whose certificate is no node's today, will have none in a second.
         if (areStrangers) round.refusal = KhoException.unavailable(round.reasons);
         round.isOver.countDown();
@@ -134,7 +144,9 @@ final class Connector {
         }
         tried.keySet().removeIf(node -> !settings.nodes().contains(node) && !learned.contains(node));
         if (isClosed) connection.end("the client was closed");
+        Connection old = current;
         current = connection;
+        if (old != null) old.retire();
         round.connection = connection;
         round.isOver.countDown();
     }
@@ -174,9 +186,25 @@ final class Connector {
         if (watch == null) watch = start(this::keepWatch, "kho-watch");
     }
 
+    /**
+     * Connects again if the certificate files have changed. The old connection stays if that fails, since the node may not
+     * trust them yet; but not if an authority has gone, which may be the node's.
+     */
+    void replaceOutdated() {
+        Identity identity = files.reload();
+        synchronized (this) {
+            for (Connection connection : all) {
+                if (!identity.trustsAllOf(connection.identity)) connection.end("an authority is no longer trusted");
+            }
+            boolean isOutdated = current != null && current.isUsable() && current.identity != identity;
+            if (isOutdated && round.isOver.getCount() == 0) begin();
+        }
+    }
+
     private void keepWatch() {
+        long reloaded = System.nanoTime();
         while (true) {
-            LockSupport.parkNanos(silenceNanos / 4);
+            LockSupport.parkNanos(Math.min(silenceNanos, RELOAD_NANOS) / 4);
             List<Connection> open;
             synchronized (this) {
                 all.removeIf(Connection::isOver);
@@ -188,6 +216,10 @@ final class Connector {
             }
             long now = System.nanoTime();
             for (Connection connection : open) connection.tick(now);
+            if (now - reloaded >= RELOAD_NANOS) {
+                reloaded = now;
+                replaceOutdated();
+            }
         }
     }
 }

@@ -44,9 +44,7 @@ final class Dialler {
      *
      * @param early gets the connection before the node has greeted, so that somebody else can give it up
      */
-    Connection dial(String node, Consumer<Connection> early) throws IOException, Malformed {
-        // Read each time, so that a renewed certificate is taken up.
-        Identity identity = new Identity(settings.certificate(), settings.key(), settings.authority());
+    Connection dial(String node, Identity identity, Consumer<Connection> early) throws IOException, Malformed {
         int timeout = (int) Math.min(settings.connectTimeout().toMillis(), Integer.MAX_VALUE);
         long greetBy = System.nanoTime() + settings.connectTimeout().toNanos();
         InetSocketAddress address = address(node);
@@ -61,7 +59,7 @@ final class Dialler {
             parameters.setApplicationProtocols(new String[] {PROTOCOL});
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
             tls.setSSLParameters(parameters);
-            connection = new Connection(node, tls, plain, settings.silence().toNanos(), greetBy);
+            connection = new Connection(node, identity, tls, plain, settings.silence().toNanos(), greetBy);
             early.accept(connection);
             tls.startHandshake();
             check(tls, address.getHostString(), identity.name);

@@ -17,8 +17,10 @@ import java.security.cert.CertificateFactory;
 import java.security.cert.X509Certificate;
 import java.security.spec.InvalidKeySpecException;
 import java.security.spec.PKCS8EncodedKeySpec;
+import java.util.Arrays;
 import java.util.Base64;
 import java.util.Collection;
+import java.util.Date;
 import java.util.List;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -55,12 +57,21 @@ final class Identity {
 
     final Name name;
     final SSLContext context;
+    private final List<Path> files;
+    /** What the files held. */
+    private final byte[][] content;
+    private final List<X509Certificate> chain;
+    /** Without those that had expired, unless all had: Java does not check the dates of an authority. */
+    private final List<X509Certificate> authority;
 
     /** Throws {@link KhoException.Invalid}, which names the file and what to do. */
     Identity(Path certificateFile, Path keyFile, Path authorityFile) {
-        List<X509Certificate> chain = certificates(certificateFile);
-        PrivateKey key = key(keyFile);
-        List<X509Certificate> authority = certificates(authorityFile);
+        files = List.of(certificateFile, keyFile, authorityFile);
+        content = read();
+        chain = certificates(content[0], certificateFile);
+        PrivateKey key = key(content[1], keyFile);
+        List<X509Certificate> all = certificates(content[2], authorityFile);
+        authority = all.stream().allMatch(Identity::hasExpired) ? all : all.stream().filter(one -> !hasExpired(one)).toList();
         try {
             name = Name.of(chain.get(0));
             if (name == null) {
@@ -88,6 +99,54 @@ final class Identity {
         }
     }
 
+    /** What the files hold now: this, if nothing has changed. Throws {@link KhoException.Invalid} if they must not replace it. */
+    Identity successor() {
+        if (Arrays.deepEquals(read(), content) && authority.stream().noneMatch(Identity::hasExpired)) return this;
+        Identity next = new Identity(files.get(0), files.get(1), files.get(2));
+        X509Certificate own = next.chain.get(0);
+        if (hasExpired(own) || own.getNotBefore().after(new Date())) {
+            throw KhoException.invalid(files.get(0) + ": valid only from " + own.getNotBefore().toInstant() + " to "
+                    + own.getNotAfter().toInstant());
+        }
+        if (hasExpired(next.authority.get(0))) throw KhoException.invalid(files.get(2) + ": every authority has expired");
+        if (!next.name.equals(name)) {
+            throw KhoException.invalid(files.get(0) + ": names " + next.name + ", not " + name
+                    + "; restart the program to change its name");
+        }
+        // A client may have been given the nodes' authority alone, and not its own.
+        if (isOfItsAuthority() && !next.isOfItsAuthority()) {
+            throw KhoException.invalid(files.get(0) + ": not issued by an authority in " + files.get(2));
+        }
+        return next;
+    }
+
+    /** Whether every authority that the other one trusts is trusted here too. */
+    boolean trustsAllOf(Identity other) {
+        return authority.containsAll(other.authority);
+    }
+
+    private boolean isOfItsAuthority() {
+        for (X509Certificate own : chain) {
+            for (X509Certificate issuer : authority) {
+                try {
+                    own.verify(issuer.getPublicKey());
+                    return true;
+                } catch (GeneralSecurityException e) {
+                    // Of another.
+                }
+            }
+        }
+        return false;
+    }
+
+    private static boolean hasExpired(X509Certificate certificate) {
+        return certificate.getNotAfter().before(new Date());
+    }
+
+    private byte[][] read() {
+        return files.stream().map(Identity::read).toArray(byte[][]::new);
+    }
+
     private static byte[] read(Path file) {
         try {
             return Files.readAllBytes(file);
@@ -98,8 +157,12 @@ final class Identity {
         }
     }
 
-    private static List<X509Certificate> certificates(Path file) {
-        byte[] bytes = read(file);
+    private static List<X509Certificate> certificates(byte[] bytes, Path file) {
+        // The library skips a certificate that is cut off.
+        String text = new String(bytes, StandardCharsets.ISO_8859_1);
+        if (text.lastIndexOf("-----BEGIN ") > text.lastIndexOf("-----END ")) {
+            throw KhoException.invalid(file + ": the file is cut off; copy it again");
+        }
         try {
             CertificateFactory factory = CertificateFactory.getInstance("X.509");
             List<X509Certificate> all = factory.generateCertificates(new ByteArrayInputStream(bytes)).stream()
@@ -111,8 +174,8 @@ final class Identity {
         throw KhoException.invalid(file + ": is no certificate in PEM");
     }
 
-    private static PrivateKey key(Path file) {
-        Matcher pem = KEY.matcher(new String(read(file), StandardCharsets.ISO_8859_1));
+    private static PrivateKey key(byte[] bytes, Path file) {
+        Matcher pem = KEY.matcher(new String(bytes, StandardCharsets.ISO_8859_1));
         if (!pem.find()) throw KhoException.invalid(file + ": is no private key in PEM");
         if (!pem.group(1).isEmpty()) {
             throw KhoException.invalid(file + ": holds an " + pem.group(1) + "PRIVATE KEY, and PKCS #8 without a password is"

@@ -83,7 +83,8 @@ public final class Kho extends Caller implements AutoCloseable {
 
         /**
          * The client's certificate, its private key and the cluster's authority: PEM files as {@code kho cert} makes them.
-         * They are read again for each connection, so a renewed certificate needs no restart.
+         * They are read again every 5 s and before each connection, so renewed ones need no restart. Files that do not fit
+         * together are not used.
          */
         public Builder identity(Path certificate, Path key, Path authority) {
             this.certificate = certificate;
@@ -130,7 +131,6 @@ public final class Kho extends Caller implements AutoCloseable {
          */
         public Kho open() {
             if (certificate == null) throw KhoException.invalid("a client needs a certificate: see identity");
-            new Identity(certificate, key, authority);
             return new Kho(new Settings(nodes, certificate, key, authority, deadline, connectTimeout, silence, program,
                     version));
         }

@@ -22,7 +22,7 @@ final class NodeError implements Serializable {
     final long position;
     final String english;
     final String vietnamese;
-    /** For administrators; empty where clients ask. */
+    /** For administrators. Clients get a detail only if their certificate is no longer accepted. */
     final String path;
     final String detail;
 
@@ -84,6 +84,7 @@ final class NodeError implements Serializable {
         if (rule != 0) text.append(": ").append(text(rule));
         if (operation > 0) text.append(", change ").append(operation + 1);
         if (position >= 0) text.append(", byte ").append(position + 1).append(" of the filter");
+        if (!detail.isEmpty()) text.append(": ").append(detail);
         return text.toString();
     }
 }

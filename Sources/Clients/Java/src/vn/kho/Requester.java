@@ -112,6 +112,14 @@ final class Requester {
     /** The same after an ERROR. */
     void recover(NodeError error, boolean isWrite, Connection connection, Attempt attempt) {
         KhoException failure = KhoException.of(error);
+        if (error.number == ErrorNumbers.UNAUTHENTICATED) {
+            // It may be the certificate that is refused, and its successor is on the disk.
+            if (connector.files.reload() != connection.identity) {
+                connector.leave(connection);
+                return;
+            }
+            if (!error.detail.isEmpty()) failure = KhoException.of(error, error + connector.files.fault());
+        }
         switch (error.retry) {
             case NEVER -> throw isFinal(error) ? failure : attempt.verdict(failure);
             case LATER -> {

@@ -22,6 +22,8 @@ final class Certificates {
         issue("ca", "thief", "URI:kho://test/consumer/a/s,IP:127.0.0.1");
         issue("other-ca", "forged", "URI:kho://test/node/-/n1,IP:127.0.0.1");
         issue("ca", "client", "URI:kho://test/gateway/so-tttt/lgsp");
+        issue("ca", "renewed", "URI:kho://test/gateway/so-tttt/lgsp");
+        issue("other-ca", "foreign", "URI:kho://test/gateway/so-tttt/lgsp");
     }
 
     private void issue(String authority, String name, String names) throws IOException, InterruptedException {
@@ -42,6 +44,15 @@ final class Certificates {
 
     Identity identity(String name) {
         return new Identity(folder.resolve(name + ".crt"), folder.resolve(name + ".key"), folder.resolve("ca.crt"));
+    }
+
+    /** Writes own.crt, own.key and own.ca from the files of these names. */
+    void install(String certificate, String key, String... authorities) throws IOException {
+        Files.write(folder.resolve("own.crt"), Files.readAllBytes(folder.resolve(certificate + ".crt")));
+        Files.write(folder.resolve("own.key"), Files.readAllBytes(folder.resolve(key + ".key")));
+        StringBuilder trusted = new StringBuilder();
+        for (String name : authorities) trusted.append(Files.readString(folder.resolve(name + ".crt")));
+        Files.writeString(folder.resolve("own.ca"), trusted);
     }
 
     void remove() throws IOException {

@@ -1,6 +1,7 @@
 package vn.kho;
 
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -128,6 +129,76 @@ public final class ClientTest {
             fails(KhoException.Invalid.class, () -> Kho.nodes(address));
         }
         Kho.nodes("[::1]:7400", "host.example:7400");
+    }
+
+    // Certificate files that change.
+
+    private Kho clientOfOwnFiles(ScriptedNode node) throws IOException {
+        certificates.install("client", "client", "ca");
+        Path folder = certificates.folder;
+        Kho kho = Kho.nodes(node.address())
+                .identity(folder.resolve("own.crt"), folder.resolve("own.key"), folder.resolve("own.ca"))
+                .deadline(Duration.ofSeconds(20)).connectTimeout(Duration.ofSeconds(10)).open();
+        opened.add(0, kho);
+        return kho;
+    }
+
+    private static Connection connection(Kho kho) throws Stopped {
+        return kho.core.connector.connection(System.nanoTime() + 20_000_000_000L);
+    }
+
+    @Case
+    void filesThatDoNotFitNeverReplaceGoodOnes() throws Exception {
+        Kho kho = clientOfOwnFiles(node("node"));
+        Identity good = connection(kho).identity;
+        Path ca = certificates.folder.resolve("own.ca");
+        List<Map.Entry<String, Test>> mistakes = List.of(
+                Map.entry("does not belong", () -> certificates.install("renewed", "client", "ca")),
+                Map.entry("not issued by", () -> certificates.install("foreign", "foreign", "ca")),
+                Map.entry("not issued by", () -> certificates.install("client", "client", "other-ca")),
+                Map.entry("restart the program", () -> certificates.install("thief", "thief", "ca")),
+                Map.entry("cut off", () -> Files.writeString(ca, Files.readString(ca) + "-----BEGIN CERTIFICATE-----\nMII")),
+                Map.entry("no such file", () -> Files.delete(ca)));
+        for (var mistake : mistakes) {
+            mistake.getValue().run();
+            connection(kho).retire();
+            check(connection(kho).identity == good, mistake.getKey());
+            check(kho.core.connector.files.fault().contains(mistake.getKey()), kho.core.connector.files.fault());
+        }
+        certificates.install("renewed", "renewed", "ca");
+        connection(kho).retire();
+        check(connection(kho).identity != good && kho.core.connector.files.fault().isEmpty(), "the new files are used");
+    }
+
+    @Case
+    void aConnectionIsLeftForABetterOneOrWithItsAuthority() throws Exception {
+        Kho kho = clientOfOwnFiles(node("node"));
+        Connection first = connection(kho);
+        certificates.install("renewed", "renewed", "ca");
+        for (int i = 0; i < 3_000 && !first.isOver(); i++) Thread.sleep(10);
+        check(first.isOver(), "the client reads its files by itself");
+        Connection second = connection(kho);
+        // The node does not trust the next authority yet.
+        certificates.install("foreign", "foreign", "other-ca", "ca");
+        kho.core.connector.replaceOutdated();
+        check(connection(kho) == second, "the connection stays");
+        certificates.install("foreign", "foreign", "other-ca");
+        kho.core.connector.replaceOutdated();
+        check(second.isOver(), "the connection ends with its authority");
+    }
+
+    @Case
+    void aRevokedCertificateIsToldAndItsSuccessorIsUsed() throws Exception {
+        ScriptedNode node = node("node");
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.BIND.number || node.peers.indexOf(peer) > 0) return false;
+            peer.fail(frame.stream, 2001, 2, NodeError.Retry.NEVER, "this certificate was revoked");
+            return true;
+        };
+        Kho kho = clientOfOwnFiles(node);
+        check(fails(KhoException.Unauthenticated.class, kho::principal).getMessage().contains("was revoked"), "it is told");
+        certificates.install("renewed", "renewed", "ca");
+        check(kho.principal().equals("consumer/a/"), "the successor is bound");
     }
 
     // Reading.

@@ -104,8 +104,12 @@ final class ScriptedNode implements AutoCloseable {
         }
 
         void fail(int stream, int number, int errorClass, NodeError.Retry retry) throws IOException {
+            fail(stream, number, errorClass, retry, "");
+        }
+
+        void fail(int stream, int number, int errorClass, NodeError.Retry retry, String detail) throws IOException {
             send(Opcode.ERROR, stream, new Output(64).u16(number).u8(errorClass).u8(retry.ordinal()).u32(0).u16(0xFFFF).u16(0)
-                    .u8(0).u32(-1).string16("error").string16("lỗi").string16("").string16(""));
+                    .u8(0).u32(-1).string16("error").string16("lỗi").string16("").string16(detail));
         }
 
         Output info() {
