@@ -10,7 +10,7 @@ struct KhoHTTP: ParsableCommand {
         commandName: "kho-http", abstract: "Serve the repository over HTTP.",
         discussion: """
             Asks the query nodes of a Kho cluster and keeps nothing but caches. Runs in the foreground until SIGTERM or SIGINT, logs answers to the \
-            standard output and everything else to the standard error.
+            standard output and everything else to the standard error. Reloads its certificate files every 5 s, and at SIGHUP.
             Exit status: 0 stopped by a signal, 64 wrong usage, 69 port in use, 78 wrong configuration.
             """,
         version: Version.current)

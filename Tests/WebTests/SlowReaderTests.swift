@@ -3,6 +3,7 @@ import NIOSSL
 import Synchronization
 import TestSupport
 import Testing
+import Transport
 
 @testable import Web
 
@@ -53,7 +54,8 @@ import Testing
             own.shutdownTimeout = .milliseconds(50)
             contexts = (try NIOSSLContext(configuration: own), try NIOSSLContext(configuration: settings))
         }
-        let port = HTTPPort(tls: contexts?.server, patience: patience, bodyBytes: bodyBytes, responder: lengths)
+        let tls = contexts.map { RenewableContext($0.server, trusting: []) }
+        let port = HTTPPort(tls: tls, patience: patience, bodyBytes: bodyBytes, responder: lengths)
         let number = try await port.start(Endpoint(host: "127.0.0.1", port: 0))
         return (port, { [contexts] in try await SlowClient(port: number, tls: contexts?.client) })
     }

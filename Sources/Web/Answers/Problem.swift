@@ -63,6 +63,9 @@ package struct Problem: Error, Equatable, Sendable {
         return problem
     }()
 
+    /// The cluster refuses the certificate of this program, which no caller can do anything about.
+    static let serviceRefused = Problem(.unavailable, detail: "the cluster does not know this service")
+
     /// The method has no meaning here.
     package static func method(allowed: [HTTPMethod]) -> Problem {
         let list = allowed.map(\.rawValue).joined(separator: ", ")
@@ -94,8 +97,7 @@ extension Problem {
         switch error {
         case let .node(error):
             if error.errorClass == .unauthenticated {
-                self =
-                    hasToken ? .tokenRefused : Problem(.unavailable, detail: "the cluster does not know this service")
+                self = hasToken && !error.isRevocation ? .tokenRefused : .serviceRefused
                 return
             }
             self.init(error.code ?? .internal)

@@ -1,12 +1,63 @@
 import Core
 import NIOSSL
+import Records
+import Synchronization
+import Transport
 
 /// TLS towards callers: an ordinary web server's, whose clients may have to show a certificate.
-enum ListenTLS {
-    static func context(_ files: WebConfiguration.Files) throws(StartError) -> NIOSSLContext {
-        let chain = try certificates(files.certificate)
-        let key: NIOSSLPrivateKey
-        do { key = try NIOSSLPrivateKey(bytes: try bytes(files.key), format: .pem) } catch {
+final class ListenTLS: Sendable {
+    /// What the files held at one moment.
+    struct Content: Equatable {
+        let certificate, key: [UInt8]
+        let authority: [UInt8]?
+    }
+
+    /// Files that fit together.
+    struct Loaded {
+        let content: Content
+        let chain, authorities: [NIOSSLCertificate]
+        let context: NIOSSLContext
+
+        /// Seconds since 1970 at which the certificate expires.
+        var notAfter: Int64 { Int64(chain[0].notValidAfter) }
+        /// The same of the last of the callers' authorities, if there are any.
+        var authorityEnd: Int64? { authorities.map { Int64($0.notValidAfter) }.max() }
+    }
+
+    let context: RenewableContext
+    private let files: WebConfiguration.Files
+    private let loaded: Mutex<Loaded>
+
+    /// Reads the files.
+    init(_ files: WebConfiguration.Files) throws(StartError) {
+        let first = try Self.load(try Self.read(files), files)
+        self.files = files
+        context = RenewableContext(first.context, trusting: first.authorities)
+        loaded = Mutex(first)
+    }
+
+    var current: Loaded { loaded.withLock { $0 } }
+
+    /// Reads the files, and uses them from now on if they are new; throws why they cannot be used. For one thread.
+    func reload() throws(StartError) {
+        let content = try Self.read(files)
+        guard content != current.content else { return }
+        let new = try Self.load(content, files), now = WallClock.now() / 1_000
+        // The certificate in use may stay expired while the callers' authorities change.
+        let isValid = Int64(new.chain[0].notValidBefore) <= now && now < new.notAfter
+        guard isValid || content.certificate == current.content.certificate else {
+            let (from, to) = (Int64(new.chain[0].notValidBefore) * 1_000, new.notAfter * 1_000)
+            throw StartError(
+                text: "\(files.certificate): valid only from \(TimestampText.write(from)) to \(TimestampText.write(to))"
+            )
+        }
+        context.replace(new.context, trusting: new.authorities)
+        loaded.withLock { $0 = new }
+    }
+
+    private static func load(_ content: Content, _ files: WebConfiguration.Files) throws(StartError) -> Loaded {
+        let chain = try certificates(content.certificate, of: files.certificate)
+        guard !content.key.isEmpty, let key = try? NIOSSLPrivateKey(bytes: content.key, format: .pem) else {
             throw StartError(text: "\(files.key): expected a private key without a passphrase")
         }
         var settings = TLSConfiguration.makeServerConfiguration(
@@ -14,23 +65,31 @@ enum ListenTLS {
         // Buses and proxies of today's installations have it; nothing older.
         settings.minimumTLSVersion = .tlsv12
         settings.applicationProtocols = ["http/1.1"]
-        if let authority = files.authority {
-            settings.trustRoots = .certificates(try certificates(authority))
+        var authorities: [NIOSSLCertificate] = []
+        if let path = files.authority, let bytes = content.authority {
+            authorities = try certificates(bytes, of: path)
+            settings.trustRoots = .certificates(authorities)
             settings.certificateVerification = .noHostnameVerification
         }
-        do { return try NIOSSLContext(configuration: settings) } catch {
+        guard let context = try? NIOSSLContext(configuration: settings) else {
             throw StartError(text: "\(files.key) is not the key of \(files.certificate)")
         }
+        return Loaded(content: content, chain: chain, authorities: authorities, context: context)
     }
 
-    private static func certificates(_ path: String) throws(StartError) -> [NIOSSLCertificate] {
-        guard let all = try? NIOSSLCertificate.fromPEMBytes(try bytes(path)), !all.isEmpty else {
+    /// At least one.
+    private static func certificates(_ bytes: [UInt8], of path: String) throws(StartError) -> [NIOSSLCertificate] {
+        guard !bytes.isEmpty, let all = try? NIOSSLCertificate.fromPEMBytes(bytes), !all.isEmpty else {
             throw StartError(text: "\(path): expected certificates (PEM)")
         }
         return all
     }
 
-    private static func bytes(_ path: String) throws(StartError) -> [UInt8] {
-        do throws(FileError) { return try FileAccess.bytes(path) } catch { throw StartError(text: error.description) }
+    private static func read(_ files: WebConfiguration.Files) throws(StartError) -> Content {
+        do throws(FileError) {
+            let (certificate, key) = (try FileAccess.bytes(files.certificate), try FileAccess.bytes(files.key))
+            guard let path = files.authority else { return Content(certificate: certificate, key: key, authority: nil) }
+            return Content(certificate: certificate, key: key, authority: try FileAccess.bytes(path))
+        } catch { throw StartError(text: error.description) }
     }
 }

@@ -3,25 +3,34 @@ import KhoClient
 import NIOHTTP1
 import Prometheus
 
-/// Answers the machine's own supervisors, on a port of their own.
+/// Answers the machine's own supervisors and load balancers, on a port of their own.
 package final class Monitor: Responder {
-    private let client: KhoClient
-    private let figures: WebFigures
+    /// HAProxy asks with OPTIONS unless it is told otherwise, and goes by the status.
+    private static let methods: [HTTPMethod] = [.GET, .HEAD, .OPTIONS]
 
-    package init(client: KhoClient, figures: WebFigures) {
-        self.client = client
+    private let probe: ClusterProbe
+    private let figures: WebFigures
+    private let certificates: WebCertificates
+
+    init(probe: ClusterProbe, figures: WebFigures, certificates: WebCertificates) {
+        self.probe = probe
         self.figures = figures
+        self.certificates = certificates
     }
 
+    /// Health checks often send none.
+    package var needsHost: Bool { false }
+
     package func respond(to request: WebRequest) async -> WebResponse {
-        guard request.method == .GET || request.method == .HEAD else { return refuse(.method(allowed: [.GET, .HEAD])) }
+        guard Self.methods.contains(request.method) else { return refuse(.method(allowed: Self.methods)) }
         switch request.target.path {
         case ["livez"]: return Self.text("ok\n")
         case ["readyz"]:
-            do throws(KhoError) {
-                return Self.text("ok: connected to \(try await client.identity().node)\n")
-            } catch { return Self.text("no query node answers: \(error)\n", status: .serviceUnavailable) }
-        case ["metrics"]: return Self.text(figures.text(), type: MetricsText.contentType)
+            switch await probe.finding() {
+            case .success(let node): return Self.text("ok: connected to \(node)\n")
+            case .failure(let error): return Self.text(probe.explanation(error) + "\n", status: .serviceUnavailable)
+            }
+        case ["metrics"]: return Self.text(figures.text() + certificates.metrics, type: MetricsText.contentType)
         default: return refuse(.nothingHere)
         }
     }
@@ -31,5 +40,9 @@ package final class Monitor: Responder {
 
     private static func text(
         _ text: String, status: HTTPResponseStatus = .ok, type: String = "text/plain; charset=utf-8"
-    ) -> WebResponse { WebResponse(status: status, type: type, bytes: Array(text.utf8)) }
+    ) -> WebResponse {
+        var response = WebResponse(status: status, type: type, bytes: Array(text.utf8))
+        response.headers.add(name: "Cache-Control", value: "no-store")
+        return response
+    }
 }

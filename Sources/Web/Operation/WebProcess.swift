@@ -10,17 +10,17 @@ import Transport
 /// The life of `kho-http` as a process: from its configuration to its exit status.
 package enum WebProcess {
     /// Runs until SIGTERM, SIGINT or a failure. The exit status: 0 after a stop that was asked for, 69 if a port cannot be had, 78 if the
-    /// configuration or a certificate is wrong.
+    /// configuration or a certificate is wrong. It reads its certificate files every 5 s, and at SIGHUP.
     ///
     /// Call it on the main thread before any other thread is there, since it takes the signals.
     package static func run(configurationPath path: String, patience: Patience = Patience()) -> Int32 {
-        let configuration: WebConfiguration
-        do throws(ConfigurationError) { configuration = try WebConfiguration.load(path) } catch { return refuse(error) }
         var signals = sigset_t()
         sigemptyset(&signals)
-        for signal in [SIGTERM, SIGINT, SIGUSR1] { sigaddset(&signals, signal) }
+        for signal in [SIGTERM, SIGINT, SIGHUP, SIGUSR1] { sigaddset(&signals, signal) }
         pthread_sigmask(SIG_BLOCK, &signals, nil)
         signal(SIGPIPE, SIG_IGN)
+        let configuration: WebConfiguration
+        do throws(ConfigurationError) { configuration = try WebConfiguration.load(path) } catch { return refuse(error) }
         raiseDescriptors()
         for warning in configuration.warnings { say("warning: \(warning)") }
 
@@ -33,8 +33,12 @@ package enum WebProcess {
         Task {
             do throws(StartError) { say("ready: \(try await service.start())") } catch { failed.finish(error.text) }
         }
-        var signal: Int32 = 0
-        repeat { sigwait(&signals, &signal) } while signal == SIGUSR1 && !failed.isFinished
+        var pause = timespec(tv_sec: ClientIdentity.reloadSeconds, tv_nsec: 0)
+        while !failed.isFinished {
+            let signal = sigtimedwait(&signals, nil, &pause)
+            if signal == SIGTERM || signal == SIGINT { break }
+            service.reload(isAsked: signal == SIGHUP)
+        }
         if failed.isFinished {
             say("error KHO-8109: \(failed.text)\n  try: ss -ltnp shows who listens")
             return 69
@@ -49,7 +53,7 @@ package enum WebProcess {
         var limit = timespec(tv_sec: Limits.stopMilliseconds / 1_000, tv_nsec: 0)
         while !stopped.isFinished {
             let signal = sigtimedwait(&signals, nil, &limit)
-            if signal != SIGUSR1 && signal != -1 || signal == -1 && errno == EAGAIN { break }
+            if signal == SIGTERM || signal == SIGINT || signal == -1 && errno == EAGAIN { break }
         }
         service.flush()
         say("stopped")
@@ -101,6 +105,8 @@ package struct StartError: Error, Sendable {
 /// The ports of a process and what answers on them.
 package final class RunningService: Sendable {
     private let client: KhoClient
+    private let certificates: WebCertificates
+    private let probe: ClusterProbe
     private let service: WebService
     private let log: RequestLog?
     private let port: HTTPPort
@@ -119,12 +125,27 @@ package final class RunningService: Sendable {
                 settings: KhoSettings(program: "kho-http", programVersion: Version.current))
         } catch { throw StartError(text: "\(error)") }
         log = configuration.logsRequests ? RequestLog() : nil
+        let listen = try configuration.listenTLS.map(ListenTLS.init)
+        certificates = WebCertificates(client: client, listen: listen) { WebProcess.say($0) }
+        let callers = Callers(client: client, header: configuration.tokenHeader)
+        let isOpen = configuration.tokenHeader == nil
+        probe = ClusterProbe(
+            client: isOpen ? callers.anonymous.client : client,
+            consistency: isOpen ? callers.anonymous.consistency : .linearizable, certificate: tls.certificate
+        ) { WebProcess.say($0) }
         service = WebService(
-            url: configuration.url, callers: Callers(client: client, header: configuration.tokenHeader),
-            tokenHeader: configuration.tokenHeader, site: configuration.site, patience: patience,
-            fileBytes: configuration.fileBytes, log: log)
-        port = HTTPPort(tls: try configuration.listenTLS.map(ListenTLS.context), patience: patience, responder: service)
-        monitor = HTTPPort(tls: nil, patience: patience, responder: Monitor(client: client, figures: service.figures))
+            url: configuration.url, callers: callers, tokenHeader: configuration.tokenHeader, site: configuration.site,
+            patience: patience, fileBytes: configuration.fileBytes, log: log, probe: probe)
+        port = HTTPPort(tls: listen?.context, patience: patience, responder: service)
+        monitor = HTTPPort(
+            tls: nil, patience: patience,
+            responder: Monitor(probe: probe, figures: service.figures, certificates: certificates))
+    }
+
+    /// Reads the certificate files; `isAsked` by SIGHUP. Blocks on the disk.
+    func reload(isAsked: Bool) {
+        certificates.reload(isAsked: isAsked)
+        probe.askIfFailing()
     }
 
     /// Listens on both ports; their addresses.

@@ -132,7 +132,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         hadRequest = true
         self.head = head
         guard head.uri.utf8.count <= Limits.webURLBytes else { return refuse(.urlTooLong) }
-        if head.version.minor > 0 {
+        if head.version.minor > 0, responder.needsHost {
             guard head.headers.count(where: { $0.name.equalsIgnoringCase("host") }) == 1 else { return refuse(.hosts) }
         }
         if responder.readsBody(of: head) {

@@ -71,7 +71,7 @@ final class PortSettings: Sendable {
 
 /// A port that serves HTTP/1.1.
 package final class HTTPPort: Sendable {
-    private let tls: NIOSSLContext?
+    private let tls: RenewableContext?
     private let responder: any Responder
     private let settings: PortSettings
     private let limit = ConnectionLimit(Limits.webConnections)
@@ -83,7 +83,7 @@ package final class HTTPPort: Sendable {
     ///   - tls: nil for plain HTTP.
     ///   - bodyBytes: of bodies and answers that are held for all connections.
     package init(
-        tls: NIOSSLContext?, patience: Patience = Patience(), bodyBytes: Int = Limits.webBodyBytesInAll,
+        tls: RenewableContext?, patience: Patience = Patience(), bodyBytes: Int = Limits.webBodyBytesInAll,
         responder: any Responder
     ) {
         self.tls = tls
@@ -112,7 +112,10 @@ package final class HTTPPort: Sendable {
         channel.closeFuture.whenComplete { [self] _ in connections.withLock { $0[name] = nil } }
         return channel.eventLoop.makeCompletedFuture {
             let pipeline = channel.pipeline.syncOperations
-            if let tls { try pipeline.addHandler(NIOSSLServerHandler(context: tls)) }
+            if let (context, trust) = tls?.begin() {
+                try pipeline.addHandler(NIOSSLServerHandler(context: context))
+                trust.watch(channel)
+            }
             var limits = NIOHTTPDecoderLimitConfiguration()
             limits.maxHeaderFieldSize = Limits.webHeaderBytes
             limits.maxHeaderListSize = Limits.webHeaderBytes

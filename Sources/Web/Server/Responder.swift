@@ -3,6 +3,8 @@ import NIOHTTP1
 
 /// Whoever answers requests.
 package protocol Responder: Sendable {
+    /// Whether a request of HTTP/1.1 without exactly one `Host` is refused, as RFC 9112 §3.2 demands.
+    var needsHost: Bool { get }
     /// Whether the request is answered while its body comes: `WebRequest.incoming` gives it then.
     func readsBody(of head: HTTPRequestHead) -> Bool
     /// Answers a request. The task is cancelled when its connection ends.
@@ -14,6 +16,7 @@ package protocol Responder: Sendable {
 }
 
 extension Responder {
+    package var needsHost: Bool { true }
     package func readsBody(of head: HTTPRequestHead) -> Bool { false }
 }
 

@@ -19,12 +19,15 @@ package final class WebService: Responder {
     let log: RequestLog?
     /// The header field that brings tokens; nil where everybody is anonymous.
     let tokenHeader: String?
+    private let probe: ClusterProbe?
 
     /// - Parameter openData: another source than the cluster, for tests.
     package init(
         url: String, callers: Callers, tokenHeader: String?, site: Site = Site(), patience: Patience = Patience(),
-        fileBytes: Int = Limits.webFileBytes, log: RequestLog? = nil, openData: OpenDataSource? = nil
+        fileBytes: Int = Limits.webFileBytes, log: RequestLog? = nil, openData: OpenDataSource? = nil,
+        probe: ClusterProbe? = nil
     ) {
+        self.probe = probe
         self.site = site
         self.openData = openData ?? OpenDataSource(caller: callers.anonymous)
         self.url = url
@@ -56,12 +59,21 @@ package final class WebService: Responder {
                 decorate(&response, for: caller, method)
                 return response
             } catch {
-                var response = refuse(error)
+                var response = refuse(await blamed(error))
                 if caller.knows(route.dataset) { note.dataset = route.dataset }
                 response.note = note
                 return response
             }
-        } catch { return refuse(error) }
+        } catch { return refuse(await blamed(error)) }
+    }
+
+    /// A node refuses a token and the gateway that presents it with the same error. A new token does not help with the
+    /// second, so the cluster is asked which it is.
+    private func blamed(_ problem: Problem) async -> Problem {
+        guard problem.headers == Problem.tokenRefused.headers, await probe?.isRefused() == true else { return problem }
+        var refused = Problem.serviceRefused
+        refused.written = problem.written
+        return refused
     }
 
     package func refuse(_ problem: Problem) -> WebResponse {
@@ -71,6 +83,8 @@ package final class WebService: Responder {
     }
 
     package func ended(_ answer: EndedAnswer) {
+        // The probe logs why.
+        if answer.status == HTTPResponseStatus.serviceUnavailable.code { probe?.ask() }
         figures.count(answer)
         log?.write(answer)
     }
