@@ -146,6 +146,7 @@ final class Connector: Sendable {
         var reasons: [String] = []
         var refusal: WireError?
         identity.reload()
+        let tls = identity.context.current
         let note = identity.fault.map { "; new certificate files are not used: \($0)" } ?? ""
         for step in 0..<count {
             let place = (first + step) % count
@@ -157,6 +158,11 @@ final class Connector: Sendable {
                 reasons.append("\(endpoint): \(error.text)\(note)")
                 if let error = error.error, error.retry == .never { refusal = error }
             }
+        }
+        // The successor of a refused certificate may have been copied meanwhile, and a call may have begun to wait since.
+        if refusal != nil {
+            identity.reload()
+            if identity.context.current !== tls { return await tryEveryEndpoint() }
         }
         if refusal?.isRevocation == true { refusal?.detail += note }
         publish(.failure(refusal.map { .node($0) } ?? .unreachable(reasons)), next: first)
