@@ -18,7 +18,9 @@ final class CommandStage: Sendable {
     /// Takes Ctrl-C and its like from now on.
     init() {
         for number in [SIGINT, SIGTERM, SIGHUP] {
-            signal(number, SIG_IGN)
+            let before = signal(number, SIG_IGN)
+            // Under nohup a hangup ends nothing.
+            if number == SIGHUP, unsafeBitCast(before, to: Int.self) == unsafeBitCast(SIG_IGN, to: Int.self) { continue }
             let source = DispatchSource.makeSignalSource(signal: number, queue: .global())
             // That the handler holds its source keeps it alive as long as the process.
             source.setEventHandler { [self] in

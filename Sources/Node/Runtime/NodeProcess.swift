@@ -16,12 +16,6 @@ package enum NodeProcess {
     ///
     /// Call it on the main thread before any other thread is there, since it takes the signals.
     package static func run(configurationPath path: String, mayBegin: Bool = true, knownLevel: Level = .newest) -> Int32 {
-        var configuration: NodeConfiguration
-        do throws(ConfigurationError) { configuration = try NodeConfiguration.load(path) } catch {
-            return refuse(error)
-        }
-        configuration.knownLevel = knownLevel
-        configuration.filePath = path
         var signals = sigset_t()
         sigemptyset(&signals)
         for signal in [SIGTERM, SIGINT, SIGHUP, SIGUSR1] { sigaddset(&signals, signal) }
@@ -30,6 +24,12 @@ package enum NodeProcess {
         signal(SIGPIPE, SIG_IGN)
         // A file that reaches its limit is an error of the call that writes, not the end of the process.
         signal(SIGXFSZ, SIG_IGN)
+        var configuration: NodeConfiguration
+        do throws(ConfigurationError) { configuration = try NodeConfiguration.load(path) } catch {
+            return refuse(error)
+        }
+        configuration.knownLevel = knownLevel
+        configuration.filePath = path
 
         let level = Logger.Level(rawValue: configuration.logLevel.rawValue) ?? .info
         let logger = Logger(label: "khod") { label in

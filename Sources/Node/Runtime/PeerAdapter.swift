@@ -129,9 +129,8 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
     ) -> PeerVerdict {
         let certificateName = certificate.name.system
         if let before = revoked.withLock({ $0[certificateName] }), certificate.notBefore * 1_000 < before {
-            let reason = "its certificate was revoked"
-            refused(hello, certificateName, reason)
-            return .refuse(reason)
+            refused(hello, certificateName, "its certificate was revoked")
+            return .refuse("the certificate of \(certificateName) was revoked; copy the newer one and its key to that node, then run systemctl reload khod")
         }
         let level = level()
         let (verdict, isToBeDialled, isToBeKept, isPast) = admission.withLock { admission in
