@@ -58,7 +58,7 @@ package final class QueryServer: Sendable {
             .childChannelOption(.maxMessagesPerRead, value: 4)
             .childChannelOption(
                 .writeBufferWaterMark, value: .init(low: settings.outgoingBytesMax / 4, high: settings.outgoingBytesMax))
-            .childChannelInitializer { [self] channel in initialise(channel, tls.current) }
+            .childChannelInitializer { [self] channel in initialise(channel, tls) }
         let channel = try await bootstrap.bind(host: host, port: port).get()
         listener.withLock { $0 = channel }
         if let worker = worker(of: channel.eventLoop) { try await channel.eventLoop.submit { worker.polling.watch(channel) }.get() }
@@ -87,11 +87,12 @@ package final class QueryServer: Sendable {
         _ = try await start(host: place.host, port: place.port, identity: place.identity)
     }
 
-    private func initialise(_ channel: any Channel, _ tls: NIOSSLContext) -> EventLoopFuture<Void> {
+    private func initialise(_ channel: any Channel, _ tls: RenewableContext) -> EventLoopFuture<Void> {
         guard let worker = worker(of: channel.eventLoop) else { return channel.close() }
         return channel.eventLoop.makeCompletedFuture {
-            let connection = ClientConnection(worker: worker)
-            try IdleMemory.add(to: channel, tls: tls, shrink: connection.shrink)
+            let (context, trust) = tls.begin()
+            let connection = ClientConnection(worker: worker, trust: trust)
+            try IdleMemory.add(to: channel, tls: context, shrink: connection.shrink)
             try channel.pipeline.syncOperations.addHandler(connection)
             worker.polling.watch(channel)
         }

@@ -137,6 +137,7 @@ package struct Table: Sendable {
         case let (.bool(value), _): value ? localization.yes : localization.no
         case let (.int(number), .count): localization.number(HumanText.grouped(number))
         case let (.int(number), .bytes): localization.measure(ByteSize.text(Int(number)))
+        case let (.string(moment), .time): localization.measure(HumanText.escaped(moment))
         case let (.int(number), .time): localization.measure(TimestampText.write(number))
         case let (.int(number), .milliseconds): localization.measure("\(number).0 ms")
         case let (.double(number), .milliseconds): localization.measure(tenths(number) + " ms")
