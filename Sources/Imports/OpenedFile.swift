@@ -15,6 +15,8 @@ package struct OpenedFile {
     package private(set) var kept: [FieldDefinition] = []
     /// Fields that the file does not name and that become null. Empty with the hint `isExact`.
     package private(set) var cleared: [FieldDefinition] = []
+    /// If the file may be an export: the first line with a text that only the hint `isExact` would keep as it is.
+    package private(set) var shortenedLine: Int?
 
     /// Reads the whole file once to find out how it is written. With the hint `isExact` it reads only the beginning.
     ///
@@ -55,6 +57,7 @@ package struct OpenedFile {
     private init(_ surveyed: SurveyedFile, for dataset: DatasetDescription, isWhole: Bool) throws(FileRefusal) {
         records = try surveyed.records(requiresAll: dataset.takesWholeRecords(isWhole))
         (assumptions, keys, lastLine) = (surveyed.assumptions, surveyed.keys, surveyed.lastLine)
+        shortenedLine = surveyed.shortenedLine
         let keeping = dataset.fieldsKept(isWhole: isWhole)
         kept = surveyed.missing.filter { keeping.contains($0.id) }
         cleared = surveyed.missing.filter { !keeping.contains($0.id) }

@@ -1,3 +1,4 @@
+import Catalogue
 import Core
 import LMDB
 import Records
@@ -11,6 +12,8 @@ package struct RescannedDataset: Equatable, Sendable {
     package var found = DatasetFigures()
     /// Records that do not fit their checksum, or are no records.
     package var damaged: UInt64 = 0
+    /// Of the keys and values alone (`ContentDigestion`).
+    package var content = RecordsDigest()
 
     /// Whether the bytes are what was written. If not, it is this replica that is wrong, whatever the others say.
     package var isSound: Bool { kept.hasRecords(of: found) && damaged == 0 }
@@ -25,24 +28,26 @@ extension ReadView {
     ///
     /// - Parameter goOn: asked after each `every` records with their number so far; false ends it, and the answer is nil.
     package func rescan(every: Int = 10_000, _ goOn: (_ examined: UInt64) -> Bool = { _ in true }) throws(StoreError) -> [RescannedDataset]? {
-        try RescannedDataset.read(reader.transaction, databases, every: every, goOn)
+        try RescannedDataset.read(reader.transaction, databases, catalogue, every: every, goOn)
     }
 }
 
 extension SnapshotSource {
     /// The same of an image that stands apart: nobody who wants to put another state in the place of this one waits for it.
     package func rescan(every: Int = 10_000, _ goOn: (_ examined: UInt64) -> Bool = { _ in true }) throws(StoreError) -> [RescannedDataset]? {
-        try RescannedDataset.read(reader.transaction, generation.databases, every: every, goOn)
+        let catalogue = try CatalogueLoader.load(reader.transaction, generation.databases)
+        return try RescannedDataset.read(reader.transaction, generation.databases, catalogue, every: every, goOn)
     }
 }
 
 extension RescannedDataset {
-    /// See `ReadView.rescan`.
+    /// See `ReadView.rescan`. Without a catalogue it makes no digests of the content.
     static func read(
-        _ transaction: borrowing ReadTransaction, _ databases: Databases, every: Int = 10_000, _ goOn: (_ examined: UInt64) -> Bool = { _ in true }
+        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ catalogue: Catalogue? = nil, every: Int = 10_000,
+        _ goOn: (_ examined: UInt64) -> Bool = { _ in true }
     ) throws(StoreError) -> [RescannedDataset]? {
         let kept = try DatasetFigures.readAll(transaction, databases)
-        guard var all = try records(transaction, databases, every, goOn) else { return nil }
+        guard var all = try records(transaction, databases, catalogue, every, goOn) else { return nil }
         for (dataset, figures) in kept {
             let place = all.firstIndex { $0.dataset >= dataset } ?? all.count
             if place == all.count || all[place].dataset != dataset { all.insert(RescannedDataset(dataset), at: place) }
@@ -52,21 +57,29 @@ extension RescannedDataset {
     }
 
     private static func records(
-        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ every: Int, _ goOn: (UInt64) -> Bool
+        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ catalogue: Catalogue?, _ every: Int, _ goOn: (UInt64) -> Bool
     ) throws(StoreError) -> [RescannedDataset]? {
         var all: [RescannedDataset] = []
         var examined: UInt64 = 0
+        var digestion: ContentDigestion?
         do throws(LMDBError) {
             let cursor = try transaction.cursor(databases.records)
             var more = try cursor.first()
             while more {
                 let key = cursor.key
                 let dataset = key.withUnsafeBytes { DatasetID(ofStored: $0) }
-                if all.last?.dataset != dataset { all.append(RescannedDataset(dataset)) }
+                if all.last?.dataset != dataset {
+                    all.append(RescannedDataset(dataset))
+                    digestion = catalogue?.dataset(dataset).map(ContentDigestion.init)
+                }
                 let last = all.count - 1
                 all[last].found.records += 1
                 all[last].found.digest = all[last].found.digest &+ RecordsDigest(key: key, record: cursor.value)
-                if !isSound(key: key, cursor.value) { all[last].damaged += 1 }
+                if let content = content(key: key, cursor.value, digestion) {
+                    all[last].content = all[last].content &+ content
+                } else {
+                    all[last].damaged += 1
+                }
                 examined += 1
                 if examined % UInt64(every) == 0, !goOn(examined) { return nil }
                 more = try cursor.next()
@@ -75,11 +88,15 @@ extension RescannedDataset {
         return all
     }
 
-    private static func isSound(key: RawSpan, _ value: RawSpan) -> Bool {
-        guard key.byteCount > 4 else { return false }
+    /// Nil for a damaged record.
+    private static func content(key: RawSpan, _ value: RawSpan, _ digestion: ContentDigestion?) -> RecordsDigest? {
+        guard key.byteCount > 4 else { return nil }
         do throws(RecordError) {
-            try RecordView(value).verify(key: key.extracting(4..<key.byteCount))
-            return true
-        } catch { return false }
+            let record = try RecordView(value)
+            let own = key.extracting(4..<key.byteCount)
+            try record.verify(key: own)
+            guard let digestion else { return RecordsDigest() }
+            return digestion.digest(key: own, record)
+        } catch { return nil }
     }
 }

@@ -16,7 +16,7 @@ import Testing
             "number": 1, "state": "ended", "appliedIndex": 7,
             "datasets": [[
                 "dataset": "units", "sound": .bool(sound), "records": 3, "found": .int(found), "digest": "aa", "foundDigest": .string(digest),
-                "damaged": .int(damaged),
+                "damaged": .int(damaged), "content": "cc",
             ]],
         ]
     }
@@ -36,10 +36,14 @@ import Testing
         #expect(
             report.report.rendered(.table) == """
                 3 nodes compared at log index 7; stored records undamaged on all of them
-                DATASET  RECORDS  DIGEST  EQUAL  DIFFERS ON
-                units          3  aa      yes
+                DATASET  RECORDS  DIGEST  EQUAL  DIFFERS ON  CONTENT
+                units          3  aa      yes                cc
 
                 """)
+    }
+
+    @Test func theContentOfAnotherMomentIsNotShown() {
+        #expect(Self.report(["bb"], [Self.rescan()]).report.body["datasets"]?.array?.map { $0["content"] } == [.null])
     }
 
     @Test func aNodeThatDiffersIsNamed() {

@@ -83,7 +83,8 @@ extension ProcessTests {
         _ = try await world.succeed(["node", "backup", "n3", late])
         let held = try Self.document(try await world.succeed(["node", "verify", late, "--key", key, "-o", "json"]))
         let figures = try #require(await world.ask("cluster.figures").first?.answer["datasets"]?.array)
-        #expect(held["datasets"]?.array == figures)
+        let datasets = held["datasets"]?.array
+        #expect(datasets?.map { Document.object($0.members?.filter { $0.name != "content" } ?? []) } == figures)
         #expect(figures.contains { $0["dataset"]?.string == DemoCatalogue.households && $0["records"]?.int == Int64(records) })
 
         let ruins = try Ruins()
@@ -93,7 +94,7 @@ extension ProcessTests {
         let restored = try ruins.restore(late, key: key)
         #expect(restored.status == 0, "\(restored.errors)")
         let report = try Self.document(restored.output)
-        #expect(report["newClusterID"]?.string != report["clusterID"]?.string && report["datasets"]?.array == figures)
+        #expect(report["newClusterID"]?.string != report["clusterID"]?.string && report["datasets"]?.array == datasets)
         // No index of the old cluster comes again.
         #expect(try #require(report["newIndex"]?.int) > (try #require(report["appliedIndex"]?.int)) + 1_000_000_000)
         try ruins.cluster.start("n1")

@@ -7,8 +7,8 @@ package struct BackupContent: Sendable {
     package var description: BackupDescription
     package var applied: LogPosition
     package var time: LogTime
-    /// Of each dataset: its code, its records and their digest. The same as in `kho cluster verify` at that index.
-    package var datasets: [(code: String, records: UInt64, digest: String)]
+    /// Of each dataset: its code, its records, their digest, and that of their keys and values alone. The same as in `kho cluster verify` at that index.
+    package var datasets: [(code: String, records: UInt64, digest: String, content: String)]
 }
 
 extension BackupContent {
@@ -37,8 +37,8 @@ extension BackupContent {
             try store.install(sink)
             return try store.withReadView { view throws(StoreError) in
                 let catalogue = view.catalogue
-                return try view.figures().map { row in
-                    (catalogue.dataset(row.dataset)?.code ?? "\(row.dataset)", row.figures.records, row.figures.digest.description)
+                return (try view.rescan() ?? []).map { row in
+                    (catalogue.dataset(row.dataset)?.code ?? "\(row.dataset)", row.kept.records, row.kept.digest.description, row.content.description)
                 }
             }
         }
@@ -69,6 +69,7 @@ extension BackupContent {
         do throws(BackupError) { reader = try file.reader(key) } catch { throw .backup(error) }
         let store: StateStore
         let above = DataDirectory.folder(above: folder)
+        try RestoreError.expectSpace(in: above)
         // Address space only, for any state that compresses to a sixtieth at the most.
         let mapBytes = Int(clamping: max(64 << 30, min(16 << 40, file.bytes * 64)))
         do throws(StoreError) {

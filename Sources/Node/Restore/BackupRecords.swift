@@ -8,13 +8,17 @@ import Store
 /// The records of one dataset in a backup, as its owner sees them: whoever has the key may read all of them.
 package struct BackupRecords {
     package let dataset: Dataset
+    /// The digest of their keys and values.
+    package let content: String
     private let store: StateStore
 
     /// Reads the whole backup into a folder for the purpose that has nothing in it.
     package init(
         _ file: BackupFile, key: BackupKey, dataset code: String, in folder: String, progress: (UInt64) -> Void
     ) throws(RestoreError) {
-        store = try BackupContent.open(file, key: key, in: folder, progress: progress).store
+        let opened = try BackupContent.open(file, key: key, in: folder, progress: progress)
+        store = opened.store
+        content = opened.content.datasets.first { $0.code == code }?.content ?? RecordsDigest().description
         let found = try Self.reading(store) { view throws(StoreError) in
             (view.catalogue.dataset(code: code), view.catalogue.datasets.map(\.code))
         }

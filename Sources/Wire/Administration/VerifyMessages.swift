@@ -136,14 +136,16 @@ extension RescanStatus {
         package var foundDigest = ""
         /// Records that do not match their checksums.
         package var damaged: Int64 = 0
+        /// The digest of the keys and values alone. Releases up to 0.3.0 do not send it.
+        package var content: String?
 
         package init() {}
         package init(
             code: String, isSound: Bool, records: Int64, found: Int64, digest: String, foundDigest: String,
-            damaged: Int64
+            damaged: Int64, content: String?
         ) {
             (self.code, self.isSound, self.records, self.found) = (code, isSound, records, found)
-            (self.digest, self.foundDigest, self.damaged) = (digest, foundDigest, damaged)
+            (self.digest, self.foundDigest, self.damaged, self.content) = (digest, foundDigest, damaged, content)
         }
 
         package mutating func codeMembers(_ coder: inout MemberCoder) {
@@ -154,6 +156,7 @@ extension RescanStatus {
             coder.required("digest", &digest)
             coder.required("foundDigest", &foundDigest)
             coder.required("damaged", &damaged)
+            coder.optional("content", &content)
         }
     }
 }

@@ -10,8 +10,12 @@ struct VerifyReport: Sendable {
     var report: Report {
         let index = comparison.commonIndex
         let nodes = comparison.nodes
+        let datasets = comparison.rows.map { row -> Document in
+            guard let rescans else { return row.document }
+            return .object((row.document.members ?? []) + [.init("content", row.usual.flatMap(rescans.content).document)])
+        }
         var body: [Document.Member] = [
-            .init("index", index.map { .int($0) } ?? .null), .init("mark", .bool(comparison.isMark)), .init("nodes", .array(nodes.map { .string($0) })), .init("datasets", .array(comparison.rows.map(\.document))),
+            .init("index", index.map { .int($0) } ?? .null), .init("mark", .bool(comparison.isMark)), .init("nodes", .array(nodes.map { .string($0) })), .init("datasets", .array(datasets)),
         ]
         if let rescans { body.append(.init("rescans", .array(rescans.rows))) }
         var heading = index.map { "\(ClusterLook.counted(nodes.count, "node")) compared at log index \(HumanText.grouped($0))" + (comparison.isMark ? ", an earlier index, because writes never paused" : "") }
@@ -24,7 +28,7 @@ struct VerifyReport: Sendable {
             columns: [
                 .init("DATASET", "dataset"), .init("RECORDS", "records", .count), .init("DIGEST", "digest"), .init("EQUAL", "equal"),
                 .init("DIFFERS ON", "different"),
-            ],
+            ] + (rescans == nil ? [] : [Table.Column("CONTENT", "content")]),
             heading: heading, emphasis: { member, value in member == "equal" ? value == .bool(true) ? .good : .bad : nil })
     }
 

@@ -14,6 +14,8 @@ extension ClusterCommand {
                 Compares the digest of every dataset on all nodes at one log index. Then every node reads its stored records and checks them against their digests, \
                 which finds damage on a disk.
                 Exit status 2 if nodes differ, records are damaged, a node does not answer, or the nodes reach no common index within --timeout.
+
+                CONTENT is a digest of keys and values alone, to compare with that of kho node verify. It is missing with --quick, and while a dataset is written.
                 """)
         @Flag(help: "Compare the digests only; do not read the records.")
         var quick = false

@@ -84,6 +84,7 @@ extension NodeCommand {
             StandardStreams.note(target.map { "\(count) records in \($0)" } ?? "\(count) records")
             let command = "kho import \(dataset.code) -f \(output.isStream ? "FILE" : target ?? "FILE") --exact"
             StandardStreams.note("to restore them unchanged: \(command)")
+            StandardStreams.note("kho cluster verify then shows the content digest \(records.content)")
         }
 
         /// A text has nothing before its first record that could fail.

@@ -31,6 +31,10 @@ extension OpenedFile {
             StandardStreams.note("read with \(assumptions.map(\.commandLine).joined(separator: ", "))")
         }
         if let missing = missingFields(isWhole: isWhole) { StandardStreams.note(.relayed(missing)) }
+        if let shortenedLine {
+            StandardStreams.warn("texts lose the white space or =\"…\" around them, first in line \(shortenedLine)")
+            StandardStreams.note("a file of kho node extract or kho export needs --exact to stay unchanged")
+        }
     }
 
     /// What becomes of the fields that the file does not name.
