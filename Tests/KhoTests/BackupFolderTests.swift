@@ -61,6 +61,24 @@ import Testing
         #expect(BackupFolder.surplus([old] + others, keep: DayCount(days: 2), now: Self.now) == [others[0]])
     }
 
+    @Test func aStaleBackupTakesNobodysPlace() throws {
+        let name = folder.name(staleAt: Self.now - 3 * Self.day, index: 7)
+        let stale = try #require(folder.entry(name))
+        #expect(stale == .init(name: name, time: Self.now - 3 * Self.day, isVerified: false, isStale: true))
+        let old = (0..<2).map { BackupFolder.Entry(name: "\($0)", time: Int64($0) * Self.day, isVerified: true) }
+        #expect(BackupFolder.surplus(old + [stale], keep: DayCount(days: 2), now: Self.now).isEmpty)
+        let new = BackupFolder.Entry(name: "new", time: Self.now, isVerified: true)
+        #expect(BackupFolder.surplus(old + [stale, new], keep: DayCount(days: 3), now: Self.now) == [stale])
+    }
+
+    @Test func roomIsNeverMadeOfTheNewestOrTheNewestVerified() {
+        let all = (0..<4).map { BackupFolder.Entry(name: "\($0)", time: Int64($0) * Self.day, isVerified: $0 < 2) }
+        func gone(_ days: Int) -> [String] {
+            BackupFolder.surplus(all, keep: DayCount(days: days), now: Self.now, countingToday: true).map(\.name)
+        }
+        #expect(gone(5) == [] && gone(4) == ["0"] && gone(1) == ["0", "2"])
+    }
+
     /// After months without a backup, or with a clock that is months ahead, the old ones are all there is.
     @Test func timeAloneDeletesNothing() {
         let old = (0..<20).map { BackupFolder.Entry(name: "\($0)", time: Int64($0) * Self.day, isVerified: true) }

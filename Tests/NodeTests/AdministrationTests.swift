@@ -236,6 +236,38 @@ import Wire
         }
     }
 
+    @Test func aBackupCountsWhenItsClientHasStoredIt() async throws {
+        let key = "/tmp/kho-key-\(SystemRandom.uint64())"
+        defer { unlink(key) }
+        try Files.write(BackupKey().text, to: key)
+        try await with(voters: 1, backupKey: key) { (world: World) async throws in
+            try await world.succeed("cluster.genesis", .null)
+            func begin() async throws -> Document { try #require(try await world.answer("node.backup", ["confirms": true]).get()["backup"]) }
+            func isCounted() async throws -> Bool { try await world.answer("node.status").get()["backups"]?["ageSeconds"]?.int != nil }
+            // One that is aborted frees the node at once.
+            let aborted = try await begin()
+            #expect(try await world.answer("node.backup.end", ["backup": aborted, "stored": true]).get() == ["counted": false])
+            try await world.succeed("node.backup.end", ["backup": aborted, "stored": false])
+            let number = try await begin()
+            _ = try await world.reply("node.backup.piece", ["backup": number, "piece": 0])
+            #expect(try await !isCounted())
+            #expect(try await world.answer("node.backup.end", ["backup": number, "stored": true]).get() == ["counted": true])
+            #expect(try await isCounted())
+        }
+    }
+
+    @Test func anotherNodeLearnsThePositionAndNothingElse() async throws {
+        let peer = AdminCaller(name: try #require(CertificateName(cluster: "thu", role: "node", agency: "-", system: "n2")), issuedAt: 0)
+        try await with(voters: 3) { (world: World) async throws in
+            for method in AdminMethod.allCases {
+                switch await world.service.answer(method.rawValue, .null, caller: peer, remote: "test") {
+                case let .success(reply): #expect(method == .nodePosition && reply.body["hasLeader"] == false, "\(method)")
+                case let .failure(error): #expect(method != .nodePosition && error.code == .unauthenticated, "\(method)")
+                }
+            }
+        }
+    }
+
     private static let acts: [(method: String, body: Document)] = [
         ("member.add", ["name": "q9", "peer": "127.0.0.1:1", "admin": "127.0.0.1:2", "incarnation": "0000000000000009"]),
         ("catalogue.apply", ["kind": "agency", "document": ["code": "x"]]),

@@ -48,13 +48,23 @@ extension ProcessTests {
             #expect(try cluster.run(words, as: "s1").status == 64, "\(words)")
         }
         #expect(try cluster.run(extract + [file]).errors.contains("--exact"))
+        let trimming = try cluster.run(["import", "things", "-f", file, "--dry-run"], as: "s1")
+        #expect(trimming.errors.contains("line 1") && trimming.errors.contains("--exact"), "\(trimming.errors)")
+        let spoiled = try await small.succeed(["cluster", "verify"])
         try await small.succeed(mirror, as: "s1")
         let verified = try cluster.command(["node", "verify", backup, "--key", key])
         #expect(verified.hasPrefix("backup of cluster small (") && verified.contains("\ndata up to log index "))
+        let content = String(try #require(verified.split(whereSeparator: \.isWhitespace).last))
+        #expect(try await small.succeed(["cluster", "verify"]).contains(content) && !spoiled.contains(content))
+        // The node remembers the backup.
+        cluster.kill("n1")
+        try cluster.start("n1")
+        #expect(try await small.succeed(["cluster", "health"]).contains("old, from n1"))
         let exported = try await small.succeed(["export", "things", "--format", "jsonl"], as: "s1")
         #expect(try exported == Files.text(file) && exported.contains(#""k ","name":"  a\n""#), "\(exported)")
 
         guard geteuid() == 0 else { return }
+        try await aFullDiskRecovers(small)
         try await rootLeavesNothingOfItsOwn(small, restoring: ["node", "restore", backup, "--key", key])
         try await aFullDiskIsNamed(by: ["node", "verify", backup, "--key", key])
     }
@@ -69,6 +79,24 @@ extension ProcessTests {
         let restored = try small.cluster.command(restore + ["--config", node.configuration])
         #expect(restored.contains("\nnew cluster ") && Files.exists(home + "/new/data/identity"), "\(restored)")
         #expect(try ChildProcess.run("/usr/bin/find", [home, "-user", "root"]).output == "")
+    }
+
+    private func aFullDiskRecovers(_ small: SmallCluster) async throws {
+        let folder = small.folder + "/full"
+        try Files.makeFolder(folder)
+        guard try await World.ready().mountMemory(at: folder, "size=2m") else { return }
+        defer { umount(folder) }
+        let names = (1...4).map { "n1-2020-01-0\($0)T00-00-00Z-verified.kho" }
+        for name in names { try Files.write([UInt8](repeating: 1, count: 512 << 10), to: folder + "/" + name) }
+        let backup = ["node", "backup", "--local", folder, "--config", try small.storage.configuration, "--keep"]
+        let verify = ["node", "verify", small.folder + "/good.kho", "--key", small.folder + "/backup.key"]
+        for words in [backup + ["30d"], verify + ["--scratch", folder]] {
+            let full = try small.cluster.run(words)
+            #expect(full.status == 1 && full.errors.contains("no space is left"), "\(full.errors)")
+        }
+        try small.cluster.command(backup + ["3d"])
+        let left = Files.names(in: folder).filter { $0.hasPrefix("n1") }.sorted()
+        #expect(left.count == 3 && left.starts(with: names[2...]) && left[2].hasSuffix("-verified.kho"), "\(left)")
     }
 
     private func aFullDiskIsNamed(by verify: [String]) async throws {

@@ -8,7 +8,7 @@ import Wire
 extension AdminService {
     /// Begins a backup of the node's state, sealed with the key that the node's configuration names: the number to ask for its pieces with, and what it is of. Works
     /// without a quorum.
-    func beginBackup(_: NoBody, _ caller: AdminCaller) async throws(Failure) -> BackupStart {
+    func beginBackup(_ request: BackupRequest, _ caller: AdminCaller) async throws(Failure) -> BackupStart {
         let stack = try stack()
         await barrierIfPossible(stack)
         try authorise(caller, stack)
@@ -20,6 +20,11 @@ extension AdminService {
         let key: BackupKey
         do throws(KeyFileError) { key = try BackupKey(path: path) } catch { throw Failure(.refused, "\(error)") }
         let (identity, cluster) = (runtime.identity, stack.place.cluster)
+        // The newest in the log: a node that is removed gets that entry, but never hears that it was committed.
+        let membership = await NodeFigures.take(stack, runtime, monitor).status.membership
+        let isMember = membership.contains(stack.place.node) && !membership.leaving.contains(stack.place.node)
+        // Before the image is taken, which is then at least as new.
+        let (staleness, now) = (stack.replica.stalenessMilliseconds, WallClock.now())
         let begun: (number: UInt64, header: SnapshotHeader)
         do throws(BackupJob.Refusal) {
             begun = try stack.backup.begin(stack.store, key: key, for: caller.description) { header in
@@ -28,8 +33,13 @@ extension AdminService {
                     snapshot: header.encoded())
             }
         } catch { throw failure(error, stack) }
+        let (number, header) = begun
+        let time = header.time.milliseconds
+        let moment = isMember ? BackupLedger.moment(logTime: time, staleness: staleness, now: now) : nil
+        if let moment { stack.backups.begin(number, moment: moment, isConfirmed: request.confirms) }
         return BackupStart(
-            name: identity.name, backup: Int64(begun.number), appliedIndex: Int64(begun.header.applied.index.rawValue), entries: Int64(begun.header.entries))
+            name: identity.name, backup: Int64(number), appliedIndex: Int64(header.applied.index.rawValue), entries: Int64(header.entries),
+            origin: .init(cluster: identity.clusterName, clusterID: cluster.description, time: time, isMember: isMember, isCurrent: moment != nil))
     }
 
     /// How far the backup is, and the bytes of the piece.
@@ -43,8 +53,32 @@ extension AdminService {
         let piece: BackupJob.Piece
         do throws(BackupJob.Refusal) { piece = try await stack.backup.piece(UInt64(place), of: UInt64(number), for: caller.description) } catch { throw failure(error, stack) }
         let whole = piece.whole.map { BackupPiece.Whole(bytes: Int64($0.bytes), sha256: $0.digest.description) }
-        if whole != nil { runtime.newestBackup.withLock { $0 = WallClock.now() / 1_000 } }
+        if whole != nil, stack.backups.sent(UInt64(number)) { _ = await count(UInt64(number), stack) }
         return (BackupPiece(piece: place, entries: Int64(piece.entries), whole: whole), piece.bytes)
+    }
+
+    /// Counts a backup that its client has stored, or aborts one that it cannot store. Only that client knows the number.
+    func endBackup(_ request: BackupEndRequest, _ caller: AdminCaller) async throws(Failure) -> BackupEnd {
+        let stack = try stack()
+        try authorise(caller, stack)
+        let number = UInt64(clamping: request.backup)
+        if request.isStored { return BackupEnd(isCounted: await count(number, stack)) }
+        stack.backup.giveUp("the client could not store it", number: number)
+        return BackupEnd(isCounted: false)
+    }
+
+    func backupStatus(_ stack: ReplicaStack) -> BackupStatus {
+        let now = WallClock.now()
+        return BackupStatus(hasKey: runtime.configuration.backupKey != nil, ageSeconds: stack.backups.newest(now: now).map { max(0, now - $0) / 1_000 })
+    }
+
+    private func count(_ number: UInt64, _ stack: ReplicaStack) async -> Bool {
+        await Blocking.run { [ledger = stack.backups, logger = runtime.logger] in
+            do throws(FileError) { return try ledger.count(number) } catch {
+                logger.warning("the time of the newest backup is not saved: a restart forgets it", metadata: ["error": "\(error)"])
+                return true
+            }
+        }
     }
 
     private func failure(_ refusal: BackupJob.Refusal, _ stack: ReplicaStack) -> Failure {

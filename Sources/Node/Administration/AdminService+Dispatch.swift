@@ -28,7 +28,9 @@ extension AdminService {
 
     private func carryOut(_ name: String, _ body: Document, _ caller: AdminCaller) async throws(Failure) -> Served {
         let method = AdminMethod(rawValue: name)
-        guard !isOwn(caller.name) || method?.allowsNodeCertificate == true else {
+        // Some handlers ask for nothing but a certificate that may connect.
+        let allowsNode = method.map { $0.allowsPeerCertificate || $0.allowsNodeCertificate && isOwn(caller.name) }
+        guard caller.name.role != "node" || allowsNode == true else {
             throw Failure(.unauthenticated, "a node's certificate allows backups of the node alone")
         }
         guard let method else { throw Failure(.unsupported, "no such method: \(name)") }
@@ -48,6 +50,8 @@ extension AdminService {
         case .nodeRestart: return try await incoming.serve(.nodeRestart, by: restart)
         case .nodeRebuild: return try await incoming.serve(.nodeRebuild, by: rebuild)
         case .nodeBackup: return try await incoming.serve(.nodeBackup, by: beginBackup)
+        case .nodeBackupEnd: return try await incoming.serve(.nodeBackupEnd, by: endBackup)
+        case .nodePosition: return try await incoming.serve(.nodePosition, by: position)
         case .clusterFigures: return try await incoming.serve(.clusterFigures, by: digests)
         case .clusterRescan: return try await incoming.serve(.clusterRescan, by: rescan)
         case .clusterConfigure: return try await incoming.serve(.clusterConfigure, by: configure)

@@ -145,10 +145,10 @@ final class BackupJob: Sendable {
         return try result.get()
     }
 
-    /// Gives up the one under way.
-    func giveUp(_ reason: String) {
+    /// Gives up the one under way; with a number, only if it is that one.
+    func giveUp(_ reason: String, number: UInt64? = nil) {
         state.withLock { state in
-            guard state.isTaken || state.course != nil else { return }
+            guard state.isTaken || state.course != nil, number == nil || number == state.number else { return }
             state.end = reason
             if !state.isTaken { state.course = nil }
         }

@@ -13,8 +13,8 @@ package enum RestoreError: Error, CustomStringConvertible {
     case notAStorageNode(String)
     /// The certificates are of another cluster than the backup.
     case otherCluster(certificates: String, backup: String)
-    /// The directory is somebody's, or holds what is left of a restoration.
-    case occupied(path: String)
+    /// The directory is somebody's, or holds what is left of a restoration: it has a file of this name.
+    case occupied(directory: String, name: String)
     /// The backup has no dataset of this code.
     case noDataset(String)
     /// The directory belongs to no cluster, so there is nothing to recover.
@@ -36,7 +36,7 @@ package enum RestoreError: Error, CustomStringConvertible {
         case let .content(reason): "the backup does not contain a complete state: \(reason)"
         case let .notAStorageNode(name): "\(name) is a query node; a cluster begins with a storage node"
         case let .otherCluster(certificates, backup): "it is a backup of cluster \(backup), and the node's certificate is of cluster \(certificates)"
-        case let .occupied(path): "\(path) already exists; a backup is restored to an empty directory"
+        case let .occupied(directory, name): "\(directory)/\(name) already exists; a backup is restored to an empty directory"
         case let .noDataset(code): "the backup has no dataset \(code)"
         case let .noMember(path): "\(path) has never belonged to a cluster: there is nothing to recover"
         case let .damagedState(what): "the node's own data is damaged: \(what)"
@@ -45,6 +45,15 @@ package enum RestoreError: Error, CustomStringConvertible {
         case let .diskFull(path): "no space is left on the disk of \(path); the data needs as much as it takes on a node"
         case let .node(error): error.description
         }
+    }
+
+    /// Throws if the disk of this folder cannot hold a state of so many bytes. Even an empty one needs some: LMDB maps its table of readers before the file
+    /// has blocks, and on a full disk the first write to it ends the process with SIGBUS.
+    static func expectSpace(_ bytes: Int = 0, in folder: String) throws(RestoreError) {
+        var existing = folder
+        while FileAccess.isMissing(existing) { existing = DataDirectory.folder(above: existing) }
+        guard let disk = DiskSpace(at: existing), disk.bytes > 0, disk.freeBytes < max(bytes, 256 << 10) else { return }
+        throw .diskFull(path: folder)
     }
 
     /// To be made before anything is removed from the folder: LMDB reports a write that a full disk cut short as an input/output error, and only the free space

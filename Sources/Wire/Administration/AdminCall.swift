@@ -13,8 +13,10 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var nodeDrain: AdminCall<DrainRequest, DrainAnswer> { .init(.nodeDrain) }
     package static var nodeRestart: AdminCall<RestartRequest, RestartAnswer> { .init(.nodeRestart) }
     package static var nodeRebuild: AdminCall<NoBody, RebuildAnswer> { .init(.nodeRebuild) }
-    package static var nodeBackup: AdminCall<NoBody, BackupStart> { .init(.nodeBackup) }
+    package static var nodeBackup: AdminCall<BackupRequest, BackupStart> { .init(.nodeBackup) }
     package static var nodeBackupPiece: AdminCall<BackupPieceRequest, BackupPiece> { .init(.nodeBackupPiece) }
+    package static var nodeBackupEnd: AdminCall<BackupEndRequest, BackupEnd> { .init(.nodeBackupEnd) }
+    package static var nodePosition: AdminCall<NoBody, NodePosition> { .init(.nodePosition) }
 
     package static var clusterForm: AdminCall<FormRequest, NodeDescription> { .init(.clusterForm) }
     package static var clusterGenesis: AdminCall<NoBody, GenesisAnswer> { .init(.clusterGenesis) }

@@ -9,6 +9,8 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case nodeRebuild = "node.rebuild"
     case nodeBackup = "node.backup"
     case nodeBackupPiece = "node.backup.piece"
+    case nodeBackupEnd = "node.backup.end"
+    case nodePosition = "node.position"
     case clusterForm = "cluster.form"
     case clusterGenesis = "cluster.genesis"
     case clusterFigures = "cluster.figures"
@@ -40,11 +42,11 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     private var effect: Effect {
         switch self {
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .clusterFigures, .memberList, .catalogueList,
-            .catalogueShow, .tokenCheck:
+            .catalogueShow, .tokenCheck, .nodePosition:
             .reads
         case .nodeBackupPiece, .accessExplain:
             .discloses
-        case .clusterForm, .clusterRescan, .memberAdd:
+        case .clusterForm, .clusterRescan, .memberAdd, .nodeBackupEnd:
             .changesIdempotently
         case .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup, .clusterGenesis, .clusterConfigure, .clusterUpgrade,
             .memberPromote, .memberRemove, .memberReplace, .memberTransfer, .catalogueApply, .catalogueChange:
@@ -70,11 +72,15 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             true
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup,
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
-            .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck:
+            .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
+            .nodeBackupEnd, .nodePosition:
             false
         }
     }
 
     /// Whether the node's own certificate may call it, so that a timer needs no administrator's key.
-    package var allowsNodeCertificate: Bool { self == .nodeBackup || self == .nodeBackupPiece }
+    package var allowsNodeCertificate: Bool { [.nodeBackup, .nodeBackupPiece, .nodeBackupEnd].contains(self) }
+
+    /// Whether the certificate of any node of the cluster may call it.
+    package var allowsPeerCertificate: Bool { self == .nodePosition }
 }

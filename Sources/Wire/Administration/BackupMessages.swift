@@ -1,3 +1,14 @@
+/// The request of `node.backup`.
+package struct BackupRequest: AdminRequestBody {
+    /// The client will send `node.backup.end`. Otherwise the backup counts when its last piece is sent.
+    package var confirms = false
+
+    package init() {}
+    package init(confirms: Bool) { self.confirms = confirms }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) { coder.flag("confirms", &confirms) }
+}
+
 /// The answer of `node.backup`.
 package struct BackupStart: AdminObject {
     /// The node's name.
@@ -7,10 +18,13 @@ package struct BackupStart: AdminObject {
     package var appliedIndex: Int64 = 0
     /// Entries of the state that the backup will hold.
     package var entries: Int64 = 0
+    /// Nil from releases up to 0.3.0, which also lack `node.backup.end`.
+    package var origin: Origin?
 
     package init() {}
-    package init(name: String, backup: Int64, appliedIndex: Int64, entries: Int64) {
+    package init(name: String, backup: Int64, appliedIndex: Int64, entries: Int64, origin: Origin?) {
         (self.name, self.backup, self.appliedIndex, self.entries) = (name, backup, appliedIndex, entries)
+        self.origin = origin
     }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
@@ -18,6 +32,33 @@ package struct BackupStart: AdminObject {
         coder.required("backup", &backup)
         coder.required("appliedIndex", &appliedIndex)
         coder.required("entries", &entries)
+        coder.group(&origin, marker: "clusterID")
+    }
+
+    /// Of which cluster and moment the data is.
+    package struct Origin: AdminObject {
+        package var cluster = ""
+        package var clusterID = ""
+        /// Of the last entry, in milliseconds since 1970.
+        package var time: Int64 = 0
+        /// False if the node has its own removal in its log.
+        package var isMember = false
+        /// Whether the data is as new as the cluster's. Only then can the backup count.
+        package var isCurrent = false
+
+        package init() {}
+        package init(cluster: String, clusterID: String, time: Int64, isMember: Bool, isCurrent: Bool) {
+            (self.cluster, self.clusterID, self.time) = (cluster, clusterID, time)
+            (self.isMember, self.isCurrent) = (isMember, isCurrent)
+        }
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.required("cluster", &cluster)
+            coder.required("clusterID", &clusterID)
+            coder.required("time", &time)
+            coder.required("member", &isMember)
+            coder.required("current", &isCurrent)
+        }
     }
 }
 
@@ -71,5 +112,51 @@ package struct BackupPiece: AdminObject {
             coder.required("bytes", &bytes)
             coder.required("sha256", &sha256)
         }
+    }
+}
+
+/// The request of `node.backup.end`.
+package struct BackupEndRequest: AdminRequestBody {
+    package var backup: Int64 = 0
+    /// The whole file is synced and has its name. False aborts the backup.
+    package var isStored = false
+
+    package init() {}
+    package init(backup: Int64, isStored: Bool) {
+        (self.backup, self.isStored) = (backup, isStored)
+    }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("backup", &backup)
+        coder.required("stored", &isStored)
+    }
+}
+
+/// The answer of `node.backup.end`.
+package struct BackupEnd: AdminObject {
+    /// False for a backup that is stale, incomplete or unknown to this process.
+    package var isCounted = false
+
+    package init() {}
+    package init(isCounted: Bool) { self.isCounted = isCounted }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) { coder.required("counted", &isCounted) }
+}
+
+/// What `node.status` says of the node's backups.
+package struct BackupStatus: AdminObject {
+    /// Whether its configuration names a backup key.
+    package var hasKey = false
+    /// Of the data in its newest stored backup, by its own clock; nil if it knows of none.
+    package var ageSeconds: Int64?
+
+    package init() {}
+    package init(hasKey: Bool, ageSeconds: Int64?) {
+        (self.hasKey, self.ageSeconds) = (hasKey, ageSeconds)
+    }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("key", &hasKey)
+        coder.required("ageSeconds", &ageSeconds)
     }
 }

@@ -3,9 +3,10 @@ import Core
 import Cryptography
 import Glibc
 import KhoClient
+import Messages
 
 /// Draws a backup out of a node into a file. The file gets its name when everything is in it and on the disk; until then it has one that no other download has,
-/// `FILE.part-…`. Made before the node begins: one that could write nothing would keep the node from giving others a backup for a while.
+/// `FILE.part-…`. Where the disk is full it calls `makeRoom`, and goes on if that says that something was deleted.
 struct BackupDownload: ~Copyable {
     static let mark = ".part-"
 
@@ -13,11 +14,32 @@ struct BackupDownload: ~Copyable {
     private let file: Int32
 
     /// - Parameter path: the file that it may become.
-    init(beside path: String) throws(CommandError) {
-        part = path + Self.mark + Hex.encode(SystemRandom.bytes(8))
-        file = open(part, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
-        guard file >= 0 else { throw .file(FileError(operation: "create", path: part, code: errno)) }
+    init(beside path: String, makeRoom: () -> Bool = { false }) throws(CommandError) {
+        let part = path + Self.mark + Hex.encode(SystemRandom.bytes(8))
+        let file = try Self.writing(makeRoom) { () throws(FileError) in
+            let file = open(part, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
+            guard file >= 0 else { throw FileError(operation: "create", path: part, code: errno) }
+            return file
+        }
+        self.part = part
+        self.file = file
     }
+
+    private static func writing<T>(_ makeRoom: () -> Bool, _ body: () throws(FileError) -> T) throws(CommandError) -> T {
+        while true {
+            do throws(FileError) { return try body() } catch {
+                guard error.isDiskFull, makeRoom() else { throw failure(error) }
+            }
+        }
+    }
+
+    private static func failure(_ error: FileError) -> CommandError {
+        guard error.isDiskFull else { return .file(error) }
+        let folder = error.path.utf8.lastIndex(of: UInt8(ascii: "/")).map { String(error.path[...$0]) } ?? "."
+        return .file("no space is left on the disk of \(folder); the backup was not stored", remedy: remedy(forFull: folder))
+    }
+
+    static func remedy(forFull folder: String) -> Message { "df -h \(shell: folder); free space there, or keep fewer days (--local with --keep)" }
 
     deinit { close(file) }
 
@@ -29,23 +51,25 @@ struct BackupDownload: ~Copyable {
 
     /// What was written.
     struct Outcome {
-        var begun: BackupStart
         var bytes: UInt64
         var digest: String
     }
 
-    /// Has the node begin, and takes everything; the file has no name yet.
+    /// Takes everything; the file has no name yet. After a failure it is gone.
     ///
-    /// - Parameter progress: called with the entries of the state that are in the file, of how many.
-    func run(_ client: AdminClient, node: String, progress: (Int, Int?) -> Void) async throws(CommandError) -> Outcome {
-        let begun: BackupStart
-        do throws(KhoError) {
-            _ = try await client.node()
-            begun = try await client.call(.nodeBackup)
-        } catch { throw CommandError(error, target: .verbatim(node)) }
-        let whole = try await pieces(of: begun.backup, from: client) { progress($0, Int(begun.entries)) }
-        guard fsync(file) == 0 else { throw .file(FileError(operation: "sync", path: part, code: errno)) }
-        return Outcome(begun: begun, bytes: whole.0, digest: whole.1)
+    /// - Parameter progress: called with the entries of the state that are in the file.
+    func run(_ backup: BegunBackup, makeRoom: () -> Bool = { false }, progress: (Int) -> Void) async throws(CommandError) -> Outcome {
+        do throws(CommandError) {
+            let outcome = try await pieces(of: backup.start.backup, from: backup.client, makeRoom, progress)
+            if fsync(file) == 0 { return outcome }
+            // A sync that has failed may have dropped the bytes, so the room is for the next run.
+            let error = FileError(operation: "sync", path: part, code: errno)
+            if error.isDiskFull { _ = makeRoom() }
+            throw Self.failure(error)
+        } catch {
+            discard()
+            throw error
+        }
     }
 
     /// Removes what was written.
@@ -64,7 +88,7 @@ struct BackupDownload: ~Copyable {
         do throws(FileError) { try FileAccess.syncFolder(of: path) } catch { throw .file(error) }
     }
 
-    private func pieces(of backup: Int64, from client: AdminClient, _ progress: (Int) -> Void) async throws(CommandError) -> (UInt64, String) {
+    private func pieces(of backup: Int64, from client: AdminClient, _ makeRoom: () -> Bool, _ progress: (Int) -> Void) async throws(CommandError) -> Outcome {
         let hash = SHA256()
         var bytes: UInt64 = 0
         var number: Int64 = 0
@@ -73,7 +97,11 @@ struct BackupDownload: ~Copyable {
             do throws(KhoError) {
                 reply = try await client.reply(.nodeBackupPiece, BackupPieceRequest(backup: backup, piece: number))
             } catch { throw CommandError(error) }
-            do throws(FileError) { try FileAccess.writeAll(reply.attachment, to: file, path: part) } catch { throw .file(error) }
+            try Self.writing(makeRoom) { [file, part] () throws(FileError) in
+                // An attempt before may have written a part of the piece.
+                guard lseek(file, off_t(bytes), SEEK_SET) >= 0 else { throw FileError(operation: "write", path: part, code: errno) }
+                try FileAccess.writeAll(reply.attachment, to: file, path: part)
+            }
             hash.update(reply.attachment)
             bytes += UInt64(reply.attachment.count)
             number += 1
@@ -83,7 +111,11 @@ struct BackupDownload: ~Copyable {
             guard whole.bytes == bytes, whole.sha256 == digest else {
                 throw CommandError(8010, "protocol error: the received backup does not match the checksum of the node", remedy: "repeat the command", status: .bug)
             }
-            return (bytes, digest)
+            return Outcome(bytes: bytes, digest: digest)
         }
     }
+}
+
+extension FileError {
+    var isDiskFull: Bool { code == ENOSPC || code == EDQUOT }
 }

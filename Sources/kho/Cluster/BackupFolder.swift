@@ -28,12 +28,14 @@ struct BackupFolder {
         /// Milliseconds since 1970.
         var time: Int64
         var isVerified: Bool
+        /// Of a node that followed no leader. Then `time` is that of the data.
+        var isStale = false
 
         /// The day in Vietnam.
         var day: Int64 { BackupFolder.day(time) }
     }
 
-    private static let end = ".kho", verifiedEnd = "-verified.kho"
+    private static let end = ".kho", verifiedEnd = "-verified.kho", staleMark = "-stale-"
 
     static func day(_ time: Int64) -> Int64 { (time + 7 * 3_600_000) / 86_400_000 }
 
@@ -43,8 +45,19 @@ struct BackupFolder {
         return "\(node)-\(text)\(isVerified ? Self.verifiedEnd : Self.end)"
     }
 
+    /// As `n2-2026-12-24T15-00-00Z-stale-5120.kho`. It depends on the data alone, so that one state is kept once.
+    func name(staleAt time: Int64, index: Int64) -> String {
+        "\(name(at: time, isVerified: false).dropLast(Self.end.utf8.count))\(Self.staleMark)\(index)\(Self.end)"
+    }
+
     func entry(_ name: String) -> Entry? {
         guard name.hasPrefix(node + "-"), name.hasSuffix(Self.end) else { return nil }
+        let stem = name.dropLast(Self.end.utf8.count)
+        if let mark = stem.ranges(of: Self.staleMark).last, UInt64(stem[mark.upperBound...]) != nil {
+            return entry(String(stem[..<mark.lowerBound]) + Self.end).map {
+                Entry(name: name, time: $0.time, isVerified: false, isStale: true)
+            }
+        }
         let isVerified = name.hasSuffix(Self.verifiedEnd)
         let text = name.dropFirst(node.utf8.count + 1).dropLast((isVerified ? Self.verifiedEnd : Self.end).utf8.count)
         guard let divider = text.firstIndex(of: "T") else { return nil }
@@ -113,13 +126,21 @@ struct BackupFolder {
     /// Those that go: of the last 24 hours none, of each day before all but one, and those of days before the last `keep`
     /// that have any; never the last one that was verified. Days without a backup do not count, so that neither a clock that
     /// jumps ahead nor a timer that stood still leaves nothing.
-    static func surplus(_ entries: [Entry], keep: DayCount, now: Int64) -> [Entry] {
-        let last = entries.last(where: \.isVerified) ?? entries.last
-        let days = Set(entries.map(\.day)).sorted().suffix(keep.days)
+    ///
+    /// A stale one takes nobody's place, and stays until a later one is verified.
+    ///
+    /// - Parameter countingToday: as if today had a backup.
+    static func surplus(_ entries: [Entry], keep: DayCount, now: Int64, countingToday: Bool = false) -> [Entry] {
+        let current = entries.filter { !$0.isStale }
+        let verified = current.last(where: \.isVerified)
+        // Until the new one is stored, the newest of all stays too.
+        let last = [verified ?? current.last, countingToday ? current.last : nil]
+        let days = Set(current.map(\.day) + (countingToday ? [day(now)] : [])).sorted().suffix(keep.days)
         return entries.filter { entry in
-            guard entry != last, now - entry.time > 86_400_000 else { return false }
+            guard !last.contains(entry), now - entry.time > 86_400_000 else { return false }
+            if entry.isStale { return entry.time < verified?.time ?? .min }
             guard days.contains(entry.day) else { return true }
-            let sameDay = entries.filter { $0.day == entry.day }
+            let sameDay = current.filter { $0.day == entry.day }
             return entry != sameDay.first(where: \.isVerified) ?? sameDay.first
         }
     }

@@ -6,101 +6,149 @@ import KhoClient
 import Node
 import Records
 
-/// `kho node backup --local`: a timer's backup of the node on this machine. It asks by the node's own certificate, which allows
-/// this and nothing else, so that no administrator's key lies on the machine.
-struct LocalBackup {
-    let folder: String
-    let keep: DayCount?
-    let config: String
-    let timeout: TimeSpan
+/// `kho node backup --local`: a timer's backup of the node on this machine. It asks by the node's own certificate,
+/// which allows this and nothing else, so that no administrator's key lies on the machine.
+final class LocalBackup {
+    private let configuration: NodeConfiguration
+    private let keyPath: String
+    private let folder: BackupFolder
+    private let keep: DayCount?
+    private let now = WallClock.now()
+    /// The names of the backups that this run has deleted.
+    private var deleted: [String] = []
 
-    func run() async throws -> Report {
-        let configuration = try ConfigCommand.load(config)
+    init(folder: String, keep: DayCount?, config: String) throws {
+        configuration = try ConfigCommand.load(config)
         guard let keyPath = configuration.backupKey else {
             throw CommandError.configuration(
                 "\(config) names no backup key ([backup] key)", remedy: "kho node backup-key FILE, then key = \"FILE\"")
         }
-        let folder = BackupFolder(path: folder, node: configuration.name)
+        self.keyPath = keyPath
+        self.folder = BackupFolder(path: folder, node: configuration.name)
+        self.keep = keep
+    }
+
+    func run(timeout: TimeSpan, output: OutputOptions) async throws {
         // One at a time: what others have begun there is not to be taken for remains.
         let lock = try folder.lock()
         defer { close(lock) }
         let lockFile = try folder.lockFile(in: lock)
         defer { if let lockFile { close(lockFile) } }
-        for name in try folder.remains() { FileAccess.removeTree(self.folder + "/" + name) }
+        for name in try folder.remains() { FileAccess.removeTree(folder.path + "/" + name) }
 
-        let now = WallClock.now()
-        let isFirst = try !folder.entries().contains { $0.isVerified && $0.day == BackupFolder.day(now) }
-        let client = try client(configuration)
+        let client = try client(timeout)
         defer { client.close() }
-        let path = self.folder + "/" + folder.name(at: now, isVerified: isFirst)
-        let download = try BackupDownload(beside: path)
-        download.giveToOwner(of: lock)
-        let outcome: BackupDownload.Outcome
-        do throws(CommandError) {
-            outcome = try await download.run(client, node: configuration.name) { _, _ in }
-            guard outcome.begun.name == configuration.name else {
-                let other = outcome.begun.name
-                throw .usage("node \(other) answers at \(configuration.listen.admin), not \(configuration.name)")
-            }
-        } catch {
-            download.discard()
+        let backup = try await BegunBackup(client, node: configuration.name)
+        let report: Report?
+        do throws(CommandError) { report = try await store(backup, ownedAs: lock) } catch {
+            await backup.abandon()
             throw error
         }
-        if isFirst {
-            do throws(CommandError) { try verify(download.part, keyPath) } catch {
+        if let report { output.print(report) } else { await backup.abandon() }
+        // Nobody reads a timer's warnings.
+        guard let staleness = backup.staleness else { return }
+        throw CommandError.checkFailed(
+            staleness, details: ["the backup is kept as \(path(of: backup, isVerified: false)), but does not count"],
+            remedy: "kho cluster status; take the backups from a node that follows the leader")
+    }
+
+    private func path(of backup: BegunBackup, isVerified: Bool) -> String {
+        guard let origin = backup.start.origin, !origin.isCurrent else {
+            return folder.path + "/" + folder.name(at: now, isVerified: isVerified)
+        }
+        return folder.path + "/" + folder.name(staleAt: origin.time, index: backup.start.appliedIndex)
+    }
+
+    /// Nil if the folder has this stale state already.
+    private func store(_ backup: BegunBackup, ownedAs owner: Int32) async throws(CommandError) -> Report? {
+        guard backup.start.name == configuration.name else {
+            let other = backup.start.name
+            throw .usage("node \(other) answers at \(configuration.listen.admin), not \(configuration.name)")
+        }
+        let isStale = backup.staleness != nil, today = BackupFolder.day(now)
+        let hasVerified = try folder.entries().contains { $0.isVerified && $0.day == today }
+        let verifies = isStale || !hasVerified
+        let path = path(of: backup, isVerified: verifies)
+        if isStale, FileAccess.exists(path) { return nil }
+        func makeRoom() -> Bool { !isStale && prune(forNew: true) }
+
+        let download = try BackupDownload(beside: path, makeRoom: makeRoom)
+        download.giveToOwner(of: owner)
+        let outcome = try await download.run(backup, makeRoom: makeRoom) { _ in }
+        if verifies {
+            do throws(CommandError) { try verify(download.part, makeRoom) } catch {
                 // One that is found bad is none. One that could not be looked at may be good.
                 if error.status == .checkFailed {
                     download.discard()
                 } else {
-                    try download.name(self.folder + "/" + folder.name(at: now, isVerified: false))
+                    try download.name(self.path(of: backup, isVerified: false))
+                    await backup.confirm()
                 }
                 throw error
             }
         }
         try download.name(path)
-        var deleted: [String] = []
-        if let keep {
-            for entry in BackupFolder.surplus(try folder.entries(), keep: keep, now: now) {
-                if unlink(self.folder + "/" + entry.name) == 0 { deleted.append(entry.name) }
-            }
-        }
-        return NodeCommand.Backup.report(
-            outcome, file: path,
-            [.init("verified", .bool(isFirst)), .init("deleted", .array(deleted.map { .string($0) }))])
+        await backup.confirm()
+        if !isStale { _ = prune(forNew: false) }
+        return backup.report(
+            outcome, file: path, [.init("verified", .bool(verifies)), .init("deleted", deleted.document)])
     }
 
-    private func client(_ configuration: NodeConfiguration) throws(CommandError) -> AdminClient {
+    /// Deletes what `--keep` does not want; true if there was something. `forNew`: space is lacking for this run's.
+    private func prune(forNew: Bool) -> Bool {
+        guard let keep, let entries = try? folder.entries() else { return false }
+        let before = deleted.count
+        for entry in BackupFolder.surplus(entries, keep: keep, now: now, countingToday: forNew)
+        where unlink(folder.path + "/" + entry.name) == 0 {
+            deleted.append(entry.name)
+            // The run may still fail, and then has no report.
+            if forNew { StandardStreams.note("the disk is full; deleted \(entry.name), which --keep does not need") }
+        }
+        return deleted.count > before
+    }
+
+    private func client(_ timeout: TimeSpan) throws(CommandError) -> AdminClient {
         guard let listen = Endpoint(configuration.listen.admin) else { throw .bug("the configuration has no address") }
         // One that listens on every address is reached on this machine.
         let host = ["0.0.0.0": "127.0.0.1", "::": "::1"][listen.host] ?? listen.host
-        let files = configuration.tls
         EventLoops.use(1)
         do throws(KhoError) {
             return try AdminClient(
-                endpoints: [Endpoint(host: host, port: listen.port).description],
-                // The certificate names where others reach the node; who answers here is looked at by its name.
-                tls: KhoTLS(
-                    certificate: files.certificate, key: files.key, authority: files.ca, verifiesHost: false),
+                endpoints: [Endpoint(host: host, port: listen.port).description], tls: KhoTLS(ownOf: configuration),
                 settings: KhoSettings(
                     deadline: timeout.duration, connectTimeout: min(.seconds(3), timeout.duration), program: "kho",
                     programVersion: Version.current))
         } catch { throw CommandError(error) }
     }
 
-    private func verify(_ path: String, _ keyPath: String) throws(CommandError) {
+    private func verify(_ path: String, _ makeRoom: () -> Bool) throws(CommandError) {
         let key: BackupKey
         do throws(KeyFileError) { key = try BackupKey(path: keyPath) } catch { throw .configuration("\(error)") }
-        // Where there is room for backups there is room for one that is open.
-        let scratch: TemporaryFolder
-        do throws(FileError) { scratch = try TemporaryFolder(prefix: BackupFolder.scratch, in: folder) } catch {
-            throw .file("\(error)", remedy: "free disk space in \(folder)")
+        let stage = CommandStage()
+        while try !verifyIfItFits(path, key, stage) {
+            guard makeRoom() else {
+                throw .file(
+                    "no space is left on the disk of \(folder.path) to verify the backup; it is kept unverified",
+                    remedy: BackupDownload.remedy(forFull: folder.path))
+            }
         }
-        CommandStage().clears(folder: scratch.path)
+    }
+
+    /// False if the disk is too full for the decrypted copy.
+    private func verifyIfItFits(_ path: String, _ key: BackupKey, _ stage: CommandStage) throws(CommandError) -> Bool {
+        let scratch: TemporaryFolder
+        do throws(FileError) { scratch = try TemporaryFolder(prefix: BackupFolder.scratch, in: folder.path) } catch {
+            if error.isDiskFull { return false }
+            throw .file(error)
+        }
+        stage.clears(folder: scratch.path)
         defer { scratch.remove() }
         let file: BackupFile
         do throws(BackupError) { file = try BackupFile(path: path) } catch { throw .file("\(path): \(error)") }
         do throws(RestoreError) { _ = try BackupContent.verify(file, key: key, in: scratch.path + "/state") } catch {
+            if case .diskFull = error { return false }
             throw NodeCommand.failure(error, file: path, check: true)
         }
+        return true
     }
 }

@@ -45,7 +45,7 @@ extension NodeCommand {
         }
 
         func run() async throws {
-            if let local { return output.print(try await LocalBackup(folder: local, keep: keep, config: config, timeout: cluster.timeout).run()) }
+            if let local { return try await LocalBackup(folder: local, keep: keep, config: config).run(timeout: cluster.timeout, output: output) }
             guard let node, let file else { return }
             guard !FileAccess.exists(file) else { throw CommandError.usage("\(file) already exists", remedy: "another file name") }
             let administration = try await NodeCommand.only(node, cluster)
@@ -54,30 +54,24 @@ extension NodeCommand {
                 client = try AdminClient(endpoints: administration.endpoints.map(\.description), tls: administration.tls, settings: administration.settings)
             } catch { throw CommandError(error, target: .verbatim(node)) }
             defer { client.close() }
+            // Before the node begins: an older one would refuse the next backup for a while.
             let download = try BackupDownload(beside: file)
-            let outcome: BackupDownload.Outcome
-            var bar: WorkBar?
-            do throws(CommandError) {
-                outcome = try await download.run(client, node: node) { done, total in
-                    bar = bar ?? WorkBar("backup", total: total, unit: "entries")
-                    bar?.update(done)
-                }
-            } catch {
+            let backup: BegunBackup
+            do throws(CommandError) { backup = try await BegunBackup(client, node: node) } catch {
                 download.discard()
                 throw error
             }
-            bar?.finish()
+            let bar = WorkBar("backup", total: Int(backup.start.entries), unit: "entries")
+            let outcome: BackupDownload.Outcome
+            do throws(CommandError) { outcome = try await download.run(backup) { bar.update($0) } } catch {
+                await backup.abandon()
+                throw error
+            }
+            bar.finish()
             try download.name(file)
-            output.print(Self.report(outcome, file: file))
-        }
-
-        static func report(_ outcome: BackupDownload.Outcome, file: String, _ more: [Document.Member] = []) -> Report {
-            Report(
-                schema: "kho.node.backup/1",
-                body: .object([
-                    .init("name", .string(outcome.begun.name)), .init("file", .string(file)), .init("appliedIndex", .int(outcome.begun.appliedIndex)),
-                    .init("entries", .int(outcome.begun.entries)), .init("bytes", .int(Int64(outcome.bytes))), .init("sha256", .string(outcome.digest)),
-                ] + more))
+            await backup.confirm()
+            output.print(backup.report(outcome, file: file))
+            if let staleness = backup.staleness { StandardStreams.warn("\(staleness); health and metrics omit this backup") }
         }
     }
 
@@ -108,6 +102,8 @@ extension NodeCommand {
                 Decrypts the backup, checks every record and checksum, and shows each dataset's number of records and digest, which equal those of kho cluster verify \
                 at the same log index. Exit status 2 if the backup cannot be restored.
 
+                CONTENT is a digest of keys and values alone. It is the same in kho cluster verify whenever a dataset has exactly the backup's records.
+
                 The decrypted data is written to --scratch, needs as much space there as on a node, and is deleted at the end; only SIGKILL leaves it.
                 """)
         @OptionGroup var sealed: SealedFile
@@ -129,41 +125,6 @@ extension NodeCommand {
             }
             bar.finish()
             output.print(content.report("kho.node.verify/1", []))
-        }
-    }
-
-    /// `kho node restore`
-    struct Restore: ParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Restore a backup to the first node of a new cluster.",
-            discussion: """
-                For a cluster that is lost as a whole. Run it on the machine of the new node, as the user that runs khod, before khod starts. Then start khod, add the \
-                other nodes with empty data directories (kho member add) and give them votes (kho member promote).
-
-                The new cluster has the backup's records, catalogue and name, but a new id, so nodes of the old cluster cannot join it. Whatever was written after the \
-                backup is lost, and agreements that were revoked after it are in force again: review them first. The machine's clock must be right, because the terms \
-                of agreements are measured by it.
-                """)
-        @OptionGroup var sealed: SealedFile
-        @Option(help: ArgumentHelp("Configuration file of the node's khod (TOML).", valueName: "file"), completion: .file(extensions: ["toml"]))
-        var config: String
-        @OptionGroup var output: OutputOptions
-
-        func run() throws {
-            let configuration = try ConfigCommand.load(config)
-            let (file, key) = try sealed.open()
-            let bar = WorkBar("restore", total: Int(file.bytes), unit: "bytes")
-            do throws(RestoreError) {
-                let outcome = try DirectoryRestore(configuration).restore(file, key: key) { bar.update(Int($0)) }
-                bar.finish()
-                output.print(
-                    outcome.content.report(
-                        "kho.node.restore/1",
-                        [
-                            .init("name", .string(configuration.name)), .init("data", .string(configuration.data)), .init("newClusterID", .string(outcome.cluster.description)),
-                            .init("newIndex", .int(Int64(outcome.founding.position.index.rawValue))), .init("newTime", .string(TimestampText.write(outcome.founding.time.milliseconds))),
-                        ], below: NodeCommand.heading(newCluster: outcome.cluster, outcome.founding.position.index, outcome.founding.time)))
-            } catch { throw NodeCommand.failure(error, sealed, check: false) }
         }
     }
 
@@ -204,6 +165,11 @@ extension NodeCommand {
         return failure
     }
 
+    /// A new name for a directory that is in the way.
+    private static func aside(_ path: String) -> String {
+        "\(path.hasSuffix("/") ? String(path.dropLast()) : path).\(WallClock.now() / 1_000)"
+    }
+
     static func failure(_ error: RestoreError, file: String, check: Bool) -> CommandError {
         let remedy: Message
         switch error {
@@ -212,12 +178,12 @@ extension NodeCommand {
         case .backup, .content: remedy = "another backup, or copy the file again"
         case .notAStorageNode: remedy = "restore to a storage node, then add this one with kho member add"
         case .otherCluster: remedy = "certificates that were issued by that cluster's authority"
-        case let .occupied(path): remedy = "ls -l \(shell: path); remove it if an interrupted restore left it or nobody needs it"
+        case let .occupied(path, _): remedy = "start khod if this node is restored already; otherwise mv \(shell: path) \(shell: aside(path)), then repeat the command"
         case .noDataset: remedy = "kho node verify \(shell: file), which lists the datasets"
         case .noMember: remedy = "the data directory of a node that had data, in the configuration's data"
         case .damagedState: remedy = "another node that is left, or kho node restore with a backup"
         case let .otherUser(_, user): remedy = "the same command by sudo -u \(user)"
-        case let .leftOver(path): remedy = "rm -r \(shell: path) once nobody needs it, then repeat the command"
+        case let .leftOver(path): remedy = "start khod if this node is recovered already; otherwise mv \(shell: path) \(shell: aside(path)), then repeat the command"
         case .diskFull: return .file("\(error)", remedy: "free disk space (df -h shows it), then repeat the command")
         case let .node(error):
             // What a node says to do ends in starting it, which is too early here.
@@ -234,7 +200,7 @@ extension NodeCommand {
 }
 
 extension BackupContent {
-    fileprivate func report(_ schema: String, _ more: [Document.Member], below line: String? = nil) -> Report {
+    func report(_ schema: String, _ more: [Document.Member], below line: String? = nil) -> Report {
         let heading = [
             "backup of cluster \(description.clusterName) (\(description.cluster)), taken from \(description.node) at \(TimestampText.write(description.time))",
             NodeCommand.heading(data: applied.index, time.milliseconds), line,
@@ -246,7 +212,8 @@ extension BackupContent {
                     .init("cluster", .string(description.clusterName)), .init("clusterID", .string(description.cluster.description)), .init("node", .string(description.node)),
                     .init("version", .string(description.version)), .init("time", .string(TimestampText.write(description.time))),
                     .init("appliedIndex", .int(Int64(applied.index.rawValue))),
-                    .init("datasets", .array(datasets.map { ["dataset": .string($0.code), "records": .int(Int64($0.records)), "digest": .string($0.digest)] })),
+                    .init("datasets", .array(datasets.map { ["dataset": .string($0.code), "records": .int(Int64($0.records)), "digest": .string($0.digest), "content": .string($0.content)] })),
+                    .init("dataTime", .string(TimestampText.write(time.milliseconds))),
                 ]), rows: "datasets", heading: heading.compactMap(\.self).joined(separator: "\n"))
     }
 }

@@ -1,0 +1,60 @@
+import Console
+import Core
+import KhoClient
+import Messages
+import Records
+
+/// A backup that a node has begun. The node is told how it ends, since only a stored one counts.
+struct BegunBackup {
+    let client: AdminClient
+    let start: BackupStart
+
+    init(_ client: AdminClient, node: String) async throws(CommandError) {
+        self.client = client
+        do throws(KhoError) {
+            _ = try await client.node()
+            start = try await client.call(.nodeBackup, BackupRequest(confirms: true))
+        } catch { throw CommandError(error, target: .verbatim(node)) }
+    }
+
+    /// Why the backup lacks what the cluster has written since; nil if it does not, or the node is too old to say.
+    var staleness: Message? {
+        guard let origin = start.origin, !origin.isCurrent else { return nil }
+        let time = TimestampText.write(origin.time)
+        return origin.isMember
+            ? "\(start.name) does not follow a leader, so its data is of \(time)"
+            : "\(start.name) was removed from the cluster, so its data is of \(time)"
+    }
+
+    /// Tells the node that the file is on the disk under its name.
+    func confirm() async {
+        // An older node has counted the backup at its last piece.
+        guard start.origin?.isCurrent == true else { return }
+        let answer = try? await client.call(.nodeBackupEnd, BackupEndRequest(backup: start.backup, isStored: true))
+        guard answer?.isCounted != true else { return }
+        StandardStreams.warn("the backup is stored, but \(start.name) has not noted it: health and metrics omit it")
+    }
+
+    /// Frees the node for the next backup, which it would otherwise refuse for 30 s.
+    func abandon() async {
+        guard start.origin != nil else { return }
+        let request = BackupEndRequest(backup: start.backup, isStored: false)
+        _ = try? await client.call(.nodeBackupEnd, request, deadline: .milliseconds(500))
+    }
+
+    func report(_ outcome: BackupDownload.Outcome, file: String, _ more: [Document.Member] = []) -> Report {
+        var members: [Document.Member] = [
+            .init("name", .string(start.name)), .init("file", .string(file)),
+            .init("appliedIndex", .int(start.appliedIndex)), .init("entries", .int(start.entries)),
+            .init("bytes", .int(Int64(outcome.bytes))), .init("sha256", .string(outcome.digest)),
+        ]
+        members += more
+        if let origin = start.origin {
+            members += [
+                .init("cluster", .string(origin.cluster)), .init("clusterID", .string(origin.clusterID)),
+                .init("dataTime", .string(TimestampText.write(origin.time))), .init("stale", .bool(!origin.isCurrent)),
+            ]
+        }
+        return Report(schema: "kho.node.backup/1", body: .object(members))
+    }
+}

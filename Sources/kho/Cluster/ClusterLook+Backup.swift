@@ -1,0 +1,31 @@
+import Console
+import KhoClient
+
+extension ClusterLook {
+    /// A daily backup and two hours to take it, as in the alert `KhoBackupOld`.
+    static let backupSecondsMax: Int64 = 26 * 3_600
+
+    /// The age of the newest stored backup's data, by the clock of the node that made it. Never fails: the cluster
+    /// works without backups.
+    var backup: Check {
+        func check(warns: Bool, _ finding: String) -> Check {
+            Check(name: "backup", holds: true, warns: warns, finding: finding)
+        }
+        let ages = nodes.compactMap { node in node.replica?.backups?.ageSeconds.map { (name: node.name, age: $0) } }
+        let keyed = nodes.first { $0.replica?.backups?.hasKey == true }
+        if let newest = ages.min(by: { $0.age < $1.age }) {
+            let age = HumanText.duration(seconds: Int(newest.age))
+            guard newest.age > Self.backupSecondsMax else {
+                return check(warns: false, "the newest is \(age) old, from \(newest.name)")
+            }
+            return check(warns: true, "the newest is \(age) old: kho node backup \(keyed?.name ?? newest.name) FILE")
+        }
+        if let older = nodes.first(where: { $0.replica != nil && $0.replica?.backups == nil }) {
+            return check(warns: false, "unknown: \(older.name) runs an older release")
+        }
+        guard let keyed else {
+            return check(warns: true, "no node that answers has a backup key: kho node backup-key --help")
+        }
+        return check(warns: true, "no node that answers knows of one: kho node backup \(keyed.name) FILE")
+    }
+}
