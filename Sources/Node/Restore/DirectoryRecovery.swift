@@ -52,20 +52,25 @@ package struct DirectoryRecovery {
 
     // MARK: Looking
 
-    /// What is there to go on with.
-    package struct Finding: Sendable {
-        package var clusterName: String
-        package var cluster: ClusterID
-        /// The last entry of the log, and when the leader made it: milliseconds since 1970.
-        package var last: LogPosition
-        package var time: Int64
-    }
-
-    package func look() throws(RestoreError) -> Finding {
+    /// What is there to go on with. Throws if the disk is certain to be too small for the copy.
+    package func look() throws(RestoreError) -> FormerCluster {
+        try RestoreError.expectSpace(in: data)
         let store = try openStore()
+        // The pages of a state are at least half full, and those of its copy are full.
+        try RestoreError.expectSpace(store.filledBytes / 2, in: data)
         let tail = try tail(after: store.applied.position)
-        return Finding(
-            clusterName: identity.clusterName, cluster: old.cluster,
+        var membership: Membership
+        do throws(StoreError) {
+            membership = try store.withReadView { view throws(StoreError) in try view.membership() }
+        } catch { throw .node(.store(error)) }
+        if membership.members.isEmpty { membership = old.firstMembership }
+        if let entry = tail.last(where: { $0.kind == .membership }) {
+            do throws(DecodingError) { membership = try Membership(decoding: entry.payload) } catch {
+                throw .damagedState("\(error)")
+            }
+        }
+        return FormerCluster(
+            name: identity.clusterName, id: old.cluster, membership: membership,
             last: tail.last.map { LogPosition(index: $0.index, term: $0.term) } ?? store.applied.position,
             time: (tail.last?.time ?? store.applied.time).milliseconds)
     }
@@ -113,7 +118,9 @@ package struct DirectoryRecovery {
     }
 
     /// Blocks for the disk, as long as writing the state takes, for which there must be room a second time.
-    package func recover(progress: (UInt64) -> Void = { _ in }) throws(RestoreError) -> Outcome {
+    ///
+    /// - Parameter clock: the new cluster's time, in milliseconds since 1970; nil keeps the log's.
+    package func recover(clock: Int64?, progress: (UInt64) -> Void = { _ in }) throws(RestoreError) -> Outcome {
         FileAccess.removeTree(folder)
         do throws(NodeError) {
             // From here on the old cluster cannot come to life with entries that it may not have decided.
@@ -123,7 +130,7 @@ package struct DirectoryRecovery {
         let voter = FoundingVoter(configuration: configuration)
         let founding: Founding
         let datasets: [(code: String, records: UInt64)]
-        do throws(RestoreError) { (founding, datasets) = try makeState(voter, progress) } catch {
+        do throws(RestoreError) { (founding, datasets) = try makeState(voter, clock, progress) } catch {
             // Half a copy would keep the disk full.
             FileAccess.removeTree(folder)
             throw error
@@ -142,7 +149,7 @@ package struct DirectoryRecovery {
 
     /// Applies the log to its end, and copies the state into that of the new cluster.
     private func makeState(
-        _ voter: FoundingVoter, _ progress: (UInt64) -> Void
+        _ voter: FoundingVoter, _ clock: Int64?, _ progress: (UInt64) -> Void
     ) throws(RestoreError) -> (Founding, [(code: String, records: UInt64)]) {
         let store = try openStore()
         var tail = try tail(after: store.applied.position)[...]
@@ -153,7 +160,7 @@ package struct DirectoryRecovery {
             }
             let image = try store.exportSnapshot()
             var header = image.header
-            let founding = Founding(after: header, with: voter.place.firstMembership, now: WallClock.now())
+            let founding = Founding(after: header, with: voter.place.firstMembership, now: clock ?? 0)
             header.cluster = voter.cluster
             let new = try StateStore(
                 directory: folder + "/state", cluster: voter.cluster,

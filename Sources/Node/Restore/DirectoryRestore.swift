@@ -8,30 +8,60 @@ import Transport
 /// Makes a node's data directory out of a backup: the first and only voter of a new cluster that begins with that state (`Founding`).
 ///
 /// The cluster has a new id, so that no node of the old one, should it come back, is taken for a member; its name, and with it every certificate, is the old one's.
-/// Holds the directory's lock for as long as it lives.
-package struct DirectoryRestore {
+/// Owned by one thread at a time; the file is read once, by `check` or by `restore`.
+package final class DirectoryRestore {
+    /// The backup's cluster.
+    package let former: FormerCluster
     private let configuration: NodeConfiguration
-    private let directory: DataDirectory
-    /// That of a node that never had a place in a cluster, as `kho node new` makes it; nil if there is none.
-    private let blank: NodeIdentity?
-    /// Nil unless root restores for another user.
-    private let owner: DirectoryOwner?
+    private let header: SnapshotHeader
+    private var reader: BackupReader
 
-    /// Takes the directory, which must be nobody's; makes nothing in it but the lock's file.
-    package init(_ configuration: NodeConfiguration) throws(RestoreError) {
+    /// Reads the beginning of the file, and looks whether the directory can take it. Makes nothing.
+    package init(_ configuration: NodeConfiguration, _ file: BackupFile, key: BackupKey) throws(RestoreError) {
         guard configuration.role == .storage else { throw .notAStorageNode(configuration.name) }
-        self.configuration = configuration
-        owner = DirectoryOwner(of: configuration.data)
-        do throws(NodeError) { directory = try DataDirectory(configuration) } catch { throw .node(error) }
-        let data = directory.path
-        // Also after a refusal, the lock's file must not be root's in another user's directory.
-        var status = stat()
-        if owner != nil, stat(data, &status) == 0 { lchown(data + "/lock", status.st_uid, status.st_gid) }
-        let identity = try? NodeIdentity.open(in: data, clusterName: directory.tls.name.cluster, name: configuration.name, mayBegin: false)
-        blank = identity?.place == nil ? identity : nil
-        for name in blank == nil ? ["identity", "state", "log", "met"] : ["state", "log", "met"] where FileAccess.exists(data + "/" + name) {
-            throw .occupied(path: data + "/" + name)
+        let cluster: String
+        do throws(NodeError) {
+            cluster = try NodeCertificate.read(configuration).name.cluster
+            // A node that runs is told as such.
+            if FileAccess.exists(configuration.data + "/lock") { _ = try DataDirectory(configuration) }
+        } catch { throw .node(error) }
+        _ = try Self.blankIdentity(configuration, cluster: cluster)
+        let reader: BackupReader
+        do throws(BackupError) { reader = try file.reader(key) } catch { throw .backup(error) }
+        let description = reader.description
+        guard description.clusterName.utf8.elementsEqual(cluster.utf8) else {
+            throw .otherCluster(certificates: cluster, backup: description.clusterName)
         }
+        let header: SnapshotHeader
+        do throws(DecodingError) { header = try SnapshotHeader(decoding: description.snapshot) } catch { throw .content("\(error)") }
+        try RestoreError.expectSpace(Int(clamping: file.bytes), in: configuration.data)
+        former = FormerCluster(name: cluster, id: description.cluster, membership: header.membership, last: header.applied, time: header.time.milliseconds)
+        self.configuration = configuration
+        self.header = header
+        self.reader = reader
+    }
+
+    /// That of a node that never had a place in a cluster, as `kho node new` makes it; nil if there is none. Throws if the directory is somebody's.
+    private static func blankIdentity(_ configuration: NodeConfiguration, cluster: String) throws(RestoreError) -> NodeIdentity? {
+        let data = configuration.data
+        let identity = try? NodeIdentity.open(in: data, clusterName: cluster, name: configuration.name, mayBegin: false)
+        let blank = identity?.place == nil ? identity : nil
+        for name in (blank == nil ? ["identity"] : []) + ["identity.lost", "state", "log", "met"] where FileAccess.exists(data + "/" + name) {
+            throw .occupied(directory: data, name: name)
+        }
+        return blank
+    }
+
+    /// A dry run: reads the file to its end, and throws if it is not whole or its entries alone exceed the free space. Writes nothing.
+    package func check(progress: (UInt64) -> Void) throws(RestoreError) {
+        var bytes = 0
+        do throws(BackupError) {
+            while let chunk = try reader.nextChunk() {
+                bytes += chunk.count
+                progress(reader.offset)
+            }
+        } catch { throw .backup(error) }
+        try RestoreError.expectSpace(bytes, in: configuration.data)
     }
 
     /// What became of a backup.
@@ -45,8 +75,17 @@ package struct DirectoryRestore {
 
     /// Restores the file. The directory is a node's only when this has returned: its identity is written last, and a directory that has a state and no identity is
     /// refused at every start. After a failure what it made is gone. Blocks for the disk, as long as writing the state takes.
-    package func restore(_ file: BackupFile, key: BackupKey, progress: (UInt64) -> Void = { _ in }) throws(RestoreError) -> Outcome {
-        let outcome = Result { () throws(RestoreError) in try fill(from: file, key: key, progress) }
+    ///
+    /// - Parameter clock: the new cluster's time, in milliseconds since 1970; nil keeps the backup's.
+    package func restore(clock: Int64?, progress: (UInt64) -> Void = { _ in }) throws(RestoreError) -> Outcome {
+        // Nil unless root restores for another user.
+        let owner = DirectoryOwner(of: configuration.data)
+        let directory: DataDirectory
+        do throws(NodeError) { directory = try DataDirectory(configuration) } catch { throw .node(error) }
+        defer { withExtendedLifetime(directory) {} }
+        // Again, now that it is locked.
+        let blank = try Self.blankIdentity(configuration, cluster: former.name)
+        let outcome = Result { () throws(RestoreError) in try fill(over: blank, clock, progress) }
         do throws(NodeError) { try owner?.give() } catch {
             // The first failure is the one to tell.
             _ = try outcome.get()
@@ -55,47 +94,35 @@ package struct DirectoryRestore {
         return try outcome.get()
     }
 
-    private func fill(from file: BackupFile, key: BackupKey, _ progress: (UInt64) -> Void) throws(RestoreError) -> Outcome {
-        var reader: BackupReader
-        do throws(BackupError) { reader = try file.reader(key) } catch { throw .backup(error) }
-        guard reader.description.clusterName.utf8.elementsEqual(directory.tls.name.cluster.utf8) else {
-            throw .otherCluster(certificates: directory.tls.name.cluster, backup: reader.description.clusterName)
-        }
+    private func fill(over blank: NodeIdentity?, _ clock: Int64?, _ progress: (UInt64) -> Void) throws(RestoreError) -> Outcome {
+        let voter = FoundingVoter(configuration: configuration), data = configuration.data
+        let founding = Founding(after: header, with: voter.place.firstMembership, now: clock ?? 0)
         do throws(RestoreError) {
-            try forgetIdentity()
-            return try restore(&reader, progress)
+            if blank != nil { try forgetIdentity() }
+            let content = try state(of: voter.cluster, founding, progress)
+            do throws(LogError) { try voter.makeLog(in: data + "/log", after: founding.position) } catch { throw .node(.log(error)) }
+            do throws(NodeError) { try voter.identity(clusterName: former.name).save(in: data) } catch { throw .node(error) }
+            return Outcome(content: content, cluster: voter.cluster, founding: founding)
         } catch {
-            for name in ["identity", "identity.new", "state", "log"] { FileAccess.removeTree(configuration.data + "/" + name) }
-            try? blank?.save(in: configuration.data)
+            for name in ["identity", "identity.new", "state", "log"] { FileAccess.removeTree(data + "/" + name) }
+            try? blank?.save(in: data)
             throw error
         }
     }
 
     /// A state that is not complete must have no identity beside it.
     private func forgetIdentity() throws(RestoreError) {
-        guard blank != nil else { return }
-        let path = NodeIdentity.path(in: directory.path)
+        let path = NodeIdentity.path(in: configuration.data)
         for file in [path, path + ".new"] { FileAccess.removeTree(file) }
         do throws(FileError) { try FileAccess.syncFolder(of: path) } catch { throw .node(.file(error)) }
     }
 
-    private func restore(_ reader: inout BackupReader, _ progress: (UInt64) -> Void) throws(RestoreError) -> Outcome {
-        let voter = FoundingVoter(configuration: configuration)
-        let (content, founding) = try state(&reader, voter.place, progress)
-        do throws(LogError) { try voter.makeLog(in: configuration.data + "/log", after: founding.position) } catch { throw .node(.log(error)) }
-        do throws(NodeError) { try voter.identity(clusterName: directory.tls.name.cluster).save(in: configuration.data) } catch { throw .node(error) }
-        return Outcome(content: content, cluster: voter.cluster, founding: founding)
-    }
-
-    private func state(_ reader: inout BackupReader, _ place: NodeIdentity.Place, _ progress: (UInt64) -> Void) throws(RestoreError) -> (BackupContent, Founding) {
-        let header: SnapshotHeader
-        do throws(DecodingError) { header = try SnapshotHeader(decoding: reader.description.snapshot) } catch { throw .content("\(error)") }
-        let founding = Founding(after: header, with: place.firstMembership, now: WallClock.now())
+    private func state(of cluster: ClusterID, _ founding: Founding, _ progress: (UInt64) -> Void) throws(RestoreError) -> BackupContent {
+        let data = configuration.data
         let store: StateStore
         do throws(StoreError) {
-            store = try StateStore(directory: configuration.data + "/state", cluster: place.cluster, options: .init(mapBytes: configuration.bounds.mapBytes))
-        } catch { throw RestoreError(error, writingTo: configuration.data) }
-        let content = try BackupContent.receive(&reader, into: store, in: configuration.data, progress: progress) { sink throws(StoreError) in try sink.prepare(founding: founding) }
-        return (content, founding)
+            store = try StateStore(directory: data + "/state", cluster: cluster, options: .init(mapBytes: configuration.bounds.mapBytes))
+        } catch { throw RestoreError(error, writingTo: data) }
+        return try BackupContent.receive(&reader, into: store, in: data, progress: progress) { sink throws(StoreError) in try sink.prepare(founding: founding) }
     }
 }

@@ -7,7 +7,7 @@ import Records
 
 extension NodeCommand {
     /// `kho node recover`
-    struct Recover: ParsableCommand {
+    struct Recover: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Begin a new cluster with the data of a node that is left.",
             discussion: """
@@ -20,6 +20,10 @@ extension NodeCommand {
                 their old data. A query node can be recovered with role = "storage" in its configuration.
 
                 The state is copied, so it needs the same space again. The old one is put aside in DATA/lost.
+
+                The command first asks the old members. It refuses while they have a leader or a majority, when one \
+                has a newer log, and when one is in a new cluster already. So leave the other surviving nodes running \
+                until it has ended.
                 """)
 
         @Option(
@@ -28,9 +32,10 @@ extension NodeCommand {
         var config = "/etc/kho/khod.toml"
         @Option(help: ArgumentHelp("The cluster's name, to skip the question for it.", valueName: "name"))
         var cluster: String?
+        @OptionGroup var options: NewClusterOptions
         @OptionGroup var output: OutputOptions
 
-        func run() throws {
+        func run() async throws {
             let configuration = try ConfigCommand.load(config)
             func told<T>(_ body: () throws(RestoreError) -> T) throws(CommandError) -> T {
                 do throws(RestoreError) { return try body() } catch {
@@ -45,14 +50,22 @@ extension NodeCommand {
                 let recovery = try DirectoryRecovery(configuration)
                 return (recovery, try recovery.look())
             }
+            let members = await FormerMembers.ask(found, as: configuration, timeout: options.timeout)
+            try options.pass(members, members.obstacle(toRecovering: configuration.name))
             try confirm(found, configuration.name)
+            let clock = options.clock(after: found, mayAsk: cluster == nil)
+            guard !options.dryRun else {
+                return output.print(NewClusterOptions.dryReport("kho.node.recover/1", found, node: configuration.name))
+            }
             let bar = WorkBar("recover", total: nil, unit: "entries")
-            let outcome = try told { () throws(RestoreError) in try recovery.recover { bar.update(Int($0)) } }
+            let outcome = try told { () throws(RestoreError) in
+                try recovery.recover(clock: clock) { bar.update(Int($0)) }
+            }
             bar.finish()
             output.print(Self.report(outcome, found, configuration.name))
         }
 
-        private func confirm(_ found: DirectoryRecovery.Finding, _ node: String) throws(CommandError) {
+        private func confirm(_ found: FormerCluster, _ node: String) throws(CommandError) {
             let time = TimestampText.write(found.time)
             StandardStreams.note(
                 "the last entry of \(node) is \(found.last.index), of \(time); what was written later is lost")
@@ -60,33 +73,35 @@ extension NodeCommand {
             if let cluster {
                 typed = cluster
             } else {
+                if options.dryRun { return }
                 guard Confirmation.isPossible else {
                     throw .usage(
                         "recovering needs the cluster's name, and there is no terminal to ask on",
-                        remedy: "--cluster \(found.clusterName)")
+                        remedy: "--cluster \(found.name)")
                 }
                 StandardStreams.prompt("type the name of the cluster that is lost:")
                 typed = readLine() ?? ""
             }
-            guard typed.utf8.elementsEqual(found.clusterName.utf8) else {
+            guard typed.utf8.elementsEqual(found.name.utf8) else {
                 throw .usage(
-                    "the node belongs to cluster \(found.clusterName), not to \"\(typed)\"; nothing was changed")
+                    "the node belongs to cluster \(found.name), not to \"\(typed)\"; nothing was changed",
+                    remedy: "--config with the configuration of a node of that cluster")
             }
         }
 
         private static func report(
-            _ outcome: DirectoryRecovery.Outcome, _ found: DirectoryRecovery.Finding, _ node: String
+            _ outcome: DirectoryRecovery.Outcome, _ found: FormerCluster, _ node: String
         ) -> Report {
             let founding = outcome.founding
             let heading = [
-                "cluster \(found.clusterName) (\(found.cluster)), recovered from \(node)",
+                "cluster \(found.name) (\(found.id)), recovered from \(node)",
                 NodeCommand.heading(data: found.last.index, found.time),
                 NodeCommand.heading(newCluster: outcome.cluster, founding.position.index, founding.time),
             ]
             return Report(
                 schema: "kho.node.recover/1",
                 body: [
-                    "name": .string(node), "cluster": .string(found.clusterName),
+                    "name": .string(node), "cluster": .string(found.name),
                     "lastIndex": .int(Int64(found.last.index.rawValue)),
                     "lastTime": .string(TimestampText.write(found.time)),
                     "newClusterID": .string(outcome.cluster.description),

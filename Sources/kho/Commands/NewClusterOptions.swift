@@ -1,0 +1,61 @@
+import ArgumentParser
+import Console
+import Core
+import Messages
+import Node
+import Records
+
+/// What `kho node recover` and `kho node restore` share: both begin a new cluster, and look before they do.
+struct NewClusterOptions: ParsableArguments {
+    @Flag(help: "Make all checks, but begin no new cluster.")
+    var dryRun = false
+    @Flag(help: "Begin the new cluster whatever the old members answer.")
+    var force = false
+    @Flag(help: "Set the new cluster's time to this machine's clock, which cannot be undone.")
+    var trustClock = false
+    @Option(help: ArgumentHelp("How long to wait for the old members' answers.", valueName: "time"))
+    var timeout = TimeSpan(milliseconds: 10_000)
+
+    /// Throws the obstacle unless it is to be passed; otherwise says what was found.
+    func pass(_ members: FormerMembers, _ obstacle: CommandError?) throws(CommandError) {
+        if let obstacle, !force { throw obstacle }
+        StandardStreams.note("the members of the old cluster:")
+        for line in members.lines { StandardStreams.tell("  \(line)") }
+        if let obstacle { StandardStreams.warn(obstacle.message) }
+        if let warning = members.warning { StandardStreams.warn(warning) }
+    }
+
+    /// The time at which the new cluster is to begin; nil to keep the log's, which the leader moves on in steps. The
+    /// log's time never runs back, so a clock that is ahead would end agreements for good.
+    func clock(after cluster: FormerCluster, mayAsk: Bool) -> Int64? {
+        let now = WallClock.now(), ahead = now - cluster.time
+        guard abs(ahead) > Limits.logTimeStepMilliseconds else { return trustClock ? now : nil }
+        let (time, span) = (TimestampText.write(now), HumanText.duration(seconds: Int(abs(ahead) / 1_000)))
+        guard ahead > 0 else {
+            StandardStreams.warn("this machine's clock says \(time), \(span) before the last entry: correct it")
+            return nil
+        }
+        StandardStreams.note("this machine's clock says \(time), \(span) after the last entry")
+        if trustClock || mayAsk && !dryRun && isConfirmed { return now }
+        let steps = ahead / (Limits.logTimeStepMilliseconds - Limits.logTimeIdleMilliseconds)
+        let wait = HumanText.duration(seconds: Int(steps * Limits.logTimeIdleMilliseconds / 1_000))
+        StandardStreams.warn("the new cluster needs \(wait) to reach that time; until then agreements expire late")
+        StandardStreams.note("if this clock is right, --trust-clock sets the time at once")
+        return nil
+    }
+
+    private var isConfirmed: Bool {
+        (try? Confirmation.ask("is this clock right", act: "", remedy: "", refusal: "")) != nil
+    }
+
+    /// The answer of a dry run that found no obstacle.
+    static func dryReport(_ schema: String, _ cluster: FormerCluster, node: String) -> Report {
+        Report(
+            schema: schema,
+            body: [
+                "name": .string(node), "cluster": .string(cluster.name), "clusterID": .string(cluster.id.description),
+                "lastIndex": .int(Int64(cluster.last.index.rawValue)),
+                "lastTime": .string(TimestampText.write(cluster.time)), "dryRun": true,
+            ])
+    }
+}

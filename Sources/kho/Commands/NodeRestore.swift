@@ -1,0 +1,69 @@
+import ArgumentParser
+import Console
+import Core
+import Node
+import Records
+
+extension NodeCommand {
+    /// `kho node restore`
+    struct Restore: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Restore a backup to the first node of a new cluster.",
+            discussion: """
+                For a cluster that is lost as a whole. Run it on the machine of the new node, as the user that runs \
+                khod, before khod starts. Then start khod, add the other nodes with empty data directories (kho member \
+                add) and give them votes (kho member promote).
+
+                The new cluster has the backup's records, catalogue and name, but a new id, so nodes of the old \
+                cluster cannot join it. Whatever was written after the backup is lost, and agreements that were \
+                revoked after it are in force again: review them first.
+
+                The command first asks the backup's members. It refuses to take the place of one while others still \
+                run. A trial on a node with another name and address is allowed.
+                """)
+        @OptionGroup var sealed: SealedFile
+        @Option(
+            help: ArgumentHelp("Configuration file of the node's khod (TOML).", valueName: "file"),
+            completion: .file(extensions: ["toml"]))
+        var config: String
+        @OptionGroup var options: NewClusterOptions
+        @OptionGroup var output: OutputOptions
+
+        private static let schema = "kho.node.restore/1"
+
+        func run() async throws {
+            let configuration = try ConfigCommand.load(config), name = configuration.name
+            let (file, key) = try sealed.open()
+            let restore = try told { () throws(RestoreError) in try DirectoryRestore(configuration, file, key: key) }
+            let former = restore.former
+            let members = await FormerMembers.ask(former, as: configuration, timeout: options.timeout)
+            try options.pass(members, members.obstacle(toRestoring: name, at: configuration.advertise.admin))
+            let clock = options.clock(after: former, mayAsk: true)
+            let bar = WorkBar("restore", total: Int(file.bytes), unit: "bytes")
+            guard !options.dryRun else {
+                try told { () throws(RestoreError) in try restore.check { bar.update(Int($0)) } }
+                bar.finish()
+                return output.print(NewClusterOptions.dryReport(Self.schema, former, node: name))
+            }
+            let outcome = try told { () throws(RestoreError) in
+                try restore.restore(clock: clock) { bar.update(Int($0)) }
+            }
+            bar.finish()
+            let (index, time) = (outcome.founding.position.index, outcome.founding.time)
+            let more: [Document.Member] = [
+                .init("name", .string(name)), .init("data", .string(configuration.data)),
+                .init("newClusterID", .string(outcome.cluster.description)),
+                .init("newIndex", .int(Int64(index.rawValue))),
+                .init("newTime", .string(TimestampText.write(time.milliseconds))),
+            ]
+            let line = NodeCommand.heading(newCluster: outcome.cluster, index, time)
+            output.print(outcome.content.report(Self.schema, more, below: line))
+        }
+
+        private func told<T>(_ body: () throws(RestoreError) -> T) throws(CommandError) -> T {
+            do throws(RestoreError) { return try body() } catch {
+                throw NodeCommand.failure(error, sealed, check: false)
+            }
+        }
+    }
+}
