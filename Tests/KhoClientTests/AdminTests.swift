@@ -46,7 +46,7 @@ extension ClientTests {
             let node = try await ScriptedNode.start(
                 .init(port: .administration) { seen, connection in connection.send(AdminReply(body: ["name": "n1", "backup": 7]), seen.stream) })
             let client = try client(node)
-            let error = await failure { () async throws(KhoError) in try await client.call(.nodeBackup) }
+            let error = await failure { () async throws(KhoError) in try await client.call(.nodeBackup, BackupRequest()) }
             #expect(error == .brokenAnswer("node.backup: appliedIndex: expected a whole number"))
             client.close()
             await node.stop()

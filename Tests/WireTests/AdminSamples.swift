@@ -31,7 +31,14 @@ struct AdminSamples {
         case .nodeRebuild:
             return .init(.nodeRebuild, [.null], ["name": "n1", "damage": "why"], ["name": "n1", "damage": .null])
         case .nodeBackup:
-            return .init(.nodeBackup, [.null], ["name": "n1", "backup": 77, "appliedIndex": 9, "entries": 30])
+            let begun: Document = ["name": "n1", "backup": 77, "appliedIndex": 9, "entries": 30]
+            let origin: Document = ["cluster": "thu", "clusterID": "7c", "time": 5, "member": true, "current": false]
+            return .init(.nodeBackup, [.null, ["confirms": true]], begun, begun.with(origin))
+        case .nodeBackupEnd: return .init(.nodeBackupEnd, [["backup": 77, "stored": true]], ["counted": true])
+        case .nodePosition:
+            return .init(
+                .nodePosition, [.null],
+                ["name": "n1", "clusterID": "7c", "hasLeader": true, "damaged": false, "lastTerm": 2, "lastIndex": 9])
         case .nodeBackupPiece:
             let piece: Document = ["piece": 2, "entries": 30]
             return .init(

@@ -30,6 +30,9 @@ struct ColumnSurvey {
     private(set) var hasAbbreviation = false
     private(set) var hasMissingValue = false
 
+    /// The first line with a text that is written as an export writes it, and loses white space or `="…"`.
+    private(set) var shortenedLine = 0
+
     init(_ column: Reading.Column, codeDigits: Int) {
         self.column = column
         self.codeDigits = codeDigits
@@ -39,6 +42,7 @@ struct ColumnSurvey {
         guard kind != .missing, kind != .null else { return }
         var text = cell.trimmed
         if let inner = Words.formulaText(text) { text = inner }
+        if text.count < cell.count, shortenedLine == 0, isExportedText(kind, cell) { shortenedLine = line }
         guard !text.isEmpty else { return }
         if firstLine == 0 { firstLine = line }
         // Rejected, and no evidence of how values are written.
@@ -99,6 +103,12 @@ struct ColumnSurvey {
         } else {
             texts.add(text, line: line, digits: codeDigits, isString: kind == .string)
         }
+    }
+
+    /// Whether an export could have written the cell: in CSV it quotes a text that an import would shorten.
+    private func isExportedText(_ kind: FileCell.Kind, _ cell: UnsafeRawBufferPointer) -> Bool {
+        guard column.target == .key || column.target.field?.kind == .string else { return false }
+        return kind != .text || cell.contains { "\n\r\",;".utf8.contains($0) }
     }
 
     /// A line with a date that an American spreadsheet seems to have left as a text, having swapped others; nil for none.

@@ -13,6 +13,8 @@ package struct SurveyedFile {
     package let rows: Int
     package let lastLine: Int
     package let keys: KeyHashes
+    /// Of a text file that may be an own export: the first line that only an exact import leaves unchanged.
+    package let shortenedLine: Int?
     private let names: ColumnNames
 
     /// Reads the whole file once.
@@ -30,6 +32,8 @@ package struct SurveyedFile {
         assumptions = decision.assumptions
         let columns = reading.columns
         missing = names.schema.fields.filter { field in !columns.contains { $0.target.field?.id == field.id } }
+        let mayBeOwn = layout.encoding == .utf8 && columns.allSatisfy { names.exactTarget(of: $0.name) != .unknown }
+        shortenedLine = mayBeOwn ? survey.columns.map(\.shortenedLine).filter { $0 > 0 }.min() : nil
         self.layout = layout
         self.names = names
         (rows, lastLine, keys) = (survey.rows, survey.lastLine, survey.keys)

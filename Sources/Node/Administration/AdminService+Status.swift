@@ -45,6 +45,7 @@ extension AdminService {
         let figures = await NodeFigures.take(stack, runtime, monitor)
         var replica = NodeStatus.Replica(figures)
         replica.space = space(stack)
+        replica.backups = backupStatus(stack)
         replica.sendsClientsAway = monitor.sendsClientsAway.load(ordering: .relaxed)
         replica.hasReadLease = stack.replica.beginLeaseRead() != nil
         if let query = stack.query { replica.count(await query.requests(), await query.turns()) }

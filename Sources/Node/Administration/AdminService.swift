@@ -26,10 +26,10 @@ struct AdminService: Sendable {
             clusterID: identity.place?.cluster ?? ClusterID(high: 0, low: 0), time: WallClock.now())
     }
 
-    /// Whether a certificate may ask here at all: an administrator's, or the node's own, for its backups by a timer.
+    /// Whether a certificate may ask here at all: an administrator's, or a node's, which `carryOut` allows a few methods.
     func mayConnect(_ name: CertificateName, clusterName: String) -> Bool {
         guard name.cluster.utf8.elementsEqual(clusterName.utf8) else { return false }
-        return name.role == "administrator" || isOwn(name)
+        return name.role == "administrator" || name.role == "node"
     }
 
     func isOwn(_ name: CertificateName) -> Bool {

@@ -99,7 +99,7 @@ extension AdminService {
     private static func dataset(_ row: RescannedDataset, code: String) -> RescanStatus.Dataset {
         .init(
             code: code, isSound: row.isSound, records: Int64(row.kept.records), found: Int64(row.found.records), digest: row.kept.digest.description,
-            foundDigest: row.found.digest.description, damaged: Int64(row.damaged))
+            foundDigest: row.found.digest.description, damaged: Int64(row.damaged), content: row.content.description)
     }
 
     private func records(_ stack: ReplicaStack) throws(Failure) -> UInt64 {

@@ -32,7 +32,7 @@ struct MetricsSource: Sendable {
             configuration: runtime.configuration, clusterName: runtime.identity.clusterName, figures: await figures(),
             level: stack?.store.level, leaderChanges: monitor.leaderChanges, requests: await stack?.query?.requests(),
             certificateEnds: [("certificate", tls.notAfter), ("ca", tls.authorityEnd)],
-            newestBackup: runtime.newestBackup.withLock { $0 }, process: .now(),
+            newestBackup: stack?.backups.newest().map { $0 / 1_000 }, process: .now(),
             freeBytes: DiskSpace(at: runtime.configuration.data)?.freeBytes)
     }
 }

@@ -19,8 +19,6 @@ package final class NodeRuntime: Sendable {
     private let state: Mutex<State>
     private let administration = Mutex<AdminServer?>(nil)
     private let metrics = MetricsServer()
-    /// When the newest backup was taken that this node knows of, in seconds since 1970; nil for none.
-    let newestBackup = Mutex<Int64?>(nil)
     package let serviceManager = ServiceManager()
     private let watchdog: Watchdog
 

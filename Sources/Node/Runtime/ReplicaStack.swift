@@ -23,6 +23,7 @@ final class ReplicaStack: Sendable {
     let queryAudit: QueryAudit?
     let rescan = RescanJob()
     let backup = BackupJob()
+    let backups: BackupLedger
     let adapter: PeerAdapter
 
     /// Opens the files, which takes as long as the disk does, and puts the parts together; nothing listens yet.
@@ -31,6 +32,7 @@ final class ReplicaStack: Sendable {
         audit: AuditFile, logger: Logger, failed: @escaping @Sendable (NodeError) -> Void
     ) throws(NodeError) {
         self.place = place
+        backups = BackupLedger(directory: configuration.data, cluster: place.cluster)
         let bounds = configuration.bounds
         let log: SegmentLog
         let recovered: RecoveredLog

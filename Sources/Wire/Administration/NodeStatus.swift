@@ -81,6 +81,8 @@ extension NodeStatus {
         package var endingCertificates: [ClientCertificate]?
         package var endingKeys: [EndingKey]?
         package var snapshotsInstalled: Int64 = 0
+        /// Releases up to 0.3.0 do not say.
+        package var backups: BackupStatus?
         package var damage: String?
         /// Of clients.
         package var connections: Int64 = 0
@@ -125,6 +127,7 @@ extension NodeStatus {
             coder.required("alarms", &alarms)
             coder.required("members", &members)
             coder.required("followers", &followers)
+            coder.optional("backups", &backups)
         }
     }
 }

@@ -134,6 +134,7 @@ extension ClusterLook {
             upgrade,
             clients,
             maintenance,
+            backup,
         ]
     }
 

@@ -46,6 +46,12 @@ struct RescanRound: Sendable {
     /// The nodes whose stored records are not what they wrote, or whose rescan failed.
     var unsound: [(node: String, damage: [String])] { nodes.filter { !isSound($0) }.map { ($0, damage(of: $0)) } }
 
+    /// The digest of the keys and values of a dataset, if a node has read it when it had this stored digest.
+    func content(of dataset: Digests.Dataset) -> String? {
+        let read = nodes.flatMap { answers[$0]?.result?.datasets ?? [] }
+        return read.filter { $0.isSound && $0.code == dataset.code && $0.digest == dataset.digest }.compactMap(\.content).first
+    }
+
     /// The records that its rescan has read, once it has ended.
     private func found(by node: String) -> Int64 { (answers[node]?.result?.datasets ?? []).reduce(0) { $0 + $1.found } }
 
