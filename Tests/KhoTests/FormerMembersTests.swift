@@ -83,5 +83,9 @@ import Testing
         #expect(try NewClusterOptions.parse([]).clock(after: cluster, mayAsk: false) == nil)
         let trusted = try NewClusterOptions.parse(["--trust-clock"]).clock(after: cluster, mayAsk: false)
         #expect(try #require(trusted) >= cluster.time + 200 * 86_400_000)
+        // A restore must not put agreements into force that have expired since the backup.
+        #expect(try NewClusterOptions.parse([]).clock(after: cluster, mayAsk: false, expectsGap: true) != nil)
+        let kept = try NewClusterOptions.parse(["--keep-time"])
+        #expect(kept.clock(after: cluster, mayAsk: false, expectsGap: true) == nil)
     }
 }

@@ -13,8 +13,14 @@ struct NewClusterOptions: ParsableArguments {
     var force = false
     @Flag(help: "Set the new cluster's time to this machine's clock, which cannot be undone.")
     var trustClock = false
+    @Flag(help: "Begin the new cluster at the time of the last entry, whatever this machine's clock says.")
+    var keepTime = false
     @Option(help: ArgumentHelp("How long to wait for the old members' answers.", valueName: "time"))
     var timeout = TimeSpan(milliseconds: 10_000)
+
+    func validate() throws {
+        if trustClock, keepTime { throw CommandError.usage("give --trust-clock or --keep-time, not both") }
+    }
 
     /// Throws the obstacle unless it is to be passed; otherwise says what was found.
     func pass(_ members: FormerMembers, _ obstacle: CommandError?) throws(CommandError) {
@@ -27,16 +33,21 @@ struct NewClusterOptions: ParsableArguments {
 
     /// The time at which the new cluster is to begin; nil to keep the log's, which the leader moves on in steps. The
     /// log's time never runs back, so a clock that is ahead would end agreements for good.
-    func clock(after cluster: FormerCluster, mayAsk: Bool) -> Int64? {
+    ///
+    /// - Parameter expectsGap: whether the clock is trusted when nobody says or can be asked. A backup may be months
+    ///   old, and agreements that have expired since must not be in force again.
+    func clock(after cluster: FormerCluster, mayAsk: Bool, expectsGap: Bool = false) -> Int64? {
         let now = WallClock.now(), ahead = now - cluster.time
-        guard abs(ahead) > Limits.logTimeStepMilliseconds else { return trustClock ? now : nil }
+        let isPresumed = trustClock || expectsGap && !keepTime
+        guard abs(ahead) > Limits.logTimeStepMilliseconds else { return isPresumed ? now : nil }
         let (time, span) = (TimestampText.write(now), HumanText.duration(seconds: Int(abs(ahead) / 1_000)))
         guard ahead > 0 else {
             StandardStreams.warn("this machine's clock says \(time), \(span) before the last entry: correct it")
             return nil
         }
         StandardStreams.note("this machine's clock says \(time), \(span) after the last entry")
-        if trustClock || mayAsk && !dryRun && isConfirmed { return now }
+        let asks = mayAsk && !dryRun && !trustClock && !keepTime && Confirmation.isPossible
+        if asks ? isConfirmed : isPresumed { return now }
         let steps = ahead / (Limits.logTimeStepMilliseconds - Limits.logTimeIdleMilliseconds)
         let wait = HumanText.duration(seconds: Int(steps * Limits.logTimeIdleMilliseconds / 1_000))
         StandardStreams.warn("the new cluster needs \(wait) to reach that time; until then agreements expire late")
