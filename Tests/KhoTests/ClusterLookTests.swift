@@ -53,12 +53,13 @@ import Testing
             look.statusReport.rendered(.table) == """
                 Cluster bac-giang  7c1e…  3 voters, 1 query node  tolerates 1 failure
                 NODE  NAME  ADDRESS        ROLE    STATE    VERSION  TERM     LAST  APPLIED     LAG  SYNC p99   DATA  FULL  ALARMS
-                n1    s1    10.0.0.1:7401  leader  healthy  0.1.0       8  184,211  184,211       –    0.3 ms  2 GiB     –  –
-                n2    s2    10.0.0.2:7401  voter   lagging  0.1.0       8  184,211  123,020  61,191    0.3 ms  2 GiB     –  SLOW_DISK
-                n3    s3    10.0.0.3:7401  voter   healthy  0.1.0       8  184,211  164,211  20,000    0.3 ms  2 GiB     –  –
-                n4    q4    10.0.0.4:7401  query   healthy  0.1.0       8  184,211  184,211       0    0.3 ms  2 GiB     –  –
+                #1    s1    10.0.0.1:7401  leader  healthy  0.1.0       8  184,211  184,211       –    0.3 ms  2 GiB     –  –
+                #2    s2    10.0.0.2:7401  voter   lagging  0.1.0       8  184,211  123,020  61,191    0.3 ms  2 GiB     –  SLOW_DISK
+                #3    s3    10.0.0.3:7401  voter   healthy  0.1.0       8  184,211  164,211  20,000    0.3 ms  2 GiB     –  –
+                #4    q4    10.0.0.4:7401  query   healthy  0.1.0       8  184,211  184,211       0    0.3 ms  2 GiB     –  –
 
                 """)
+        #expect(look.statusReport.body["nodes"]?.array?.map { $0["node"] } == ["n1", "n2", "n3", "n4"])
         #expect(look.checks.filter { !$0.holds }.map(\.name) == ["lag", "alarms"])
     }
 
@@ -74,12 +75,13 @@ import Testing
                 .success(with(Self.status("learner", applied: 184_210, alarms: ["TOKENS"]), [.init("refusedTokens", .array(refused))])),
             ], learners: 1)
         #expect(
-            look.healthReport.rendered(.table).split(separator: "\n").suffix(8) == [
+            look.healthReport.rendered(.table).split(separator: "\n").suffix(9) == [
                 "alarms        no    q2 TOKENS (issuer lgsp, rule 5)", "versions      yes   0.1.0",
                 "keys          warn  one of issuer lgsp ends in 21 days, one of issuer sso ends in 1 day: register the next one beside it (kho issuer apply)",
                 "certificates  yes   none ends within 30 days",
                 "space         yes   no state and no disk is 80 % full", "upgrade       yes   level 0",
                 "clients       yes   query nodes: q2", "maintenance   yes   no node is drained",
+                "cluster       yes   only cluster 7c1e00000000000000000000000000ff answers",
             ])
         #expect(look.checks.filter { !$0.holds }.map(\.name) == ["alarms"])
         let plain = Self.look([.success(Self.status("leader", applied: 184_211)), .success(Self.status("learner", applied: 184_211))], learners: 1)

@@ -77,6 +77,10 @@ extension ProcessTests {
         for name in ["n3", "n4"] {
             try await Self.patience("\(name) to hear nobody") { await members.status(name)?["raftRole"]?.string == "preCandidate" }
         }
+        let health = try cluster.run(["cluster", "health"])
+        #expect(health.status == 2 && health.output.contains("kho member replace n3"), "\(health.output)")
+        try await Self.patience("n3 to log why") { try Files.text(voter.logFile).contains("replace the node") }
+        #expect(try !Files.text(voter.logFile).contains("bad frame"))
         // The others go on.
         cluster.kill("n3")
         cluster.kill("n4")

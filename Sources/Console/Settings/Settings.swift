@@ -18,6 +18,8 @@ package struct Settings: Equatable, Sendable {
     package var ca: Setting<String>?
     /// The context that was chosen, if any.
     package var context: String?
+    /// Where that context's cluster is remembered.
+    package var memory: ClusterMemory?
 
     package static let systemFile = "/etc/kho/kho.toml"
 
@@ -55,6 +57,7 @@ package struct Settings: Equatable, Sendable {
         layers.append(({ _ in system.path }, system.defaults.located(in: system.path)))
 
         var settings = Settings()
+        settings.memory = name.flatMap { contexts[$0] }.map { ClusterMemory(of: $0, in: contexts) }
         settings.context = name
         for (source, reach) in layers {
             if settings.endpoints == nil, let texts = reach.endpoints {
@@ -76,6 +79,18 @@ package struct Settings: Equatable, Sendable {
             if settings.ca == nil, let ca = reach.ca { settings.ca = Setting(value: ca, source: source("ca")) }
         }
         return settings
+    }
+
+    /// The context's memory if these addresses are the context's. Other addresses may be meant for another cluster.
+    package func memory(for addresses: Setting<[Endpoint]>) -> ClusterMemory? {
+        context.map { "context \($0)" } == addresses.source ? memory : nil
+    }
+
+    /// The query nodes, if they were given in the same place as the administration addresses, and so for the same cluster.
+    package var endpointsBesideAdminEndpoints: [Endpoint] {
+        guard let endpoints, let admin = adminEndpoints?.source else { return [] }
+        let isBeside = endpoints.source == admin || ["--", "KHO_"].contains { endpoints.source.hasPrefix($0) && admin.hasPrefix($0) }
+        return isBeside ? endpoints.value : []
     }
 
     private static func split(_ text: String) -> [String] {

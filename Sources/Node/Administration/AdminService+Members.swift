@@ -104,7 +104,7 @@ extension AdminService {
     }
 
     private static func leader(_ id: NodeID, _ membership: Membership) -> TransferAnswer {
-        TransferAnswer(leader: membership.member(id)?.name ?? "\(id)", node: Int64(id.rawValue))
+        TransferAnswer(leader: membership.member(id)?.name ?? "#\(id.rawValue)", node: Int64(id.rawValue))
     }
 
     /// How long a change may take from its first entry to its last, and how often that is looked at.

@@ -58,6 +58,8 @@ extension AdminService {
             Self.endingKeys(view.catalogue, at: view.state.time)
         }
         replica.peers = Self.peers(stack)
+        let copied = stack.adapter.copiedMembers.map { Int64($0.rawValue) }
+        replica.copiedMembers = copied.isEmpty ? nil : copied
         return NodeStatus(identity: identity, replica: replica)
     }
 

@@ -89,6 +89,9 @@ extension NodeStatus {
         package var members: [ClusterMember] = []
         /// Empty unless it leads.
         package var followers: [Follower] = []
+        /// The numbers of the members that it refuses for good, because their data directories were copied or put back.
+        /// Nil if there is none, and from older releases.
+        package var copiedMembers: [Int64]?
 
         package init() {}
 
@@ -125,6 +128,7 @@ extension NodeStatus {
             coder.required("alarms", &alarms)
             coder.required("members", &members)
             coder.required("followers", &followers)
+            coder.optional("copiedMembers", &copiedMembers)
         }
     }
 }

@@ -6,18 +6,60 @@ import Messages
 
 /// The administration ports of a cluster, or of nodes that belong to none yet. Owned by one command.
 struct Administration: Sendable {
-    let endpoints: [Endpoint]
+    private(set) var endpoints: [Endpoint]
     let tls: KhoTLS
     let settings: KhoSettings
+    /// Whether the settings' deadline bounds the whole command, and not each of its calls.
+    let isBounded: Bool
+    /// Every change must pass it. Nil where the addresses are not those of the settings.
+    let watch: ContextWatch?
 
-    /// Milliseconds that one node may take to say how it is; a node that takes longer is shown as one that does not answer.
-    static let lookMilliseconds: UInt64 = 3_000
+    init(endpoints: [Endpoint], tls: KhoTLS, settings: KhoSettings, isBounded: Bool = false, watch: ContextWatch? = nil) {
+        (self.endpoints, self.tls, self.settings, self.isBounded, self.watch) = (endpoints, tls, settings, isBounded, watch)
+    }
+
+    /// Whether single nodes were chosen, so that the addresses say nothing of the context.
+    private var isNarrowed = false
 
     /// The same settings for one node.
-    func only(_ endpoint: Endpoint) -> Administration { Administration(endpoints: [endpoint], tls: tls, settings: settings) }
+    func only(_ endpoint: Endpoint) -> Administration { only([endpoint]) }
+
+    /// The same settings for these nodes.
+    func only(_ endpoints: [Endpoint]) -> Administration {
+        var narrowed = self
+        (narrowed.endpoints, narrowed.isNarrowed) = (endpoints, true)
+        return narrowed
+    }
+
+    /// Asks all addresses, and the members that they name.
+    func survey(isBrief: Bool) async -> Survey {
+        guard let watch, !isNarrowed else {
+            return await Survey.take(self, queries: [], ClusterSightings(), limit: lookLimit, isBrief: isBrief)
+        }
+        return await survey(watch, isBrief: isBrief)
+    }
+
+    private func survey(_ watch: ContextWatch, isBrief: Bool) async -> Survey {
+        let survey = await Survey.take(
+            only(watch.adminAddresses), queries: watch.queryAddresses, watch.noSightings, limit: lookLimit, isBrief: isBrief)
+        watch.take(survey)
+        return survey
+    }
+
+    /// Where a call is tried, in turn. Refuses a change, and its dry run, unless the addresses answer as one cluster.
+    private func route(_ method: AdminMethod) async throws(CommandError) -> [Endpoint] {
+        guard let watch, method.changes || !isNarrowed else { return endpoints }
+        let survey = if let known = watch.survey { known } else { await self.survey(watch, isBrief: true) }
+        try ContextWatch.admit(survey.sightings, isChange: method.changes)
+        guard !isNarrowed else { return endpoints }
+        if let failure = survey.failure(at: endpoints) { throw CommandError(failure) }
+        // The leader may be a member that the settings do not name.
+        let leaders = method.needsLeader ? survey.leaders : []
+        return leaders + survey.ordered(endpoints).filter { !leaders.contains($0) }
+    }
 
     /// Calls a method at whichever node can answer, until the deadline. When no node with a quorum answered, the error says what each
-    /// node said. `patience`: the deadline is not nearer than that. `told`: says a node's error in the caller's words.
+    /// node said. `patience`: the default limit is not shorter than that. `told`: says a node's error in the caller's words.
     func call<Request, Answer>(
         _ call: AdminCall<Request, Answer>, _ request: Request, target: Message? = nil, atLeast patience: Duration = .zero,
         told: (WireError) -> CommandError? = { _ in nil }
@@ -33,13 +75,16 @@ struct Administration: Sendable {
         _ call: AdminCall<Request, Answer>, _ request: Request, target: Message? = nil, atLeast patience: Duration = .zero,
         told: (WireError) -> CommandError? = { _ in nil }
     ) async throws(CommandError) -> AdminClient.Reply<Answer> {
+        let addresses = try await route(call.method)
+        var settings = settings
+        settings.deadline = timeLeft()
         let failure: KhoError
         do throws(KhoError) {
-            let client = try AdminClient(endpoints: endpoints.map(\.description), tls: tls, settings: settings)
+            let client = try AdminClient(endpoints: addresses.map(\.description), tls: tls, settings: settings)
             defer { client.close() }
             // One round over the endpoints: nobody there shows at once and not only at the deadline.
             _ = try await client.node()
-            return try await client.reply(call, request, deadline: max(settings.deadline, patience))
+            return try await client.reply(call, request, deadline: timeLeft(atLeast: patience))
         } catch {
             failure = error
         }
@@ -52,11 +97,11 @@ struct Administration: Sendable {
         }
     }
 
-    /// What one node answers, for a look at each of several. Bounded by `lookMilliseconds`.
-    func ask<Request, Answer>(_ endpoint: Endpoint, _ call: AdminCall<Request, Answer>, _ request: Request) async -> Result<Answer, KhoError> {
-        var settings = settings
-        settings.deadline = min(settings.deadline, .milliseconds(Self.lookMilliseconds))
-        settings.connectTimeout = min(settings.connectTimeout, settings.deadline)
+    /// What one node answers, for a look at each of several. Bounded by `limit`, or else by `askLimit`.
+    func ask<Request, Answer>(
+        _ endpoint: Endpoint, _ call: AdminCall<Request, Answer>, _ request: Request, within limit: Duration? = nil
+    ) async -> Result<Answer, KhoError> {
+        let settings = bounded(by: limit ?? askLimit)
         do throws(KhoError) {
             let client = try AdminClient(endpoints: [endpoint.description], tls: tls, settings: settings)
             defer { client.close() }
@@ -67,7 +112,24 @@ struct Administration: Sendable {
         }
     }
 
-    /// The same of several nodes at a time; answers in the order of the endpoints.
+    /// Who answers at a query node's client address.
+    func greet(_ endpoint: Endpoint, within limit: Duration) async -> Result<KhoIdentity, KhoError> {
+        do throws(KhoError) {
+            let client = try KhoClient(endpoints: [endpoint.description], tls: tls, settings: bounded(by: limit))
+            defer { client.close() }
+            return .success(try await client.identity())
+        } catch {
+            return .failure(error)
+        }
+    }
+
+    private func bounded(by limit: Duration) -> KhoSettings {
+        var settings = settings
+        (settings.deadline, settings.connectTimeout) = (limit, min(settings.connectTimeout, limit))
+        return settings
+    }
+
+    /// What `ask` gives of several nodes at a time; answers in the order of the endpoints.
     func askAll<Request, Answer>(_ endpoints: [Endpoint], _ call: AdminCall<Request, Answer>, _ request: Request) async -> [Result<Answer, KhoError>] {
         await withTaskGroup(of: (Int, Result<Answer, KhoError>).self) { group in
             for (place, endpoint) in endpoints.enumerated() { group.addTask { (place, await ask(endpoint, call, request)) } }

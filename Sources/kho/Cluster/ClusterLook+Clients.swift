@@ -9,9 +9,8 @@ extension ClusterLook {
             return Check(
                 name: "clients", holds: true, warns: true, finding: "the cluster has no query node: kho member add")
         }
-        let names = nodes.filter { node in
-            node.servesClients && node.answer?.isSound == true && node.replica?.sendsClientsAway == false
-        }.map(\.name).joined(separator: ", ")
+        let names = nodes.filter { canServe($0) && $0.replica?.sendsClientsAway == false }.map(\.name)
+            .joined(separator: ", ")
         return Check(
             name: "clients", holds: !names.isEmpty,
             finding: names.isEmpty ? "no query node takes clients" : "query nodes: \(names)")

@@ -32,11 +32,7 @@ extension ClusterLook {
     /// The level to which `kho cluster upgrade` raises the cluster; nil if it has it already. Throws if a member is known
     /// not to take part: what others have heard of those that do not answer, the leader knows.
     func nextLevel(without: [String]) throws(CommandError) -> Int64? {
-        for name in without where !nodes.contains(where: { $0.name.utf8.elementsEqual(name.utf8) }) {
-            throw .usage(
-                "there is no member \"\(name)\"; the members are \(nodes.map(\.name).joined(separator: ", "))",
-                remedy: "kho member list")
-        }
+        for name in without { _ = try member(name) }
         guard newestLevel > level else { return nil }
         // Only a member that is down can be left out: one that runs would drop out of the cluster.
         let behind = behindNewestLevel

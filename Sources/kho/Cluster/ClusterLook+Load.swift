@@ -17,8 +17,13 @@ extension ClusterLook {
         return (share(space.stateBytes, of: space.stateLimitBytes), share(used, of: space.diskBytes))
     }
 
-    /// A warning long before writes are refused: the alarm `LOW_SPACE` tells of that.
+    /// A warning long before writes are refused, and a failure while they are.
     var space: Check {
+        if let leader, leader.answer?.alarms.contains("LOW_SPACE") == true {
+            return Check(
+                name: "space", holds: false,
+                finding: "writes are refused: the leader \(leader.name) is low on space (kho help KHO-5006)")
+        }
         let findings = nodes.flatMap { node in
             let (state, disk) = shares(of: node)
             func text(_ share: Double?, _ what: String) -> [String] {

@@ -59,10 +59,6 @@ extension ClusterLook {
 
     /// Whether no other query node answers meanwhile, so that clients wait.
     func isOnlyQueryNode(_ node: Node) -> Bool {
-        func takesClients(_ other: Node) -> Bool {
-            guard other.servesClients, let answer = other.answer else { return false }
-            return answer.replica?.isDraining != true && answer.damage == nil
-        }
-        return node.servesClients && !nodes.contains { $0.name != node.name && takesClients($0) }
+        node.servesClients && !nodes.contains { $0.name != node.name && canServe($0) && $0.replica?.isDraining != true }
     }
 }

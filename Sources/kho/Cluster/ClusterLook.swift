@@ -42,42 +42,37 @@ struct ClusterLook: Sendable {
     var clusterID: String
     /// When the answers had come.
     var taken = MonotonicTime.now()
+    /// Which cluster has answered at which address: the nodes above are the members of one of them.
+    var sightings = ClusterSightings()
 
     /// Entries that a node may be behind the newest commit before it is called lagging. A storage node shows up to 16,384 at once, while others come.
     static let lagEntries: Int64 = 50_000
 
-    /// Asks the nodes of the settings who belongs to the cluster, and each member how it is.
-    static func take(_ administration: Administration) async throws(CommandError) -> ClusterLook {
-        let first = await administration.askAll(administration.endpoints, .nodeStatus)
-        var asked: [String: Result<NodeStatus, KhoError>] = [:]
-        for (endpoint, answer) in zip(administration.endpoints, first) { asked[endpoint.description] = answer }
-        let answers = first.compactMap { try? $0.get() }
-        // The membership of who has applied most is the newest.
-        guard let newest = answers.filter({ $0.replica?.members.isEmpty == false }).max(by: { applied($0) < applied($1) }),
-            let members = newest.replica?.members, let clusterID = newest.identity.place?.clusterID
-        else { throw nothing(first, administration.endpoints) }
+    /// How long answers that contradict each other get to agree: an election, or the longest pause before a node is dialled again.
+    private static let settling = Duration.milliseconds(1_500)
 
-        let known = Dictionary(answers.map { ($0.identity.name, $0) }) { first, _ in first }
-        var statuses: [Result<NodeStatus, KhoError>?] = members.map { member in
-            if let answer = known[member.name] { return .success(answer) }
-            return asked[member.admin].flatMap { if case .failure = $0 { $0 } else { nil } }
+    /// Asks the nodes of the settings who belongs to the cluster, and each member how it is.
+    ///
+    /// - Parameter isBrief: for a caller that needs the membership alone. Slow members may then seem not to answer.
+    static func take(_ administration: Administration, isBrief: Bool = false) async throws(CommandError) -> ClusterLook {
+        var survey = await administration.survey(isBrief: isBrief)
+        var look = try ClusterLook(survey, of: administration.endpoints)
+        let end = ContinuousClock.now + min(settling, administration.lookLimit / 2)
+        while !isBrief, look.isUnsettled, ContinuousClock.now < end {
+            try? await Task.sleep(for: .milliseconds(100))
+            await survey.refresh(administration)
+            look = try ClusterLook(survey, of: administration.endpoints)
         }
-        let missing = members.indices.filter { statuses[$0] == nil }
-        let addresses = missing.map { Endpoint(members[$0].admin) }
-        let rest = await administration.askAll(addresses.compactMap(\.self), .nodeStatus)
-        var next = rest.makeIterator()
-        for (place, address) in zip(missing, addresses) {
-            statuses[place] = address == nil ? .failure(.invalid("its administration address is not host:port")) : next.next()
-        }
-        return ClusterLook(
-            nodes: zip(members, statuses).map { Node(member: $0, status: checked($1 ?? .failure(.cancelled), $0, clusterID)) },
-            clusterName: newest.identity.clusterName, clusterID: clusterID)
+        return look
     }
 
-    private static func applied(_ answer: NodeStatus) -> Int64 { answer.replica?.appliedIndex ?? -1 }
+    /// Throws what a change would be refused with, for a command that looks before it asks or acts.
+    func checkOneCluster() throws(CommandError) { try ContextWatch.admit(sightings, isChange: true) }
+
+    fileprivate static func applied(_ answer: NodeStatus) -> Int64 { answer.replica?.appliedIndex ?? -1 }
 
     /// A node that answers at a member's address may be another one, or have lost its data directory.
-    private static func checked(_ status: Result<NodeStatus, KhoError>, _ member: ClusterMember, _ clusterID: String) -> Result<NodeStatus, KhoError> {
+    fileprivate static func checked(_ status: Result<NodeStatus, KhoError>, _ member: ClusterMember, _ clusterID: String) -> Result<NodeStatus, KhoError> {
         guard let answer = try? status.get() else { return status }
         guard answer.identity.name == member.name else { return .failure(.invalid("node \(answer.identity.name) answers at its address")) }
         guard let cluster = answer.identity.place?.clusterID else { return .failure(.invalid("it has an empty data directory; is its disk mounted?")) }
@@ -85,7 +80,7 @@ struct ClusterLook: Sendable {
     }
 
     /// Nobody told who the members are.
-    private static func nothing(_ answers: [Result<NodeStatus, KhoError>], _ endpoints: [Endpoint]) -> CommandError {
+    fileprivate static func nothing(_ answers: [Result<NodeStatus, KhoError>], _ endpoints: [Endpoint]) -> CommandError {
         var reasons: [String] = []
         for (endpoint, answer) in zip(endpoints, answers) {
             switch answer {
@@ -106,15 +101,18 @@ struct ClusterLook: Sendable {
 
     /// The member of this name.
     func member(_ name: String) throws(CommandError) -> Node {
-        guard let found = nodes.first(where: { $0.name.utf8.elementsEqual(name.utf8) }) else {
-            throw .usage("there is no member \"\(name)\"; the members are \(nodes.map(\.name).joined(separator: ", "))", remedy: "kho member list")
-        }
+        guard let found = nodes.first(where: { $0.name.utf8.elementsEqual(name.utf8) }) else { throw noMember(name) }
         return found
+    }
+
+    func noMember(_ name: String) -> CommandError {
+        .usage("there is no member \"\(name)\"; the members are \(nodes.map(\.name).joined(separator: ", "))", remedy: "kho member list")
     }
 
     var voters: [Node] { nodes.filter(\.isVoter) }
     var answeringVoters: Int { voters.filter { $0.answer != nil }.count }
     var majority: Int { voters.count / 2 + 1 }
+    /// Whether a majority of the voters answers the caller. `commits` says whether they work together.
     var hasQuorum: Bool { answeringVoters >= majority }
     /// As `1 of 3 voters answers`.
     var answering: String { "\(answeringVoters) of \(voters.count) voters \(answeringVoters == 1 ? "answers" : "answer")" }
@@ -144,7 +142,7 @@ struct ClusterLook: Sendable {
 
     /// The same error said as what it is: no quorum, with who does not answer and why.
     func explanation(of error: CommandError) -> CommandError {
-        guard !hasQuorum || leader == nil else { return error }
+        guard !commits || leader == nil else { return error }
         let silent = nodes.compactMap { node in node.trouble.map { "\(node.name)  \(node.member.admin)  \($0)" } }
         let message: Message = hasQuorum
             ? "no leader: \(answeringVoters) of \(voters.count) voters answer, but none of them is the leader"
@@ -152,5 +150,30 @@ struct ClusterLook: Sendable {
         return CommandError(
             5001, message, details: silent.map(Message.relayed), remedy: hasQuorum ? "repeat the command in a few seconds" : "start khod on these nodes, then kho cluster status",
             status: .unreachable)
+    }
+}
+
+extension ClusterLook {
+    /// The cluster that is meant, of those that have answered at these addresses.
+    init(_ survey: Survey, of endpoints: [Endpoint]) throws(CommandError) {
+        let told = survey.answers.filter { $0.replica?.members.isEmpty == false }
+        let likeliest = [survey.cluster(at: endpoints)].compactMap(\.self) + survey.sightings.clusters
+        // The membership of who has applied most is the newest.
+        guard let clusterID = likeliest.first(where: { id in told.contains { $0.identity.place?.clusterID == id } }),
+            let newest = told.filter({ $0.identity.place?.clusterID == clusterID }).max(by: { Self.applied($0) < Self.applied($1) })
+        else { throw Self.nothing(endpoints.map { survey.status(at: $0) ?? .failure(.timedOut) }, endpoints) }
+
+        func status(of member: ClusterMember) -> Result<NodeStatus, KhoError> {
+            let atAddress = Endpoint(member.admin).flatMap { survey.status(at: $0) }
+            if let atAddress, case .success = Self.checked(atAddress, member, clusterID) { return atAddress }
+            // It may have moved, or be reached under another host name.
+            let named = survey.answers.filter { $0.identity.name == member.name }
+            let own = named.filter { $0.identity.place?.clusterID == clusterID }
+            if let answer = own.first(where: { $0.identity.admin == member.admin }) ?? own.first ?? named.first { return .success(answer) }
+            return atAddress ?? .failure(.invalid("its administration address is not host:port"))
+        }
+        self.init(
+            nodes: (newest.replica?.members ?? []).map { Node(member: $0, status: Self.checked(status(of: $0), $0, clusterID)) },
+            clusterName: newest.identity.clusterName, clusterID: clusterID, sightings: survey.sightings)
     }
 }

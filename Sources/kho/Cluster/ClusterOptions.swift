@@ -14,7 +14,7 @@ struct ClusterOptions: ParsableArguments {
     var access: ClusterAccess { ClusterAccess(reach: reach.reach, contextName: context.context, timeout: timeout) }
 
     func settings() throws(CommandError) -> Settings { try access.settings() }
-    func client() async throws(CommandError) -> KhoClient { try await access.client() }
+    func client(toWrite: Bool = false) async throws(CommandError) -> KhoClient { try await access.client(toWrite: toWrite) }
     func administration() throws(CommandError) -> Administration { try access.administration() }
 }
 
@@ -27,16 +27,48 @@ struct ClusterAccess: Sendable {
     func settings() throws(CommandError) -> Settings { try Settings.current(reach, contextName: contextName) }
 
     /// A client of the query nodes, connected: nobody there shows at once and not only at the deadline.
-    func client() async throws(CommandError) -> KhoClient {
+    ///
+    /// - Parameters:
+    ///   - toWrite: refuses unless the query nodes answer as one cluster.
+    ///   - waitsForLeader: tries again until the time is up while nodes answer that have no leader.
+    func client(toWrite: Bool = false, waitsForLeader: Bool = false) async throws(CommandError) -> KhoClient {
         let settings = try settings()
         guard let endpoints = settings.endpoints else { throw settings.missing("query nodes", flag: "--endpoints", variable: "KHO_ENDPOINTS") }
-        let tls = try settings.tls()
-        EventLoops.use(1)
-        do throws(KhoError) {
-            return try await KhoClient.connect(endpoints: endpoints.value.map(\.description), tls: tls, settings: clientSettings)
-        } catch {
-            throw CommandError(error)
+        let nodes = try administration(at: [], settings)
+        let watch = ContextWatch(queryAddresses: endpoints.value, memory: settings.memory(for: endpoints))
+        let end = nodes.end()
+        while true {
+            let found: (client: KhoClient, survey: Survey)
+            do throws(KhoError) { found = try await Self.connect(watch, nodes) } catch {
+                guard waitsForLeader, error.isRefusedByANode, ContinuousClock.now < end else { throw CommandError(error) }
+                try? await Task.sleep(for: .milliseconds(100))
+                continue
+            }
+            watch.take(found.survey)
+            do throws(CommandError) { try ContextWatch.admit(found.survey.sightings, isChange: toWrite) } catch {
+                found.client.close()
+                throw error
+            }
+            return found.client
         }
+    }
+
+    /// Of several query nodes all are greeted first. A single one is known by the connection itself.
+    private static func connect(
+        _ watch: ContextWatch, _ nodes: Administration
+    ) async throws(KhoError) -> (client: KhoClient, survey: Survey) {
+        let addresses = watch.queryAddresses
+        var survey = Survey(sightings: watch.noSightings)
+        if addresses.count > 1 {
+            survey = await Survey.take(nodes, queries: addresses, survey.sightings, limit: nodes.askLimit, isBrief: true)
+            if let failure = survey.failure(at: addresses) { throw failure }
+        }
+        let client = try await KhoClient.connect(
+            endpoints: survey.ordered(addresses).map(\.description), tls: nodes.tls, settings: nodes.settings)
+        if addresses.count == 1, let identity = try? await client.identity() {
+            survey.sightings.all = [.init(address: addresses[0], node: identity.node, cluster: identity.clusterID.description)]
+        }
+        return (client, survey)
     }
 
     /// The administration ports that the settings name.
@@ -45,13 +77,19 @@ struct ClusterAccess: Sendable {
         guard let endpoints = settings.adminEndpoints else {
             throw settings.missing("administration addresses", flag: "--admin-endpoints", variable: "KHO_ADMIN_ENDPOINTS")
         }
-        return try administration(at: endpoints.value, settings)
+        let watch = ContextWatch(
+            adminAddresses: endpoints.value, queryAddresses: settings.endpointsBesideAdminEndpoints,
+            memory: settings.memory(for: endpoints))
+        return try administration(at: endpoints.value, settings, watch: watch)
     }
 
     /// Other administration ports than those of the settings.
-    func administration(at endpoints: [Endpoint], _ settings: Settings) throws(CommandError) -> Administration {
+    func administration(
+        at endpoints: [Endpoint], _ settings: Settings, watch: ContextWatch? = nil
+    ) throws(CommandError) -> Administration {
         EventLoops.use(1)
-        return Administration(endpoints: endpoints, tls: try settings.tls(), settings: clientSettings)
+        return Administration(
+            endpoints: endpoints, tls: try settings.tls(), settings: clientSettings, isBounded: timeout.isGiven, watch: watch)
     }
 
     private var clientSettings: KhoSettings {
@@ -73,6 +111,10 @@ extension Settings {
 /// A time span on the command line: `500ms`, `10s`, `2m`; digits alone are seconds.
 struct TimeSpan: ExpressibleByArgument, Equatable, CustomStringConvertible {
     var milliseconds: UInt64
+    /// Whether somebody typed it, so that it is no default.
+    private(set) var isGiven = false
+
+    static func == (a: TimeSpan, b: TimeSpan) -> Bool { a.milliseconds == b.milliseconds }
 
     init(milliseconds: UInt64) { self.milliseconds = milliseconds }
 
@@ -82,6 +124,7 @@ struct TimeSpan: ExpressibleByArgument, Equatable, CustomStringConvertible {
             (1...86_400_000).contains(number), number * factor <= 86_400_000
         else { return nil }
         milliseconds = number * factor
+        isGiven = true
     }
 
     var duration: Duration { .milliseconds(milliseconds) }

@@ -10,26 +10,28 @@ extension ClusterLook {
         let rows = nodes.map { row($0, since: before) }
         let queries = nodes.count { !$0.isVoter && $0.servesClients }
         let learners = nodes.count - voters.count - queries
-        let tolerated = max(0, voters.count { $0.answer?.knowsLeader == true && !isDeaf($0) } - majority)
+        let tolerated = max(0, workingVoters - majority)
         let document: Document = [
             "cluster": .string(clusterName), "clusterID": .string(clusterID), "voters": .int(Int64(voters.count)),
-            "queryNodes": .int(Int64(queries)), "learners": .int(Int64(learners)), "failuresTolerated": .int(Int64(tolerated)), "quorum": .bool(hasQuorum),
-            "leader": leader.map { .string($0.name) } ?? .null, "readMode": readMode.map { .string($0) } ?? .null,
-            "level": .int(level), "nodes": .array(rows),
+            "queryNodes": .int(Int64(queries)), "learners": .int(Int64(learners)), "failuresTolerated": .int(Int64(tolerated)), "quorum": .bool(commits),
+            "leader": (leader ?? silentLeader).map { .string($0.name) } ?? .null, "readMode": readMode.map { .string($0) } ?? .null,
+            "level": .int(level), "nodes": .array(rows), "otherClusters": sightings.document(without: clusterID),
         ]
         let newest = newestLog.map { "; \($0.name) has the newest log" } ?? ""
-        let tolerance = hasQuorum ? "tolerates \(Self.counted(tolerated, "failure"))" : "NO QUORUM: \(answering)\(newest)"
+        let tolerance =
+            commits ? "tolerates \(Self.counted(tolerated, "failure"))" : hasQuorum ? "NO LEADER: \(answering)" : "NO QUORUM: \(answering)\(newest)"
+        let objection = sightings.objection.map { ([$0.message] + $0.details).map { "\n\($0)" }.joined() } ?? ""
         let size = ([Self.counted(voters.count, "voter")] + (learners > 0 ? [Self.counted(learners, "learner")] : []) + [Self.counted(queries, "query node")])
             .joined(separator: ", ")
         return Report(
             schema: "kho.cluster.status/1", body: document, rows: "nodes",
             columns: [
-                .init("NODE", "node"), .init("NAME", "name"), .init("ADDRESS", "address"), .init("ROLE", "role", .words), .init("STATE", "state", .words),
+                .memberNumber, .init("NAME", "name"), .init("ADDRESS", "address"), .init("ROLE", "role", .words), .init("STATE", "state", .words),
                 .init("VERSION", "version"), .init("TERM", "term", .count), .init("LAST", "lastIndex", .count),
                 .init("APPLIED", "appliedIndex", .count), .init("LAG", "lag", .count), .init("SYNC p99", "syncMilliseconds99", .milliseconds),
                 .init("DATA", "dataBytes", .bytes),
             ] + loadColumns(isWatched: before != nil) + [.init("ALARMS", "alarmText", .words)],
-            heading: "Cluster \(clusterName)  \(clusterID.prefix(4))…  \(size)  \(tolerance)" + (levelText.map { "  \($0)" } ?? ""),
+            heading: "Cluster \(clusterName)  \(clusterID.prefix(4))…  \(size)  \(tolerance)" + (levelText.map { "  \($0)" } ?? "") + objection,
             emphasis: { member, value in
                 switch (member, value.string) {
                 case ("state", "healthy"?): .good
@@ -75,14 +77,15 @@ extension ClusterLook {
         return .object(members + load(of: node, since: before))
     }
 
-    private func role(of node: Node) -> String { node.name == leader?.name ? "leader" : node.isVoter ? "voter" : node.servesClients ? "query" : "learner" }
+    private func role(of node: Node) -> String { node.name == (leader ?? silentLeader)?.name ? "leader" : node.isVoter ? "voter" : node.servesClients ? "query" : "learner" }
 
     private func state(of node: Node) -> String {
         guard let answer = node.answer else { return "unreachable" }
         if answer.alarms.contains("DAMAGED") { return "damaged" }
+        if isRefusedAsCopy(node) { return "refused" }
         if !answer.knowsLeader { return "no leader" }
         if isDeaf(node) { return "deaf" }
-        if lag(of: node) > Self.lagEntries { return "lagging" }
+        if lag(of: node) > Self.lagEntries || isStale(node) { return "lagging" }
         return answer.replica?.isDraining == true ? "draining" : "healthy"
     }
 
@@ -109,19 +112,18 @@ extension ClusterLook {
     }
 
     var checks: [Check] {
-        let silent = nodes.filter { $0.answer == nil }.map { "\($0.name) (\($0.trouble ?? "?"))" }
         let lagging = nodes.filter { $0.answer != nil && lag(of: $0) > Self.lagEntries }
             .map { "\($0.name) by \(HumanText.grouped(lag(of: $0)))" }
+            + nodes.filter(isStale).map { "\($0.name) by \(($0.replica?.stalenessMilliseconds ?? 0) / 1_000) s" }
         let alarms = nodes.flatMap { node in
             // It has a line of its own, and is a warning for weeks.
-            alarmNames(of: node).filter { $0 != "CERTIFICATE" }.map { "\(node.name) \($0)" + Self.detail(of: $0, node) }
+            alarmNames(of: node).filter { $0 != "CERTIFICATE" }.map { "\(node.name) \($0)" + detail(of: $0, node) }
         }
         let versions = Set(nodes.compactMap { $0.identity?.version }).sorted()
-        let leading = leader.flatMap { node in node.replica.map { "\(node.name), term \($0.term)" } }
         return [
-            Check(name: "leader", holds: leader != nil, finding: leading ?? "no node leads"),
-            Check(name: "quorum", holds: hasQuorum, finding: "\(answeringVoters) of \(voters.count) voters answer, \(majority) are needed"),
-            Check(name: "members", holds: silent.isEmpty, finding: silent.isEmpty ? "all \(nodes.count) answer" : "no answer: " + silent.joined(separator: ", ")),
+            leading,
+            quorum,
+            membership,
             Check(
                 name: "lag", holds: lagging.isEmpty,
                 finding: lagging.isEmpty
@@ -134,13 +136,14 @@ extension ClusterLook {
             upgrade,
             clients,
             maintenance,
+            oneCluster,
         ]
     }
 
-    private static func detail(of alarm: String, _ node: Node) -> String {
+    private func detail(of alarm: String, _ node: Node) -> String {
         switch alarm {
-        case "TOKENS": refused(node)
-        case "DEAF" where node.answer != nil: " (answers here, but not the leader: is \(node.member.peer) open?)"
+        case "TOKENS": Self.refused(node)
+        case "DEAF" where node.answer != nil && !isRefusedAsCopy(node): " (answers here, but not the leader: is \(node.member.peer) open?)"
         default: ""
         }
     }
@@ -172,5 +175,12 @@ extension ClusterLook {
             rows: "checks",
             columns: [.init("CHECK", "check", .words), .init("OK", "ok", shown: { $0["warning"] == true ? "warn" : nil }), .init("FINDING", "finding", .words)],
             emphasis: { member, value in member == "ok" && value == false ? .bad : nil })
+    }
+}
+
+extension Table.Column {
+    /// A member's number. Files have it as `n4`, which people would take for the name of another node.
+    static var memberNumber: Table.Column {
+        Table.Column("NODE", "node", shown: { $0["node"]?.string.map { "#" + $0.dropFirst() } })
     }
 }

@@ -41,8 +41,8 @@ struct Formation {
 
     /// Writes the first administrator into the catalogue, once there is a leader.
     private func beginCatalogue(among voters: [IdentifiedNode]) async throws(CommandError) -> Bool {
-        let voting = Administration(endpoints: voters.map(\.endpoint), tls: administration.tls, settings: administration.settings)
-        let end = ContinuousClock.now + administration.settings.deadline
+        let voting = administration.only(voters.map(\.endpoint))
+        let end = administration.end()
         while true {
             // A catalogue with agencies has been begun; who is no administrator of it is told so.
             let agencies = try await voting.call(.catalogueList, ListRequest(kind: "agency"))
@@ -65,12 +65,17 @@ struct Formation {
     }
 
     /// Adds a node without a vote to the cluster that `administration` reaches, and gives it its place. A node that was added before with the same data directory is
-    /// left as it is; one with a new data directory takes the place of the old one. Its number.
-    func add(learner node: IdentifiedNode) async throws(CommandError) -> Int64 {
+    /// left as it is; one with a new data directory takes the place of the old one. Its number, and whether it has got a vote since.
+    func add(learner node: IdentifiedNode) async throws(CommandError) -> (number: Int64, isVoter: Bool) {
         // Before anything changes: a member that never comes would count as one that is down.
         if let place = node.place, place.clusterID != (try await administration.call(.nodeStatus).identity.place?.clusterID) {
             throw CommandError(
                 ErrorCode.refused.rawValue, "\(node.name) already belongs to cluster \(place.clusterID)", remedy: "start it with an empty data directory")
+        }
+        let known = try await administration.call(.memberList).first { $0.name.utf8.elementsEqual(node.name.utf8) }
+        if let voter = try Self.voter(node, known: known) {
+            try ContextWatch.admit(administration.watch?.survey?.sightings ?? ClusterSightings(), isChange: true)
+            return (voter, true)
         }
         let request = AddMemberRequest(
             name: node.name, peer: node.peer, admin: node.admin, client: node.client, incarnation: node.incarnation, knownLevel: node.newestLevel)
@@ -79,7 +84,24 @@ struct Formation {
             FormRequest.Member(node: $0.node, name: $0.name, isVoter: $0.isVoter, peer: $0.peer, admin: $0.admin, client: $0.client, incarnation: $0.incarnation)
         }
         try await give(node, answer.node, answer.clusterID, members)
-        return answer.node
+        return (answer.node, false)
+    }
+
+    /// The node's number if it is a voter already. Throws if it cannot be added as it is.
+    ///
+    /// - Parameter known: the member of the node's name.
+    static func voter(_ node: IdentifiedNode, known: ClusterMember?) throws(CommandError) -> Int64? {
+        if node.place != nil, node.incarnation != known?.incarnation {
+            throw CommandError(
+                ErrorCode.refused.rawValue, "\(node.name) has the data directory of a former member", remedy: "start it with an empty data directory")
+        }
+        guard let known, known.isVoter else { return nil }
+        guard node.place != nil else {
+            throw CommandError(
+                ErrorCode.refused.rawValue, "\(node.name) is a voter, and its data directory is empty",
+                remedy: "mount its disk and restart khod; if the data is lost, kho member remove \(node.name), then repeat the command", status: .badData)
+        }
+        return known.node
     }
 
     /// Raises a cluster without datasets to the newest level that these nodes know. One that is in use keeps its way back to the release before. The
@@ -93,7 +115,7 @@ struct Formation {
             tell("the cluster stays at level \(level) of \(newest): kho cluster upgrade")
             return level
         }
-        let end = ContinuousClock.now + administration.settings.deadline
+        let end = administration.end()
         while true {
             do throws(CommandError) {
                 return try await administration.call(.clusterUpgrade, UpgradeRequest(level: newest)).level
@@ -111,7 +133,7 @@ struct Formation {
     private func give(_ node: IdentifiedNode, _ number: Int64, _ clusterID: String, _ members: [FormRequest.Member]) async throws(CommandError) {
         _ = try await administration.only(node.endpoint).call(
             .clusterForm, FormRequest(clusterID: clusterID, node: number, members: members), target: .verbatim(node.name), atLeast: Self.formingPatience)
-        tell("\(node.name)  is node n\(number) of cluster \(clusterID)")
+        tell("\(node.name)  is node #\(number) of cluster \(clusterID)")
     }
 
     private func failure(to node: IdentifiedNode, _ number: Int64, _ clusterID: String, _ members: [FormRequest.Member]) async -> CommandError? {

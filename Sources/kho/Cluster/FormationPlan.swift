@@ -1,4 +1,5 @@
 import Console
+import Core
 import KhoClient
 import Messages
 
@@ -65,6 +66,24 @@ struct FormationPlan: Equatable, Sendable {
             }
             members.append(node.member(number: number))
             if node.place == nil { waiting.append((node: node, number: number)) }
+        }
+    }
+
+    /// Throws if a second cluster would begin among the nodes of another.
+    ///
+    /// - Parameter running: the cluster that answers at `addresses`, those of the settings, if no voter has a place yet.
+    static func checkAlone(
+        _ voters: [IdentifiedNode], _ learners: [IdentifiedNode], running: ClusterLook?, at addresses: [Endpoint]
+    ) throws(CommandError) {
+        for node in learners {
+            guard let cluster = node.place?.clusterID, !voters.contains(where: { $0.place?.clusterID == cluster }) else { continue }
+            throw refused("\(node.name) already belongs to cluster \(cluster)", remedy: "start it with an empty data directory")
+        }
+        guard let running else { return }
+        for node in voters where addresses.contains(node.endpoint) || running.nodes.contains(where: { $0.member.admin == node.admin }) {
+            throw refused(
+                "\(node.name) would begin a second cluster at an address of cluster \(running.clusterID), which still answers",
+                remedy: "kho member add --learner \(node.endpoint) to add it there; for a new, empty cluster, stop the old nodes first")
         }
     }
 

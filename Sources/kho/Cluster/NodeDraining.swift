@@ -1,5 +1,4 @@
 import Console
-import Core
 import KhoClient
 
 /// Takes a node out of its offices for maintenance, and puts it back.
@@ -7,27 +6,30 @@ enum NodeDraining {
     /// Tells the node, and waits until it leads no more and has no clients, as far as others can take them.
     static func change(_ node: String, isOn: Bool, _ cluster: ClusterOptions) async throws -> Report {
         let administration = try await NodeCommand.only(node, cluster)
-        let look = try? await ClusterLook.take(try cluster.administration())
         let name = try await administration.call(.nodeStatus, target: .verbatim(node)).identity.name
+        let look = isOn ? try? await NodeCommand.look(at: administration, cluster) : nil
         let member = look?.nodes.first { $0.name.utf8.elementsEqual(name.utf8) }
+        try look?.checkOneCluster()
+        if let member, let warning = try look?.checkDrain(of: member) { StandardStreams.warn(warning) }
         let sendsClientsAway = isOn && member.map { $0.servesClients && look?.isOnlyQueryNode($0) == false } ?? false
         if isOn, member?.servesClients == true, !sendsClientsAway {
             StandardStreams.warn("no other query node answers, so \(name) keeps its clients")
         }
         let answer = try await administration.call(
             .nodeDrain, DrainRequest(isOn: isOn, sendsClientsAway: sendsClientsAway), target: .verbatim(node))
-        let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
+        let end = administration.end()
         var status = try await administration.call(.nodeStatus, target: .verbatim(node))
         func hasOffice() -> Bool {
             status.isLeader || sendsClientsAway && status.replica.map { $0.connections > 0 } == true
         }
-        while isOn, hasOffice(), MonotonicTime.now() < end {
+        while isOn, hasOffice(), ContinuousClock.now < end {
             try await Task.sleep(for: .milliseconds(20))
             status = try await administration.call(.nodeStatus, target: .verbatim(node))
         }
         if isOn, status.isLeader {
             throw CommandError.checkFailed(
-                "\(node) is still the leader: no other voter can take over", remedy: "kho cluster status")
+                "\(node) is still the leader: no other voter can take over",
+                remedy: "kho cluster status; kho node resume \(node) ends the maintenance")
         }
         return Report(
             schema: "kho.node.drain/1",

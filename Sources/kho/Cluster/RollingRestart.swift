@@ -7,10 +7,8 @@ import Messages
 /// Has nodes restart one after the other, so that the cluster serves all the time.
 struct RollingRestart {
     let administration: Administration
-    /// Milliseconds for which a voter may be missing before the first restart.
-    let settling: UInt64
-    /// Milliseconds that a node may take to come back, and a leader to hand over.
-    let patience: UInt64
+    /// How long a node may take to come back, and a leader to hand over.
+    let patience: TimeSpan
     /// Is given a line about each step.
     let tell: (String) -> Void
 
@@ -24,44 +22,48 @@ struct RollingRestart {
     /// - Throws: before anything has happened, if a voter does not follow or a node cannot be restarted this way; later, if a
     ///   node is not back in time. The others go on as they are then.
     func run(_ names: [String]) async throws -> [Row] {
-        for name in names { _ = try await ClusterLook.take(administration).member(name) }
-        var look = try await whole(withinMilliseconds: settling)
+        var look = try await whole(until: administration.end(), naming: names)
         var left = names.isEmpty ? look.nodes.map(\.name) : names
         try await checkAll(left, look)
         var rows: [Row] = []
-        while let node = look.next(of: left) {
-            left.removeAll { $0 == node.name }
-            do {
+        do {
+            while let node = look.next(of: left) {
+                guard !administration.isLate else {
+                    throw CommandError.checkFailed("the time of --timeout is over", remedy: Self.command(for: left))
+                }
+                left.removeAll { $0 == node.name }
                 rows.append(try await restart(node, look))
-            } catch let error as CommandError {
-                throw Self.with(left, error)
+                if !left.isEmpty { look = try await whole(until: administration.end(after: patience.duration)) }
             }
-            if !left.isEmpty { look = try await whole(withinMilliseconds: patience) }
+        } catch var error as CommandError {
+            guard !left.isEmpty else { throw error }
+            error.details.append("not restarted: \(left.joined(separator: ", "))")
+            let rest = Self.command(for: left)
+            if let first = error.remedy, first != rest { error.remedy = "\(first), then \(rest)" }
+            throw error
         }
         return rows
     }
 
+    private static func command(for names: [String]) -> Message {
+        .verbatim("kho cluster restart " + names.joined(separator: " "))
+    }
+
     /// How the cluster is, once every voter follows: a leader may just have been elected.
-    private func whole(withinMilliseconds limit: UInt64) async throws -> ClusterLook {
-        let begin = MonotonicTime.now()
+    private func whole(until end: ContinuousClock.Instant, naming names: [String] = []) async throws -> ClusterLook {
         while true {
             let look = try await ClusterLook.take(administration)
+            try look.checkOneCluster()
+            for name in names { _ = try look.member(name) }
             let missing = look.missingVoters
             if missing.isEmpty { return look }
-            guard MonotonicTime.now().milliseconds(since: begin) < Double(limit) else {
+            guard ContinuousClock.now < end else {
                 throw CommandError.checkFailed(
                     "not every voter follows, so no node may stop", details: missing.map(Message.relayed),
                     remedy: "kho cluster health")
             }
             try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
         }
-    }
-
-    /// The error with those whose turn does not come any more.
-    private static func with(_ left: [String], _ error: CommandError) -> CommandError {
-        var error = error
-        if !left.isEmpty { error.details.append("not restarted: \(left.joined(separator: ", "))") }
-        return error
     }
 
     /// Asks every node whether it would, before the first one does.
@@ -77,15 +79,16 @@ struct RollingRestart {
         let role = node.isVoter ? "storage" : node.servesClients ? "query" : "learner"
         if look.isOnlyQueryNode(node) { tell("\(node.name) is the only query node: clients wait until it is back") }
         if node.name == look.leader?.name, look.voters.count > 1 { try await handOver(node, only) }
-        let begin = MonotonicTime.now()
+        let (begin, end) = (MonotonicTime.now(), administration.end(after: patience.duration))
         tell("\(node.name) restarts")
         try await order(node, only)
         var last = "it does not answer"
         while true {
             if let reason = await missing(node, endpoint, since: node.identity?.starts) { last = reason } else { break }
-            guard MonotonicTime.now().milliseconds(since: begin) < Double(patience) else {
+            guard ContinuousClock.now < end else {
+                let waited = min(patience.milliseconds, UInt64(MonotonicTime.now().milliseconds(since: begin)))
                 throw CommandError.checkFailed(
-                    "\(node.name) is not back after \(TimeSpan(milliseconds: patience))", details: [.relayed(last)],
+                    "\(node.name) is not back after \(TimeSpan(milliseconds: waited))", details: [.relayed(last)],
                     remedy: "journalctl -u khod on \(node.name)")
             }
             try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
@@ -112,7 +115,8 @@ struct RollingRestart {
 
     /// Why the node is not back yet; nil if it answers in another process than before, and every voter follows.
     private func missing(_ node: ClusterLook.Node, _ endpoint: Endpoint, since before: Int64?) async -> String? {
-        switch await administration.ask(endpoint, .nodeRestart, RestartRequest(isDryRun: true)) {
+        let limit = administration.lookLimit
+        switch await administration.ask(endpoint, .nodeRestart, RestartRequest(isDryRun: true), within: limit) {
         case let .failure(error): return CommandError(error).headline.description
         case let .success(answer) where answer.starts == before: return "it has not ended yet"
         case .success: break
@@ -125,11 +129,11 @@ struct RollingRestart {
     private func handOver(_ node: ClusterLook.Node, _ only: Administration) async throws {
         tell("\(node.name) hands leadership over")
         _ = try await only.call(.nodeDrain, DrainRequest(isOn: true), target: .verbatim(node.name))
-        let begin = MonotonicTime.now()
+        let end = administration.end(after: min(patience.duration, .seconds(20)))
         while true {
-            let look = try await ClusterLook.take(administration)
+            let look = try await ClusterLook.take(administration, isBrief: true)
             if let leader = look.leader, leader.name != node.name { return }
-            guard MonotonicTime.now().milliseconds(since: begin) < Double(min(patience, 20_000)) else {
+            guard ContinuousClock.now < end else {
                 _ = try await only.call(.nodeDrain, DrainRequest(isOn: false), target: .verbatim(node.name))
                 throw CommandError.checkFailed(
                     "\(node.name) is still the leader: no other voter takes over", remedy: "kho cluster health")

@@ -33,6 +33,7 @@ struct ClusterCommand: ParsableCommand {
                 // Homes the cursor and clears what is below, so that a terminal shows one table that changes.
                 if watch, Terminal.current().outputIsTerminal { StandardStreams.write("\u{1B}[H\u{1B}[2J") }
                 output.print(report)
+                if output.output != .table { try ContextWatch.admit(look.sightings, isChange: false) }
                 guard watch else { return }
                 try await Task.sleep(for: .seconds(2))
             }
@@ -53,7 +54,8 @@ struct ClusterCommand: ParsableCommand {
             let failed = look.checks.filter { !$0.holds }
             guard failed.isEmpty else {
                 throw CommandError.checkFailed(
-                    "the cluster is not healthy", details: failed.map { .relayed("\($0.name): \($0.finding)") }, remedy: "kho cluster status")
+                    "the cluster is not healthy", details: failed.map { .relayed("\($0.name): \($0.finding)") },
+                    remedy: look.sightings.objection?.remedy ?? "kho cluster status")
             }
         }
     }

@@ -14,6 +14,8 @@ extension ClusterCommand {
 
                 Begins only if every voter follows and systemd runs every node that is to restart. Exit status 2 if not, or if \
                 a node is not back in time: the nodes behind it are not restarted then.
+
+                With --timeout, the whole command ends after that time, and names the nodes that are left.
                 """)
         @Argument(help: ArgumentHelp("Member names (default: all members).", valueName: "node"))
         var nodes: [String] = []
@@ -24,8 +26,7 @@ extension ClusterCommand {
 
         func run() async throws {
             let restart = RollingRestart(
-                administration: try cluster.administration(), settling: cluster.timeout.milliseconds,
-                patience: patience.milliseconds
+                administration: try cluster.administration(), patience: patience
             ) { StandardStreams.note(.relayed($0)) }
             output.print(
                 Report(

@@ -29,16 +29,22 @@ extension ClusterCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            let look = try await ClusterLook.take(administration)
+            var look = try await ClusterLook.take(administration)
+            try look.checkOneCluster()
             let level = look.level
             guard let next = try look.nextLevel(without: without) else {
                 StandardStreams.note("the nodes know no level above \(level), which the cluster has")
                 return output.print(Self.report(["from": .int(level), "level": .int(level)]))
             }
+            if (try? look.checkAllAreHeard(without: without)) == nil {
+                look = try await administration.look { look throws(Obstacle) in
+                    try look.checkAllAreHeard(without: without)
+                }
+            }
             if !yes { try Self.confirm(look.clusterName, from: level, to: next) }
             let request = UpgradeRequest(level: next, without: without.isEmpty ? nil : without)
             // Only the leader knows why not. Others would say no more than that they do not lead.
-            let leading = look.leader?.endpoint.map(administration.only) ?? administration
+            let leading = look.leader?.endpoint.map { administration.only($0) } ?? administration
             output.print(Self.report(try await leading.reply(.clusterUpgrade, request, told: Self.told).document))
         }
 

@@ -33,8 +33,13 @@ struct ContextCommand: ParsableCommand {
 
         @Argument(help: "Context name.") var name: String
         @OptionGroup var reach: ReachOptions
+        @Option(help: ArgumentHelp("The cluster that the context is to use, such as a former one.", valueName: "id"))
+        var clusterID: String?
 
         func run() throws {
+            if let clusterID, ClusterID(clusterID) == nil {
+                throw CommandError.usage("--cluster-id must be 32 hexadecimal digits", remedy: "kho cluster status -o json")
+            }
             guard ContextFile.isName(name) else { throw CommandError.usage("a context name may contain only \(words: ContextFile.nameRule)") }
             var file = try ContextCommand.load()
             let old = file[name]
@@ -47,10 +52,17 @@ struct ContextCommand: ParsableCommand {
             guard (new.certificate == nil) == (new.key == nil) else {
                 throw CommandError.usage("--cert and --key belong together: give both")
             }
-            file.contexts.removeAll { $0.name == name }
-            file.contexts.append(.init(name: name, reach: new))
-            if file.current == nil { file.current = name }
-            try file.save()
+            let context = ContextFile.Context(name: name, reach: new)
+            // The contexts may be read-only where only the cluster is to change.
+            if context != old || file.current == nil {
+                file.contexts.removeAll { $0.name == name }
+                file.contexts.append(context)
+                if file.current == nil { file.current = name }
+                try file.save()
+            }
+            if let id = clusterID.flatMap({ ClusterID($0) }) {
+                do throws(FileError) { try ClusterMemory(of: context, in: file).follow(id.description) } catch { throw CommandError.file(error) }
+            }
             StandardStreams.tell("context \(name) \(words: old == nil ? "added" : "changed") in \(file.path)")
         }
 
@@ -86,10 +98,11 @@ struct ContextCommand: ParsableCommand {
 
         func run() throws {
             var file = try ContextCommand.load()
-            guard file[name] != nil else { throw ContextCommand.unknown(name, in: file) }
+            guard let context = file[name] else { throw ContextCommand.unknown(name, in: file) }
             file.contexts.removeAll { $0.name == name }
             if file.current == name { file.current = nil }
             try file.save()
+            try? ClusterMemory(of: context, in: file).forget()
         }
     }
 
@@ -133,10 +146,15 @@ struct ContextCommand: ParsableCommand {
 
         func run() throws {
             let settings = try Settings.current(reach, context)
+            let cluster = settings.memory?.known?.id
             output.print(Report(
                 schema: "kho.context.show/1",
-                body: ["context": settings.context.map { .string($0) } ?? .null, "settings": settings.document], rows: "settings",
-                columns: [.init("SETTING", "setting"), .init("VALUE", "value"), .init("FROM", "from", shown: Self.source)]))
+                body: [
+                    "context": settings.context.map { .string($0) } ?? .null, "settings": settings.document,
+                    "clusterID": cluster.map { .string($0) } ?? .null,
+                ], rows: "settings",
+                columns: [.init("SETTING", "setting"), .init("VALUE", "value"), .init("FROM", "from", shown: Self.source)],
+                heading: cluster.map { "Cluster \($0)" }))
         }
     }
 }

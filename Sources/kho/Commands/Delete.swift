@@ -13,6 +13,8 @@ struct DeleteCommand: AsyncParsableCommand {
 
             --all deletes every record that you may see, batch by batch; the owner of the dataset sees all of them. After a \
             failure, repeat the command: it deletes the rest. A record that is written meanwhile may stay.
+
+            With --all, --timeout bounds each batch, not the whole command.
             """)
     @Argument(help: "Dataset code.") var dataset: String
     @Argument(help: "Record key.") var key: String?
@@ -50,9 +52,9 @@ struct DeleteCommand: AsyncParsableCommand {
     }
 
     private func preview(_ key: String) async throws {
-        let client = try await cluster.client()
+        let client = try await cluster.client(toWrite: true)
         defer { client.close() }
-        let dataset = try await client.dataset(named: dataset)
+        let dataset = try await writable(client)
         let record: Record?
         do throws(KhoError) {
             record = try await client.get(
@@ -74,9 +76,9 @@ struct DeleteCommand: AsyncParsableCommand {
     private func clear() async throws {
         // A question before anything is looked up: a script without --yes fails whatever the dataset holds.
         if !yes, !dryRun, !Confirmation.isPossible { try confirm(records: nil) }
-        let client = try await cluster.client()
+        let client = try await cluster.client(toWrite: true)
         defer { client.close() }
-        let dataset = try await client.dataset(named: dataset)
+        let dataset = try await writable(client)
         let clearing = DatasetClearing(client: client, dataset: dataset, context: disclosure.context)
         let records = try await clearing.count()
         if dryRun { return output.print(report(dataset, records)) }
@@ -91,6 +93,15 @@ struct DeleteCommand: AsyncParsableCommand {
             throw failure
         }
         output.print(report(dataset, deleted))
+    }
+
+    /// The dataset, if the caller may delete in it. A dry run or a question is refused where the deletion would be.
+    private func writable(_ client: KhoClient) async throws(CommandError) -> DatasetDescription {
+        let found = try await client.dataset(named: dataset)
+        guard found.actions.contains(.write) else {
+            throw CommandError(WireError(.denied), target: "dataset \(dataset)")
+        }
+        return found
     }
 
     private func confirm(records: Int?) throws(CommandError) {

@@ -41,6 +41,11 @@ struct InitCommand: AsyncParsableCommand {
             let node = try await formation.identify(endpoint)
             if !learners.contains(where: { $0.name == node.name }) { learners.append(node) }
         }
+        var running: ClusterLook?
+        if settings.adminEndpoints != nil, voters.allSatisfy({ $0.place == nil }) {
+            running = try? await ClusterLook.take(try cluster.administration(), isBrief: true)
+        }
+        try FormationPlan.checkAlone(voters, learners, running: running, at: settings.adminEndpoints?.value ?? [])
         let (clusterID, begun) = try await formation.form(voters)
         let name = voters.first?.clusterName ?? ""
         formation.tell(begun ? "cluster \(name) formed; your certificate is its first administrator" : "cluster \(name) was formed before")

@@ -30,11 +30,12 @@ struct MemberCommand: ParsableCommand {
             }
             let formation = Formation(try cluster.administration())
             let node = try await formation.identify(endpoint)
-            let number = try await formation.add(learner: node)
+            let (number, isVoter) = try await formation.add(learner: node)
             output.print(Report(
                 schema: "kho.member.add/1",
                 body: [
-                    "name": .string(node.name), "node": .string("n\(number)"), "role": .string(node.role == "query" ? "query" : "learner"), "peer": .string(node.peer), "admin": .string(node.admin),
+                    "name": .string(node.name), "node": .string(output.output == .table ? "#\(number)" : "n\(number)"),
+                    "role": .string(isVoter ? "voter" : node.role == "query" ? "query" : "learner"), "peer": .string(node.peer), "admin": .string(node.admin),
                     "client": .string(node.client),
                 ], words: ["role"]))
         }
@@ -66,7 +67,7 @@ struct MemberCommand: ParsableCommand {
                 ],
                 rows: "members",
                 columns: [
-                    .init("NODE", "node"), .init("NAME", "name"), .init("ROLE", "role", .words), .init("PEER ADDRESS", "peer"), .init("ADMIN ADDRESS", "admin"),
+                    .memberNumber, .init("NAME", "name"), .init("ROLE", "role", .words), .init("PEER ADDRESS", "peer"), .init("ADMIN ADDRESS", "admin"),
                     .init("CLIENT ADDRESS", "client"), .init("INCARNATION", "incarnation"),
                 ])
         }

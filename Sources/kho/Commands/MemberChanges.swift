@@ -18,7 +18,9 @@ extension MemberCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            output.print(try await MemberChange.carryOut(.memberPromote, MemberRequest(name: name), of: name, cluster))
+            let administration = try cluster.administration()
+            _ = try await administration.look { look throws(Obstacle) in try look.checkPromotion(of: name) }
+            output.print(try await MemberChange.carryOut(.memberPromote, MemberRequest(name: name), of: name, administration))
         }
     }
 
@@ -38,19 +40,15 @@ extension MemberCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            guard yes else {
-                throw try await MemberChange.unconfirmed("\(name) would be removed from", "kho member remove \(name) --yes", cluster) { look throws(CommandError) in
-                    let member = try look.member(name)
-                    guard !member.isVoter || look.voters.count > 1 else { throw .usage("\(name) is the only voter") }
-                    if let warning = look.warning(ofRemoving: member) { StandardStreams.warn(warning) }
-                }
+            let administration = try cluster.administration()
+            let look = try await administration.look(isConfirmed: yes) { look throws(Obstacle) in
+                try look.checkRemoval(of: name)
+                guard let context = administration.watch?.memory?.context else { return }
+                try look.checkContext(context, administration.endpoints, without: name)
             }
-            if let look = try? await ClusterLook.take(try cluster.administration()), let member = try? look.member(name),
-                let warning = look.warning(ofRemoving: member)
-            {
-                StandardStreams.warn(warning)
-            }
-            output.print(try await MemberChange.carryOut(.memberRemove, MemberRequest(name: name), of: name, cluster))
+            if let warning = look.warning(ofRemoving: try look.member(name)) { StandardStreams.warn(warning) }
+            guard yes else { throw MemberChange.unconfirmed("\(name) would be removed from", "kho member remove \(name) --yes", look) }
+            output.print(try await MemberChange.carryOut(.memberRemove, MemberRequest(name: name), of: name, administration))
         }
     }
 
@@ -72,15 +70,16 @@ extension MemberCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            guard yes else {
-                throw try await MemberChange.unconfirmed("\(name) would be replaced by \(by) in", "kho member replace \(name) --by \(by) --yes", cluster) { look throws(CommandError) in
-                    let (old, new) = (try look.member(name), try look.member(by))
-                    guard old.isVoter else { throw .usage("\(name) is not a voter", remedy: "kho member remove \(name)") }
-                    guard !new.isVoter else { throw .usage("\(by) is already a voter", remedy: "kho member list") }
-                    guard !new.servesClients else { throw .usage("\(by) is a query node; only storage nodes vote", remedy: "kho member list") }
-                }
+            let administration = try cluster.administration()
+            let look = try await administration.look(isConfirmed: yes) { look throws(Obstacle) in
+                try look.checkReplacement(of: name, by: by)
+                guard let context = administration.watch?.memory?.context else { return }
+                try look.checkContext(context, administration.endpoints, without: name, successor: by)
             }
-            output.print(try await MemberChange.carryOut(.memberReplace, ReplaceMemberRequest(name: name, by: by), of: name, cluster))
+            guard yes else {
+                throw MemberChange.unconfirmed("\(name) would be replaced by \(by) in", "kho member replace \(name) --by \(by) --yes", look)
+            }
+            output.print(try await MemberChange.carryOut(.memberReplace, ReplaceMemberRequest(name: name, by: by), of: name, administration))
         }
     }
 
@@ -95,12 +94,9 @@ extension MemberCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            if let name, let look = try? await ClusterLook.take(try cluster.administration()),
-                look.nodes.contains(where: { $0.name.utf8.elementsEqual(name.utf8) && $0.replica?.isDraining == true })
-            {
-                throw CommandError.usage("\(name) is draining, and would hand leadership back at once", remedy: "kho node resume \(name)")
-            }
-            let reply = try await cluster.administration().reply(.memberTransfer, TransferRequest(name: name), target: name.map(Message.verbatim))
+            let administration = try cluster.administration()
+            _ = try await administration.look { look throws(Obstacle) in try look.checkTransfer(to: name) }
+            let reply = try await administration.reply(.memberTransfer, TransferRequest(name: name), target: name.map(Message.verbatim))
             output.print(Report(schema: "kho.member.transfer/1", body: reply.document))
         }
     }
@@ -109,17 +105,21 @@ extension MemberCommand {
 /// What the changes of members have in common.
 enum MemberChange {
     /// Has the leader carry the change out; the members after it.
-    static func carryOut<Request>(_ call: AdminCall<Request, MembersAnswer>, _ request: Request, of member: String, _ cluster: ClusterOptions) async throws -> Report {
-        let answer = try await cluster.administration().call(call, request, target: .verbatim(member), atLeast: .seconds(15))
-        return MemberCommand.List.report(answer.members)
+    static func carryOut<Request>(
+        _ call: AdminCall<Request, MembersAnswer>, _ request: Request, of member: String, _ administration: Administration
+    ) async throws(CommandError) -> Report {
+        do throws(CommandError) {
+            let answer = try await administration.call(call, request, target: .verbatim(member), atLeast: Administration.memberPatience)
+            return MemberCommand.List.report(answer.members)
+        } catch {
+            var failure = error
+            if failure.number == ErrorCode.outcomeUnknown.rawValue { failure.remedy = "kho member list shows whether it took effect; repeat the command if not" }
+            throw failure
+        }
     }
 
-    /// The error of a change that was not confirmed, with how the cluster is; or why there can be no such change, by `check`.
-    static func unconfirmed(
-        _ what: Message, _ command: Message, _ cluster: ClusterOptions, check: (ClusterLook) throws(CommandError) -> Void
-    ) async throws -> CommandError {
-        let look = try await ClusterLook.take(try cluster.administration())
-        try check(look)
-        return .usage("\(what) a cluster of \(Message.relayed(ClusterLook.counted(look.voters.count, "voter"))); \(Message.relayed(look.answering))", remedy: command)
+    /// The error of a change that was not confirmed, with how the cluster is.
+    static func unconfirmed(_ what: Message, _ command: Message, _ look: ClusterLook) -> CommandError {
+        .usage("\(what) a cluster of \(Message.relayed(ClusterLook.counted(look.voters.count, "voter"))); \(Message.relayed(look.answering))", remedy: command)
     }
 }

@@ -73,11 +73,11 @@ struct NodeCommand: ParsableCommand {
                 throw CommandError.usage("\(node) would serve no clients until its records are replaced by another node's", remedy: "kho node rebuild \(node) --yes")
             }
             let answer = try await administration.call(.nodeRebuild, target: .verbatim(node))
-            let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
+            let end = administration.end()
             while true {
                 let status = try await administration.call(.nodeStatus, target: .verbatim(node))
                 let isDone = status.isSound
-                if isDone || MonotonicTime.now() >= end {
+                if isDone || ContinuousClock.now >= end {
                     let report = Report(
                         schema: "kho.node.rebuild/1",
                         body: ["name": .string(answer.name), "rebuilt": .bool(isDone), "appliedIndex": status.replica.map(\.appliedIndex).document])
@@ -89,14 +89,21 @@ struct NodeCommand: ParsableCommand {
             }
         }
 
-        /// Looks at the node's own cluster: with an address, that need not be the context's.
         private func checkSource(for target: Administration) async throws {
             let status = try await target.call(.nodeStatus, target: .verbatim(node))
             guard status.isSound else { return }
-            var look = try? await ClusterLook.take(try cluster.administration())
-            if look?.clusterID != status.identity.place?.clusterID { look = try await ClusterLook.take(target) }
-            try look?.checkRebuild(of: status.identity.name)
+            let look = try await NodeCommand.look(at: target, cluster)
+            try look.checkOneCluster()
+            try look.checkRebuild(of: status.identity.name)
         }
+    }
+
+    /// Looks at one node's own cluster: with an address, that need not be the context's.
+    static func look(at node: Administration, _ cluster: ClusterOptions) async throws -> ClusterLook {
+        let own = try await node.call(.nodeIdentify).place?.clusterID
+        let look = try? await ClusterLook.take(try cluster.administration())
+        if let look, look.clusterID == own || look.sightings.objection != nil { return look }
+        return try await ClusterLook.take(node)
     }
 
     /// The administration port of one node, by its name in the cluster or by its address.
@@ -106,7 +113,7 @@ struct NodeCommand: ParsableCommand {
             guard let endpoint = Endpoint(node, defaultPort: Reach.adminPort) else { throw CommandError.usage("\"\(node)\" is neither a member name nor HOST:PORT") }
             return administration.only(endpoint)
         }
-        guard let endpoint = try await ClusterLook.take(administration).member(node).endpoint else { throw CommandError.bug("\(node) has no administration address") }
+        guard let endpoint = try await ClusterLook.take(administration, isBrief: true).member(node).endpoint else { throw CommandError.bug("\(node) has no administration address") }
         return administration.only(endpoint)
     }
 }

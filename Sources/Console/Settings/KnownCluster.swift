@@ -1,0 +1,86 @@
+import Core
+import Glibc
+
+/// The cluster that has answered at a context's addresses, and those that did before it. Ids are 32 hexadecimal digits.
+package struct KnownCluster: Equatable, Sendable {
+    package private(set) var id: String
+    /// The newest first.
+    package private(set) var former: [String] = []
+    /// What the context has named meanwhile. A context that names none of them any more knows no cluster.
+    package var addresses: [String]
+
+    /// More than the restores and recoveries in a cluster's life.
+    private static let formerMax = 32
+
+    package init(id: String, addresses: [String]) {
+        self.id = id
+        self.addresses = addresses
+    }
+
+    /// Makes another cluster the known one, or a former one again.
+    package mutating func follow(_ next: String) {
+        guard next != id else { return }
+        former = Array(([id] + former.filter { $0 != next }).prefix(Self.formerMax))
+        id = next
+    }
+
+    /// From `ID,FORMER,… ADDRESS …`.
+    fileprivate init?(words: ArraySlice<Substring>) {
+        let ids = words.first?.split(separator: ",").map(String.init) ?? []
+        guard let first = ids.first, ids.allSatisfy({ ClusterID($0) != nil }) else { return nil }
+        (id, former, addresses) = (first, Array(ids.dropFirst()), words.dropFirst().map(String.init))
+    }
+
+    fileprivate var words: [String] { [([id] + former).joined(separator: ",")] + addresses }
+}
+
+/// Where one context's `KnownCluster` is kept: a line of the file `contexts.toml.clusters`.
+///
+/// It is not in the contexts file, because earlier releases refuse unknown keys there, and because that file belongs to
+/// its user: it may have comments, or be read-only.
+package struct ClusterMemory: Equatable, Sendable {
+    package let context: String
+    private let path: String
+    /// What the context names now.
+    private let addresses: [String]
+
+    package init(of context: ContextFile.Context, in file: ContextFile) {
+        self.context = context.name
+        path = file.path + ".clusters"
+        addresses = (context.reach.adminEndpoints ?? []) + (context.reach.endpoints ?? [])
+    }
+
+    /// Nil if nothing is known, the file cannot be read, or the context has been given wholly other addresses.
+    package var known: KnownCluster? {
+        let known = lines.first { $0.first == context[...] }.flatMap { KnownCluster(words: $0.dropFirst()) }
+        return known?.addresses.contains(where: addresses.contains) == true ? known : nil
+    }
+
+    /// Makes this cluster the known one. Writes only if that is news.
+    package func follow(_ id: String) throws(FileError) {
+        let old = known
+        var new = old ?? KnownCluster(id: id, addresses: [])
+        new.follow(id)
+        new.addresses += addresses.filter { old?.addresses.contains($0) != true }
+        if new != old { try write(new) }
+    }
+
+    /// For a context that is removed.
+    package func forget() throws(FileError) {
+        if lines.contains(where: { $0.first == context[...] }) { try write(nil) }
+    }
+
+    private var lines: [[Substring]] {
+        ((try? FileAccess.text(path)) ?? "").split(separator: "\n").map { $0.split(separator: " ") }
+    }
+
+    private func write(_ known: KnownCluster?) throws(FileError) {
+        var all = lines.filter { $0.first != context[...] }.map { $0.joined(separator: " ") }
+        if let known { all.append(([context] + known.words).joined(separator: " ")) }
+        // Several commands may write at once, also of several users. The ids are no secret.
+        let temporary = "\(path).\(SystemRandom.uint64())"
+        defer { unlink(temporary) }
+        try FileAccess.create(temporary, Array(all.map { $0 + "\n" }.joined().utf8), mode: 0o644)
+        guard rename(temporary, path) == 0 else { throw FileError(operation: "rename", path: path, code: errno) }
+    }
+}

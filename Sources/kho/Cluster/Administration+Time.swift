@@ -1,0 +1,50 @@
+import Synchronization
+
+/// Since when a command has been waiting for nodes. `--timeout` counts from then.
+enum CommandClock {
+    private static let start = Mutex<ContinuousClock.Instant?>(nil)
+
+    /// The first call starts it.
+    static var began: ContinuousClock.Instant {
+        start.withLock { start in
+            let began = start ?? .now
+            start = began
+            return began
+        }
+    }
+
+    /// Gives the command its whole time again, after it has waited for a person.
+    static func restart() { start.withLock { $0 = nil } }
+}
+
+/// How long a command waits. A `--timeout` that was given bounds all its waits together; the default bounds each.
+extension Administration {
+    /// How long one node may take to say how it is; a node that takes longer is shown as one that does not answer.
+    private static let lookMax = Duration.seconds(3)
+    /// What a step gets at least when the time is up, so that a command can say where things stand, or undo a step.
+    private static let stepMin = Duration.milliseconds(500)
+
+    /// When a wait ends that begins now.
+    ///
+    /// - Parameter patience: what the wait usually needs, if that is more than the default limit.
+    func end(atLeast patience: Duration = .zero) -> ContinuousClock.Instant {
+        isBounded ? CommandClock.began + settings.deadline : .now + max(settings.deadline, patience)
+    }
+
+    /// When a wait ends that has a limit of its own.
+    func end(after limit: Duration) -> ContinuousClock.Instant { isBounded ? min(end(), .now + limit) : .now + limit }
+
+    /// Whether a `--timeout` that was given has passed.
+    var isLate: Bool { isBounded && end() <= .now }
+
+    /// The limit of a call that begins now.
+    func timeLeft(atLeast patience: Duration = .zero) -> Duration {
+        max(end(atLeast: patience) - .now, min(Self.stepMin, settings.deadline))
+    }
+
+    /// The limit of a question to one of several nodes.
+    var askLimit: Duration { min(Self.lookMax, settings.deadline) }
+
+    /// The limit of a look at the cluster. A node that hangs must leave time for what the command does then.
+    var lookLimit: Duration { min(askLimit, max(timeLeft() / 2, Self.stepMin)) }
+}

@@ -1,0 +1,105 @@
+import KhoClient
+
+/// What the cluster does, as opposed to which of its nodes answer the caller.
+extension ClusterLook {
+    /// Milliseconds since a node's state was last confirmed as current, from which `/readyz` fails too.
+    private static let staleMilliseconds: Int64 = 5_000
+
+    /// The leader, if it does not answer the caller but has lately confirmed the state of a node that does.
+    var silentLeader: Node? {
+        guard leader == nil else { return nil }
+        let named = nodes.compactMap(\.replica).filter { $0.stalenessMilliseconds ?? .max <= Self.staleMilliseconds }
+        return nodes.first { node in node.answer == nil && named.contains { $0.leader == node.member.node } }
+    }
+
+    /// Whether it leads, or the leader has its answers.
+    func takesPart(_ node: Node) -> Bool {
+        guard let number = (leader ?? silentLeader)?.member.node else { return false }
+        guard let follower = follower(node) else { return node.member.node == number || node.replica?.leader == number }
+        return follower.isActive && follower.isDeaf != true
+    }
+
+    var workingVoters: Int { voters.count(where: takesPart) }
+
+    /// Whether there is a leader with a majority, so that writes can be committed.
+    var commits: Bool { workingVoters >= majority || silentLeader != nil }
+
+    /// Whether another node refuses it for good, because its data directory was copied or put back.
+    func isRefusedAsCopy(_ node: Node) -> Bool {
+        nodes.contains { $0.replica?.copiedMembers?.contains(node.member.node) == true }
+    }
+
+    /// Whether it is a query node that knows a leader, and yet cannot confirm its state.
+    func isStale(_ node: Node) -> Bool {
+        guard node.servesClients, node.answer?.knowsLeader == true else { return false }
+        return node.replica?.stalenessMilliseconds ?? 0 > Self.staleMilliseconds
+    }
+
+    /// Whether it can answer reads, drained or not.
+    func canServe(_ node: Node) -> Bool {
+        node.servesClients && node.answer?.isSound == true && node.answer?.knowsLeader == true && !isStale(node)
+    }
+
+    /// Whether the answers contradict each other, as they do for a moment after a node has ended or started.
+    var isUnsettled: Bool {
+        guard hasQuorum || (leader ?? silentLeader) != nil else { return false }
+        return nodes.contains { node in
+            guard !isRefusedAsCopy(node) else { return false }
+            return (node.answer != nil) != takesPart(node) || node.replica?.leader == 0
+        }
+    }
+
+    // MARK: Health
+
+    var leading: Check {
+        if let node = leader, let term = node.replica?.term {
+            return Check(name: "leader", holds: true, finding: "\(node.name), term \(term)")
+        }
+        let finding = silentLeader.map { "\($0.name), as the other nodes say" }
+        return Check(name: "leader", holds: finding != nil, finding: finding ?? "no node leads")
+    }
+
+    var quorum: Check {
+        let counted = "\(workingVoters) of \(voters.count) voters work with a leader, \(majority) are needed"
+        let finding =
+            if !commits && !hasQuorum {
+                "\(answeringVoters) of \(voters.count) voters answer, \(majority) are needed"
+            } else if silentLeader != nil {
+                "the leader does not answer here, but has a majority"
+            } else {
+                counted
+            }
+        return Check(name: "quorum", holds: commits, finding: finding)
+    }
+
+    /// Fails unless every member answers and follows the leader.
+    var membership: Check {
+        let silent = nodes.filter { $0.answer == nil }.map { "\($0.name) (\($0.trouble ?? "?"))" }
+        var findings = silent.isEmpty ? [] : ["no answer: " + silent.joined(separator: ", ")]
+        for node in nodes {
+            if isRefusedAsCopy(node) {
+                let refused = "\(node.name) is refused because its data directory was copied or put back"
+                findings.append("\(refused): \(Self.renewal(of: node))")
+            } else if commits, node.replica?.leader == 0 {
+                findings.append("\(node.name) follows no leader")
+            }
+        }
+        let finding = findings.isEmpty ? "all \(nodes.count) answer" : findings.joined(separator: "; ")
+        return Check(name: "members", holds: findings.isEmpty, finding: finding)
+    }
+
+    private static func renewal(of node: Node) -> String {
+        node.isVoter
+            ? "replace the node (kho member replace \(node.name) --by NEW)"
+            : "replace the directory by an empty one (kho member add --learner \(node.member.admin))"
+    }
+
+    /// Fails if the addresses answer as different clusters, or as a former one.
+    var oneCluster: Check {
+        guard let objection = sightings.objection else {
+            return Check(name: "cluster", holds: true, finding: "only cluster \(clusterID) answers")
+        }
+        let lines = ([objection.message] + objection.details).map(\.description)
+        return Check(name: "cluster", holds: false, finding: lines.joined(separator: "; "))
+    }
+}
