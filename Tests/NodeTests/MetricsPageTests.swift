@@ -104,6 +104,7 @@ import Testing
         #expect(try reasons { _ in } == [])
         #expect(Readiness.reasons(nil) == ["belongs to no cluster yet"])
         #expect(try reasons { $0.isDraining = true } == ["draining"])
+        #expect(try reasons { $0.raft.id = NodeID(99) } == ["not a member"])
         #expect(try reasons { $0.stalenessMilliseconds = 9_999 } == ["9 s behind"])
         #expect(try reasons { $0.stalenessMilliseconds = nil } == ["not up to date yet"])
         #expect(

@@ -60,22 +60,23 @@ import Testing
     }
 
     /// All that comes until the other side ends the connection.
-    private static func exchange(_ request: String, port: Int) async throws -> String {
+    private static func exchange(_ request: String, port: Int, endsOutput: Bool = false) async throws -> String {
         let collector = Collector()
         let channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .channelInitializer { $0.pipeline.addHandler(collector) }
             .connect(host: "127.0.0.1", port: port).get()
         // One that is closed already takes nothing.
         if !request.isEmpty { try? await channel.writeAndFlush(ByteBuffer(string: request)).get() }
+        if endsOutput { try await channel.close(mode: .output).get() }
         try await channel.closeFuture.get()
         return collector.text.withLock { $0 }
     }
 
     /// The answer of a node whose threads have time for it, which other tests may keep busy for seconds.
-    private static func answer(_ request: String, _ port: Int) async throws -> String {
+    private static func answer(_ request: String, _ port: Int, endsOutput: Bool = false) async throws -> String {
         var answer = ""
         for _ in 0..<20 {
-            answer = try await exchange(request, port: port)
+            answer = try await exchange(request, port: port, endsOutput: endsOutput)
             if !answer.contains("the node does not answer") { break }
         }
         return answer
@@ -106,12 +107,35 @@ import Testing
         }
     }
 
+    @Test func probesAreAnsweredAsLoadBalancersAsk() async throws {
+        try await with { _, _, port, _ in
+            let notReady = "belongs to no cluster yet\n"
+            let cases = [
+                ("HEAD /livez HTTP/1.1", "200", ""), ("HEAD /readyz HTTP/1.0", "503", ""),
+                ("OPTIONS /livez HTTP/1.0", "200", "live\n"), ("OPTIONS /readyz HTTP/1.0", "503", notReady),
+                ("OPTIONS / HTTP/1.0", "503", notReady), ("GET /livez?from=lb HTTP/1.0", "200", "live\n"),
+                ("GET http://n1:7403/livez HTTP/1.1", "200", "live\n"),
+            ]
+            for (line, status, body) in cases {
+                for endsOutput in [false, true] {
+                    let answer = try await Self.answer(line + "\r\n\r\n", port, endsOutput: endsOutput)
+                    #expect(answer.hasPrefix("HTTP/1.1 \(status) "), "\(line): \(answer)")
+                    #expect(answer.hasSuffix("\r\n\r\n" + body), "\(line): \(answer)")
+                }
+            }
+            // Checks that only connect hold no place.
+            for _ in 0..<2 * Limits.metricsConnections {
+                #expect(try await Self.exchange("", port: port, endsOutput: true).isEmpty)
+            }
+            #expect(try await Self.answer("HEAD /livez HTTP/1.1\r\n\r\n", port).contains("Content-Length: 5\r\n"))
+        }
+    }
+
     @Test func whatIsNoSmallGETIsRefused() async throws {
         try await with { _, _, port, _ in
             let long = String(repeating: "x", count: Limits.metricsRequestBytes)
             let cases = [
                 ("POST /metrics HTTP/1.1\r\nContent-Length: 2\r\n\r\nab", "405 "),
-                ("HEAD /livez HTTP/1.1\r\n\r\n", "405 "),
                 ("GET /\(long) HTTP/1.1\r\n\r\n", "431 "), ("GET /livez HTTP/1.1\r\nX: \(long)\r\n\r\n", "431 "),
                 ("hello\r\n\r\n", "400 "),
             ]

@@ -9,8 +9,8 @@ struct MetricsAnswer: Sendable {
     var body: String
 }
 
-/// A connection for metrics and probes: one GET, its answer, and the end, all within five seconds. Used on its event loop
-/// only.
+/// A connection for metrics and probes: one request, its answer, and the end, all within five seconds. Used on its event
+/// loop only.
 final class MetricsConnection: ChannelInboundHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
@@ -30,6 +30,10 @@ final class MetricsConnection: ChannelInboundHandler {
     private let answer: Source
     private var phase = Phase.idle
     private var context: ChannelHandlerContext?
+    /// False for HEAD.
+    private var sendsBody = true
+    /// The connection ends when the caller sends no more and the answer is written, in either order.
+    private var isInputClosed = false, isWritten = false
 
     init(answer: @escaping Source) { self.answer = answer }
 
@@ -46,10 +50,11 @@ final class MetricsConnection: ChannelInboundHandler {
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
         guard phase == .idle, case let .head(head) = unwrapInboundIn(data) else { return }
         phase = .answering
-        guard head.method == .GET else {
-            return write(MetricsAnswer(status: .methodNotAllowed, body: head.method == .HEAD ? "" : "use GET\n"))
+        sendsBody = head.method != .HEAD
+        guard [.GET, .HEAD, .OPTIONS].contains(head.method) else {
+            return write(MetricsAnswer(status: .methodNotAllowed, body: "use GET\n"))
         }
-        let path = String(head.uri.prefix { $0 != "?" })
+        let path = Self.path(of: head)
         let own = NIOLoopBound(self, eventLoop: context.eventLoop)
         Task { [answer] in
             let found = await answer(path)
@@ -58,6 +63,20 @@ final class MetricsConnection: ChannelInboundHandler {
                     found ?? MetricsAnswer(status: .notFound, body: "there are /livez, /readyz and /metrics\n"))
             }
         }
+    }
+
+    /// Without the query, and without the scheme and host of a target in absolute form (RFC 9112, 3.2.2).
+    private static func path(of head: HTTPRequestHead) -> String {
+        var path = head.uri.prefix { $0 != "?" }
+        if path.hasPrefix("http://") { path = path.dropFirst("http://".count).drop { $0 != "/" } }
+        // HAProxy's `option httpchk` asks so where it is given no path.
+        return head.method == .OPTIONS && (path == "/" || path == "*") ? "/readyz" : String(path)
+    }
+
+    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
+        guard case .inputClosed? = event as? ChannelEvent else { return }
+        isInputClosed = true
+        if phase == .idle || isWritten { context.close(promise: nil) }
     }
 
     func errorCaught(context: ChannelHandlerContext, error: any Error) {
@@ -86,12 +105,19 @@ final class MetricsConnection: ChannelInboundHandler {
             "Cache-Control": "no-store",
             "Connection": "close",
         ]
-        if answer.status == .methodNotAllowed { head.headers.add(name: "Allow", value: "GET") }
+        if answer.status == .methodNotAllowed { head.headers.add(name: "Allow", value: "GET, HEAD, OPTIONS") }
         context.write(wrapOutboundOut(.head(head)), promise: nil)
-        context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(string: answer.body)))), promise: nil)
-        context.writeAndFlush(wrapOutboundOut(.end(nil)), promise: nil)
-        // The caller ends the connection when it has read this, or the time does.
-        context.close(mode: .output, promise: nil)
+        if sendsBody {
+            context.write(wrapOutboundOut(.body(.byteBuffer(ByteBuffer(string: answer.body)))), promise: nil)
+        }
+        let own = NIOLoopBound(self, eventLoop: context.eventLoop)
+        context.writeAndFlush(wrapOutboundOut(.end(nil))).whenComplete { _ in own.value.written() }
+    }
+
+    /// The caller ends the connection when it has read the answer, or the time does.
+    private func written() {
+        isWritten = true
+        context?.close(mode: isInputClosed ? .all : .output, promise: nil)
     }
 }
 

@@ -42,6 +42,8 @@ final class MetricsServer: Sendable {
             let listener = try await ServerBootstrap(group: group)
                 .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
                 .serverChannelInitializer { limit.watch($0) }
+                // Some probes end their half of the connection after the request.
+                .childChannelOption(.allowRemoteHalfClosure, value: true)
                 .childChannelInitializer { channel in
                     channel.eventLoop.makeCompletedFuture { try Self.initialise(channel, source) }
                 }

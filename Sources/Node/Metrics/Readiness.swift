@@ -12,6 +12,9 @@ enum Readiness {
     static func reasons(_ status: ReplicaStatus) -> [String] {
         var reasons: [String] = []
         if let damage = status.damage { reasons.append("damaged: \(damage)") }
+        if !status.membership.members.isEmpty, !status.membership.contains(status.raft.id) {
+            reasons.append("not a member")
+        }
         if status.isDraining { reasons.append("draining") }
         if status.raft.leader == .none { reasons.append("no leader") }
         let (committed, applied) = (status.raft.commitIndex.rawValue, status.applied.position.index.rawValue)
