@@ -143,7 +143,7 @@ struct Survey: Sendable {
             switch status(at: address)?.map({ _ in }) ?? greeting?.map({ _ in }) {
             case .failure(.unreachable(let texts))?: reasons += texts
             case .failure(.timedOut)? where greeting != nil: reasons.append("\(address): no answer")
-            case .failure(.node(let error))? where error.code == .unauthenticated: refusal = .node(error)
+            case .failure(.node(let error))? where error.code == .unauthenticated: refusal = refusal ?? .node(error)
             case .failure(let error)? where greeting != nil: refusal = error
             default: return nil
             }
