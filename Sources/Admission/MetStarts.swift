@@ -26,18 +26,18 @@ package struct MetStarts: Equatable, Sendable {
 
     package init() {}
 
-    /// Why a node of this start is not to be heard; nil if nothing speaks against it.
+    /// Why a node of this start is not to be heard, as a sentence without its subject; nil if nothing speaks against it.
     package func objection(to peer: PeerIdentity) -> String? {
         guard let place = place(of: peer) else { return nil }
         let met = all[place]
         if met.start == Self.condemned {
-            return "\(peer.node) comes with a data directory that was put back to an earlier state, or copied: it was refused before; replace the node"
+            return "comes with a data directory that was put back to an earlier state, or copied: it was refused before; replace the node"
         }
         if peer.start.number < met.start.number {
-            return "\(peer.node) comes with start \(peer.start.number) of its data directory, and start \(met.start.number) was met: it was put back to an earlier state; replace the node"
+            return "comes with start \(peer.start.number) of its data directory, and start \(met.start.number) was met: it was put back to an earlier state; replace the node"
         }
         guard peer.start.number == met.start.number, peer.start.mark != met.start.mark else { return nil }
-        return "\(peer.node) comes with start \(peer.start.number) of its data directory, as another process did: there are two copies of it; replace the node"
+        return "comes with start \(peer.start.number) of its data directory, as another process did: there are two copies of it; replace the node"
     }
 
     /// Remembers a node that was admitted. True if that is news.
@@ -59,6 +59,11 @@ package struct MetStarts: Equatable, Sendable {
 
     /// In the place of a start: no start of this incarnation is heard any more.
     private static let condemned = PeerStart(number: .max, mark: 0)
+
+    /// Whether no start of this member's directory is heard any more.
+    package func isCondemned(_ member: Membership.Member) -> Bool {
+        all.contains { $0.node == member.id && $0.incarnation == member.incarnation && $0.start == Self.condemned }
+    }
 
     /// Hears no start of this node's incarnation any more. True if that is news.
     mutating func condemn(_ peer: PeerIdentity) -> Bool {

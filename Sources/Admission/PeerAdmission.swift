@@ -116,7 +116,7 @@ package struct PeerAdmission: Sendable {
             return .refuse("\(certificateName) knows level \(standing.knownLevel), the cluster is at level \(level); install khod \(level.release ?? Version.current) or later there")
         }
         guard verdict == .admit, let objection = met.objection(to: hello) else { return verdict }
-        return .refuse(objection)
+        return .refuse("\(certificateName) \(objection)")
     }
 
     /// Remembers the start of an admitted node. True if that is news, and is to be kept.
@@ -150,11 +150,11 @@ package struct PeerAdmission: Sendable {
         guard !membership.members.isEmpty else { return .admit }
         let member = membership.member(hello.node)
         // A number is given once, so its name never changes, not even for a guest.
-        if let member, !member.name.utf8.elementsEqual(certificateName.utf8) { return .refuse("\(hello.node) is \(member.name), not \(certificateName)") }
+        if let member, !member.name.utf8.elementsEqual(certificateName.utf8) { return .refuse("member \(hello.node.numbered) is \(member.name), not \(certificateName)") }
         if standing.membershipIndex > index { return .admit }
-        guard let member else { return .refuse("\(hello.node) is no member") }
+        guard let member else { return .refuse("\(certificateName) is no member") }
         guard member.incarnation == hello.incarnation else {
-            return .refuse("\(hello.node) has the data directory \(hello.incarnation), not \(member.incarnation) of the membership")
+            return .refuse("\(certificateName) has the data directory \(hello.incarnation), not \(member.incarnation) of the membership")
         }
         return .admit
     }

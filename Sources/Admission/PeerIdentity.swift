@@ -64,6 +64,11 @@ package struct PeerStanding: Equatable, Sendable {
     package static func mark(of address: String) -> UInt32 { CRC32C.of(Array(address.utf8)) }
 }
 
+extension NodeID {
+    /// For people, as `#4`: `n4` could be the name of another node.
+    package var numbered: String { "#\(rawValue)" }
+}
+
 /// Whether another node may talk to this one.
 package enum PeerVerdict: Equatable, Sendable {
     case admit

@@ -20,4 +20,13 @@ package protocol PeerDelegate: AnyObject, Sendable {
     /// `begun`: when the connection began, before its handshake.
     func admits(_ hello: PeerIdentity, standing: PeerStanding, certificate: TLSPeer, begun: MonotonicTime)
         -> PeerVerdict
+    /// What a node is told that `admits` has refused.
+    func refusal(of hello: PeerIdentity) -> PeerRefusal
+    /// What the log calls a node.
+    func name(of node: NodeID) -> String
+}
+
+extension PeerDelegate {
+    package func refusal(of hello: PeerIdentity) -> PeerRefusal { .notAdmitted }
+    package func name(of node: NodeID) -> String { node.numbered }
 }

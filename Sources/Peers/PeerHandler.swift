@@ -157,6 +157,8 @@ final class PeerHandler: ChannelInboundHandler {
             let reason = body.first.flatMap { PeerRefusal(rawValue: $0) }
             refuse(.byPeer, reason?.description ?? "for an unknown reason", tell: false)
         case (.greeting, _): refuse(.malformed)
+        // The side that was called is open before the caller has judged its hello.
+        case (.open, .refusal): end(.refused(.byPeer, detail: ""))
         case (.open, .ping), (.ended, _): break
         case (.open, _), (.securing, _): misbehaved("a frame that does not belong here")
         }
@@ -168,10 +170,10 @@ final class PeerHandler: ChannelInboundHandler {
         var dialled: (node: NodeID, lane: PeerLane)?
         if case let .dialled(link) = side { dialled = (link.node, link.lane) }
         if let fault = hello.fault(seenBy: shared.identity, dialled: dialled?.node, lane: dialled?.lane) {
-            return refuse(fault, "\(hello.sender.node)")
+            return refuse(fault, peer.name.system)
         }
         if case let .refuse(reason) = shared.delegate.admits(hello.sender, standing: hello.standing, certificate: peer, begun: begun) {
-            return refuse(.notAdmitted, "\(hello.sender.node): \(reason)")
+            return refuse(shared.delegate.refusal(of: hello.sender), reason)
         }
         phase = .open(hello, peer)
         timer?.cancel()
@@ -211,9 +213,9 @@ final class PeerHandler: ChannelInboundHandler {
     private func misbehaved(_ what: String) {
         guard !isEnded else { return }
         shared.meters.countMisbehaved()
-        if case let .open(hello, _) = phase {
+        if case let .open(hello, peer) = phase {
             shared.logger.notice(
-                "peer connection closed for a bad frame", metadata: ["node": "\(hello.sender.node)", "lane": "\(hello.lane)", "fault": "\(what)"])
+                "peer connection closed for a bad frame", metadata: ["node": "\(peer.name.system)", "lane": "\(hello.lane)", "fault": "\(what)"])
         }
         end(.lost(what))
     }

@@ -138,7 +138,7 @@ final class PeerLink: Sendable {
             return !state.isRenewing
         }
         queue.open()
-        shared.logger.debug("peer connected", metadata: ["node": "\(node)", "lane": "\(lane)"])
+        shared.logger.debug("peer connected", metadata: ["node": "\(shared.delegate.name(of: node))", "lane": "\(lane)"])
         if isNew, lane == .consensus { shared.delegate.connected(node) }
     }
 
@@ -174,7 +174,7 @@ final class PeerLink: Sendable {
         // A refusal needs an administrator; an absent node is the delegate's to report.
         let isRefused = if case .refused = ending { true } else { false }
         let level: Logger.Level = isRefused && isNews && !lane.isTwoWay ? .notice : .debug
-        shared.logger.log(level: level, "peer not connected: \(text)", metadata: ["node": "\(node)", "lane": "\(lane)"])
+        shared.logger.log(level: level, "peer not connected: \(text)", metadata: ["node": "\(shared.delegate.name(of: node))", "lane": "\(lane)"])
         loop.scheduleTask(in: .milliseconds(Int64(delay(failures, isRefused: isRefused)))) { self.dial() }
     }
 

@@ -95,7 +95,7 @@ package final class PeerNetwork: Sendable {
         var wanted: [Way: [Endpoint]] = [:]
         for (node, address) in peers where node != shared.identity.node {
             guard let endpoint = Endpoint(address) else {
-                shared.logger.notice("a peer's address is not host:port", metadata: ["node": "\(node)"])
+                shared.logger.notice("a peer's address is not host:port", metadata: ["node": "\(shared.delegate.name(of: node))"])
                 continue
             }
             let own = asked.contains(node) ? readers.indices.compactMap { PeerLane.reads($0) } : []

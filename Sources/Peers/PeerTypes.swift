@@ -63,6 +63,8 @@ package enum PeerRefusal: UInt8, Error, Sendable, CaseIterable, CustomStringConv
     case malformed = 13
     /// The other side has refused this node.
     case byPeer = 14
+    /// Its data directory was copied, or put back to an earlier state.
+    case copied = 15
 
     package var description: String {
         switch self {
@@ -80,6 +82,7 @@ package enum PeerRefusal: UInt8, Error, Sendable, CaseIterable, CustomStringConv
         case .tooMany: "too many handshakes at a time"
         case .malformed: "malformed handshake"
         case .byPeer: "refused by the other side"
+        case .copied: "the data directory is a copy, or a copy of it was started; replace the node"
         }
     }
 }

@@ -28,7 +28,7 @@ extension AdminService {
             try await runtime.take(NodeIdentity.Place(cluster: cluster, node: NodeID(node), firstMembership: membership))
         } catch {
             switch error {
-            case let .placed(old): throw Failure(.refused, "this node is already \(old.node) of cluster \(old.cluster)")
+            case let .placed(old): throw Failure(.refused, "this node is already #\(old.node.rawValue) of cluster \(old.cluster)")
             case .busy: throw Failure(.unavailable, "the node is joining a cluster at this moment", retryAfterMilliseconds: 200)
             case let .failed(error): throw Failure(.internal, "\(error)")
             }

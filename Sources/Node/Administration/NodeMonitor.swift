@@ -88,7 +88,7 @@ final class NodeMonitor: Sendable {
     }
 
     private func tell(_ event: MemberWatch.Event, _ membership: Membership, _ logger: Logger) {
-        func name(_ node: NodeID) -> Logger.MetadataValue { "\(membership.member(node)?.name ?? "\(node)")" }
+        func name(_ node: NodeID) -> Logger.MetadataValue { "\(membership.member(node)?.name ?? "#\(node.rawValue)")" }
         switch event {
         case let .elected(node, term):
             seen.withLock { $0.leaderChanges += 1 }

@@ -144,7 +144,7 @@ package final class NodeRuntime: Sendable {
             throw .failed(error)
         }
         state.withLock { $0.isForming = false }
-        logger.notice("joined", metadata: ["cluster": "\(place.cluster)", "node": "\(place.node)"])
+        logger.notice("joined", metadata: ["cluster": "\(place.cluster)", "member": "#\(place.node.rawValue)"])
         serviceManager.show(statusLine)
     }
 

@@ -106,6 +106,13 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
         return ends.withLock { $0.network }?.address(of: node)?.utf8.elementsEqual(told.peer.utf8) == true ? told : nil
     }
 
+    /// Members that are refused for good, because their data directories were copied or put back.
+    var copiedMembers: [NodeID] { admission.withLock { $0.membership.members.filter($0.met.isCondemned).map(\.id) } }
+
+    func refusal(of hello: PeerIdentity) -> PeerRefusal { copiedMembers.contains(hello.node) ? .copied : .notAdmitted }
+
+    func name(of node: NodeID) -> String { admission.withLock { $0.membership.member(node)?.name } ?? node.numbered }
+
     func connected(_ node: NodeID) {}
     func disconnected(_ node: NodeID) { ends.withLock { $0.replica }?.disconnected(node) }
 

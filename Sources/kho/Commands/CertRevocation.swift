@@ -65,7 +65,7 @@ extension CertCommand {
 
         /// A query node that is behind still forwards writes of who was connected before.
         private func waitForAll(_ index: Int64, _ administration: Administration) async {
-            let end = ContinuousClock.now + cluster.timeout.duration
+            let end = administration.end()
             var behind = ["query nodes"]
             repeat {
                 if let look = try? await ClusterLook.take(administration) {

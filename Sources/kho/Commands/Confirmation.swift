@@ -20,6 +20,7 @@ enum Confirmation {
         }
         StandardStreams.prompt("\(question)? [y/N]")
         let answer = readLine()?.lowercased() ?? ""
+        CommandClock.restart()
         guard answer == "y" || answer == "yes" else { throw CommandError(8009, refusal) }
     }
 }

@@ -65,7 +65,7 @@ struct ImportCommand: AsyncParsableCommand {
         // Not opened yet: a pipe would take that for its reader.
         if file != "-", access(file, R_OK) != 0 { throw CommandError.file(FileError(operation: "open", path: file, code: errno)) }
         try transfer.protect(from: rejects, inputs: [file == "-" ? "/dev/stdin" : file])
-        let client = try await transfer.client()
+        let client = try await transfer.client(toWrite: true)
         defer { client.close() }
         let dataset = try await client.dataset(named: dataset)
         let fingerprint = FileFingerprint(of: file)

@@ -18,6 +18,8 @@ extension NodeCommand {
 
                 Reads and writes go on meanwhile, and the node's data file grows by what is written; a node that serves no clients is best. Works without a quorum.
 
+                --timeout bounds each wait without progress, not the whole command.
+
                 With --local, for a timer on the node's machine: the first backup of each day is verified. Of the last day all stay, of each day before one, and \
                 always the last one that was verified.
                 """)

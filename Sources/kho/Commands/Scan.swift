@@ -6,7 +6,11 @@ import KhoClient
 struct ScanCommand: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "scan", abstract: "Read the records of a dataset in key order.",
-        discussion: "Prints the records that you may see while it reads them. A withheld value matches no filter. If the node fails, the scan continues at another one.")
+        discussion: """
+            Prints the records that you may see while it reads them. A withheld value matches no filter. If the node fails, the scan continues at another one.
+
+            --timeout bounds each wait without progress, not the whole command.
+            """)
     @OptionGroup var records: RecordOptions
     @OptionGroup var selection: SelectionOptions
     @Option(help: ArgumentHelp("Maximum number of records.", valueName: "number"))

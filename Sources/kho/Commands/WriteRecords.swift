@@ -39,7 +39,7 @@ struct WritingOptions: ParsableArguments {
         _ kind: WriteOperation.Kind, _ arguments: FieldArguments, _ key: String, of dataset: String, if condition: ConditionArgument?,
         _ disclosure: DisclosureOptions, _ cluster: ClusterOptions, _ output: OutputOptions
     ) async throws {
-        let client = try await cluster.client()
+        let client = try await cluster.client(toWrite: true)
         defer { client.close() }
         let dataset = try await client.dataset(named: dataset)
         let fields = kind == .delete ? [] : try arguments.values(dataset.schema, keyName: dataset.keyName, complete: kind == .put)

@@ -15,23 +15,8 @@ struct TransferOptions: ParsableArguments {
         try ProtectedFiles.check(output, inputs: inputs, settings: try Settings.current(reach, context))
     }
 
-    func client() async throws(CommandError) -> KhoClient {
-        let settings = try Settings.current(reach, context)
-        guard let endpoints = settings.endpoints else { throw settings.missing("query nodes", flag: "--endpoints", variable: "KHO_ENDPOINTS") }
-        let tls = try settings.tls()
-        EventLoops.use(1)
-        let connecting = KhoSettings(deadline: timeout.duration, program: "kho", programVersion: Version.current)
-        let end = MonotonicTime.now().adding(milliseconds: timeout.milliseconds)
-        while true {
-            do throws(KhoError) {
-                return try await KhoClient.connect(endpoints: endpoints.value.map(\.description), tls: tls, settings: connecting)
-            } catch {
-                // A node that answers, and has no leader at this moment.
-                guard error.isRefusedByANode, MonotonicTime.now() < end else {
-                    throw CommandError(error)
-                }
-                try? await Task.sleep(nanoseconds: 100_000_000)
-            }
-        }
+    func client(toWrite: Bool = false) async throws(CommandError) -> KhoClient {
+        let access = ClusterAccess(reach: reach.reach, contextName: context.context, timeout: timeout)
+        return try await access.client(toWrite: toWrite, waitsForLeader: true)
     }
 }
