@@ -91,6 +91,9 @@ extension NodeStatus {
         package var members: [ClusterMember] = []
         /// Empty unless it leads.
         package var followers: [Follower] = []
+        /// The numbers of the members that it refuses for good, because their data directories were copied or put back.
+        /// Nil if there is none, and from older releases.
+        package var copiedMembers: [Int64]?
 
         package init() {}
 
@@ -128,6 +131,7 @@ extension NodeStatus {
             coder.required("members", &members)
             coder.required("followers", &followers)
             coder.optional("backups", &backups)
+            coder.optional("copiedMembers", &copiedMembers)
         }
     }
 }

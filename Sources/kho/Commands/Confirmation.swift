@@ -19,6 +19,8 @@ enum Confirmation {
             throw .usage("\(act) needs a confirmation, and there is no terminal to ask on", remedy: remedy)
         }
         StandardStreams.prompt("\(question)? [y/N]")
-        guard Localization.current.isYes(readLine() ?? "") else { throw CommandError(8009, refusal) }
+        let answer = readLine() ?? ""
+        CommandClock.restart()
+        guard Localization.current.isYes(answer) else { throw CommandError(8009, refusal) }
     }
 }

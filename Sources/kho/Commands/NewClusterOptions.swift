@@ -18,12 +18,9 @@ struct NewClusterOptions: ParsableArguments {
     @Option(help: ArgumentHelp("How long to wait for the old members' answers.", valueName: "time"))
     var timeout = TimeSpan(milliseconds: 10_000)
 
-    func validate() throws {
-        if trustClock, keepTime { throw CommandError.usage("give --trust-clock or --keep-time, not both") }
-    }
-
     /// Throws the obstacle unless it is to be passed; otherwise says what was found.
     func pass(_ members: FormerMembers, _ obstacle: CommandError?) throws(CommandError) {
+        if trustClock, keepTime { throw .usage("give --trust-clock or --keep-time, not both") }
         if let obstacle, !force { throw obstacle }
         StandardStreams.note("the members of the old cluster:")
         for line in members.lines { StandardStreams.tell("  \(line)") }
