@@ -8,12 +8,22 @@ extension Catalogue {
         if old?.state == .revoked { throw CatalogueError(path: "code", message: "a revoked agreement stays revoked; make another one") }
         var result = try result(agreement, replacing: old, code: agreement.code)
         if document["fields"] == "*", agreement.state != .revoked, let dataset = dataset(agreement.dataset) {
-            let hidden = dataset.schema.fields.filter { !agreement.fields.contains($0.id) }.map(\.name)
-            let reason = "\"*\" does not grant fields that came later; list the fields to grant in the file"
-            if !hidden.isEmpty { result.notes = [CatalogueNote(kept: "fields without \(hidden.joined(separator: ","))", reason: reason)] }
+            result.notes = Self.notes(onStarOf: agreement, dataset.schema)
         }
         put(agreement)
         return result
+    }
+
+    /// Which fields `*` does not grant: those that were taken from the agreement, and those that came later.
+    private static func notes(onStarOf agreement: Agreement, _ schema: Schema) -> [CatalogueNote] {
+        let bound = agreement.starBound ?? agreement.fields.fields.map(\.rawValue).max() ?? 0
+        func note(_ kept: String, _ reason: String, where isMeant: (UInt16) -> Bool) -> [CatalogueNote] {
+            let names = schema.fields.filter { !agreement.fields.contains($0.id) && isMeant($0.id.rawValue) }.map(\.name)
+            return names.isEmpty ? [] : [CatalogueNote(kept: "\(kept) \(names.joined(separator: ","))", reason: reason)]
+        }
+        let taken = "\"*\" does not grant fields that were taken away; list the fields to grant in the file"
+        let later = "\"*\" does not grant fields that came later; list the fields to grant in the file"
+        return note("withdrawn fields", taken) { $0 < bound } + note("fields without", later) { $0 >= bound }
     }
 
     /// The agreement that a whole document makes of the one of its code, if there is one.
@@ -111,15 +121,14 @@ extension Catalogue {
         return actions
     }
 
-    /// `*` means every field that there is when the agreement first says so: a new field is hidden until it is granted by name.
+    /// `*` means every field that there is when the agreement first says so: any other field is granted by name alone.
     /// Below `Level.withdrawals` it means every field each time.
     private func fields(
         _ reader: DocumentReader, of dataset: Dataset, old: Agreement?
     ) throws(CatalogueError) -> FieldMask {
         if reader.value("fields") == .string("*") {
             guard level.keepsWithdrawals, let old, old.starBound != 0 else { return dataset.schema.mask }
-            let bound = old.starBound ?? 0
-            return FieldMask(dataset.schema.fields.map(\.id).filter { $0.rawValue < bound || old.fields.contains($0) })
+            return old.fields.intersection(dataset.schema.mask)
         }
         // As an agreement is shown whose fields were all deleted.
         if level.correctsRights, reader.value("fields") == .array([]),

@@ -154,8 +154,8 @@ package struct Agreement: Equatable, Sendable {
     package var from: LogTime?
     package var until: LogTime?
     package var state: AgreementState
-    /// `fields: "*"` grants the fields below this number: the dataset's `nextField` when the agreement first had them all.
-    /// 0 until then. Nil in one that was made below `Level.withdrawals`, to which `"*"` adds nothing any more.
+    /// The dataset's `nextField` when the agreement first had all fields. 0 until then, and only then does `fields: "*"` add
+    /// any. Nil in one that was made below `Level.withdrawals`.
     package var starBound: UInt16?
 }
 

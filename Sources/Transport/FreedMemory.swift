@@ -9,17 +9,29 @@ import Synchronization
 enum FreedMemory {
     /// Bytes from which on it is worth while.
     private static let bytesMin = 1 << 20
-    /// Seconds from then until they are returned, and so the least between two times.
+    /// Seconds from then until they are returned.
     private static let delaySeconds = 5
+    /// Seconds from one time to the next at least, unless `bytesUrgent` were freed: busy clients free a little all the time.
+    private static let pauseSeconds = 45
+    private static let bytesUrgent = 16 << 20
 
     /// Bytes freed since the last time.
     private static let freed = Atomic(0)
+    private static let pauseEnd = Mutex(ContinuousClock.now)
 
     /// A connection has freed up to so many bytes, or is about to. Does not block.
     static func add(bytes: Int) {
         let (before, after) = freed.add(bytes, ordering: .relaxed)
         guard before < bytesMin, after >= bytesMin else { return }
+        giveBackSoon()
+    }
+
+    private static func giveBackSoon() {
         DispatchQueue.global(qos: .utility).asyncAfter(deadline: .now() + .seconds(delaySeconds)) {
+            guard freed.load(ordering: .relaxed) >= bytesUrgent || pauseEnd.withLock({ $0 <= .now }) else {
+                return giveBackSoon()
+            }
+            pauseEnd.withLock { $0 = .now + .seconds(pauseSeconds) }
             freed.store(0, ordering: .relaxed)
             kho_give_memory_back()
         }

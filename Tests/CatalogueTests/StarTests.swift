@@ -46,7 +46,10 @@ import Testing
         try add("income", to: &world)
         #expect(try grant("*", in: &world) == named)
         try grant(["name"], in: &world)
-        #expect(try grant("*", in: &world) == (level.keepsWithdrawals ? Self.first : ["name"]))
+        #expect(try grant("*", in: &world) == ["name"])
+        try grant(["owner"], in: &world)
+        result = try world.change(.agreement, file)
+        #expect(result.notes.map(\.kept) == ["withdrawn fields name,unit,rate", "fields without illness,income"])
     }
 
     @Test func aListThatBecomesAStarWidensOnce() throws {

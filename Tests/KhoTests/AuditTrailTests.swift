@@ -49,6 +49,8 @@ import Testing
         #expect(try moment("2026-12-01", isEnd: true) == "2026-12-01T17:00:00Z")
         #expect(try moment("2026-12-01T08:30:00Z") == "2026-12-01T08:30:00Z")
         #expect(try moment("7d") == "1970-01-04T00:00:00Z")
-        for text in ["", "d", "01/12/2026", "-1d", "7"] { #expect(throws: CommandError.self) { try moment(text) } }
+        #expect(try moment("01/12/2026") == "2026-11-30T17:00:00Z")
+        #expect(try moment("2026-12-01T08:30:00+07:00") == "2026-12-01T01:30:00Z")
+        for text in ["", "d", "2026/12/01", "-1d", "7"] { #expect(throws: CommandError.self) { try moment(text) } }
     }
 }

@@ -27,6 +27,15 @@ import Testing
         return world
     }
 
+    @Test func aDatasetWithRecordsStaysAlsoIfItsCodeIsANumber() throws {
+        let world = try world(deleting: "x")
+        let fields: Document = [["name": "name", "kind": "string", "sensitivity": "public"]]
+        _ = try world.change(.dataset, ["code": "219", "owner": "a", "class": "open", "fields": fields])
+        _ = try world.write([world.put("219", "k", [(1, .string("x"))])])
+        _ = try world.change(.dataset, ["code": 219], verb: .delete)
+        #expect(try world.catalogue.dataset(code: "219") != nil)
+    }
+
     @Test func itIsInTheDigest() throws {
         #expect(try world(deleting: "x").store.digest() == world(deleting: "x").store.digest())
         #expect(try world(deleting: "x").store.digest() != world(deleting: "y").store.digest())

@@ -1813,10 +1813,10 @@ class Caller:
             if error.number == _UNKNOWN_HANDLE:
                 # The token's time is over, or so the next BIND says. Nothing was done.
                 return attempt.wait(error)
-            if cluster.reload() is not connection.identity:
-                # It may be the certificate that is refused, and its successor is on the disk.
-                return cluster.leave(connection)
-            if cluster.fault and " was revoked" in error.args[0]:
+            if " was revoked" in error.args[0]:
+                # Its successor may be on the disk. A refused token is no reason to leave the connection.
+                if cluster.reload() is not connection.identity:
+                    return cluster.leave(connection)
                 error.args = (error.args[0] + cluster.fault,)
         if error._retry == _NEVER:
             if error.number in _FINAL:
@@ -2005,7 +2005,9 @@ class _Cluster:
             if not old.authorities <= identity.authorities():
                 old.close("an authority is no longer trusted")
             elif old.identity is not identity:
-                # The call keeps half of its time.
+                # The call keeps half of its time, and begins with the node that is known to answer.
+                if old.address in self._addresses:
+                    self._next = self._addresses.index(old.address)
                 now = time.monotonic()
                 if self._dial(now + min(self.settings.connect_timeout, (attempt.until - now) / 2)) is not None:
                     old.leave()

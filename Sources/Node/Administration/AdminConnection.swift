@@ -22,6 +22,10 @@ final class AdminConnection: ChannelInboundHandler {
     private var caller: AdminCaller?
     /// Seconds since 1970 at which its certificate ends.
     private var certificateEndsAt = Int64.max
+    /// Another node has one question. It must not keep a place that administrators need.
+    private static let otherNodeSeconds = 10
+    /// Nil if the connection may stay.
+    private var secondsLeft: Int?
     private var trust: PeerTrust
     /// Looks once a second whether the certificate still holds, and whether the connection is too slow.
     private var watch: RepeatedTask?
@@ -56,6 +60,8 @@ final class AdminConnection: ChannelInboundHandler {
             isGreeted: state.phase != .awaitingHello, receivedBytes: inbound.count, outgoingBytes: 0, now: clocks.monotonic())
         if isSlow { return fatal(state.failed(.tooSlow), context) }
         guard caller != nil else { return }
+        secondsLeft = secondsLeft.map { $0 - 1 }
+        if secondsLeft == 0 { return fatal(state.failed(.tooSlow), context) }
         if clocks.wall() / 1_000 >= certificateEndsAt {
             fatal(WireError(.unauthenticated, detail: "the certificate has expired"), context)
         } else if !trust.holds(context.pipeline.syncOperations, now: clocks.wall()) {
@@ -76,7 +82,11 @@ final class AdminConnection: ChannelInboundHandler {
                 return fatal(WireError(.unauthenticated, detail: detail), context)
             }
             certificateEndsAt = peer.notAfter
-            if !service.isOwn(peer.name) { service.runtime.administrators.note(peer, on: context.pipeline.syncOperations) }
+            if peer.name.role == "administrator" {
+                service.runtime.administrators.note(peer, on: context.pipeline.syncOperations)
+            } else if !service.isOwn(peer.name) {
+                secondsLeft = Self.otherNodeSeconds
+            }
         }
         context.fireUserInboundEventTriggered(event)
     }

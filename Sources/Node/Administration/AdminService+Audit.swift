@@ -46,6 +46,7 @@ extension AdminService {
             ("target", .string(Self.target(body))),
         ]
         if let verb = Self.verb(body) { line.append(("verb", verb)) }
+        if body["dryRun"] == true { line.append(("dryRun", true)) }
         if let changes = Self.changes(answer) { line.append(("changes", changes.document)) }
         if AdminMethod(rawValue: method) == .clusterUpgrade, let level = answer["level"] {
             line.append(("level", level))
@@ -55,9 +56,10 @@ extension AdminService {
         try await runtime.audit.writeDurably("administration", line)
     }
 
-    /// Approving and revoking are one method, and so are draining and resuming.
+    /// Approving and revoking are one method, and so are draining and resuming, and the two ends of a backup.
     private static func verb(_ body: Document) -> Document? {
         let change = body["changes"]?.array.flatMap { $0.count == 1 ? $0[0] : nil } ?? body
+        if let isStored = body["stored"]?.bool { return isStored ? "stored" : "failed" }
         return change["verb"] ?? body["on"].map { $0 == true ? "drain" : "resume" }
     }
 

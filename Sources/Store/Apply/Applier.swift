@@ -188,8 +188,10 @@ final class Applier {
     private func recordsInTheWay(
         of change: CatalogueChange, in catalogue: Catalogue, _ transaction: borrowing WriteTransaction
     ) throws(StoreError) -> UInt64 {
-        guard change.verb == .delete, change.kind == .dataset, let dataset = change.document["code"]?.string.flatMap({ catalogue.dataset(code: $0) })
-        else { return 0 }
+        let code = change.document["code"]
+        // In YAML the code 219 is a number.
+        let text = code?.string ?? (catalogue.level.keepsWithdrawals ? code?.int.map { String($0) } : nil)
+        guard change.verb == .delete, change.kind == .dataset, let dataset = text.flatMap({ catalogue.dataset(code: $0) }) else { return 0 }
         if let known = figures.first(where: { $0.dataset == dataset.id }) { return known.figures.records }
         return try DatasetFigures.read(transaction, databases, dataset.id).records
     }

@@ -18,7 +18,7 @@ struct Words: Sendable {
         noneYet: "Chưa có tập dữ liệu mở nào.", publisher: "Cơ quan cung cấp", records: "Số bản ghi",
         changed: "Cập nhật lần cuối", licence: "Giấy phép", noLicence: "Cơ quan cung cấp chưa nêu giấy phép.",
         frequency: "Chu kỳ cập nhật", contact: "Liên hệ", keywords: "Từ khóa", download: "Tải về",
-        downloadHint: "Toàn tập dữ liệu, luôn là bản mới nhất.", excelHint: "mở bằng Excel hoặc LibreOffice",
+        downloadHint: "Toàn bộ dữ liệu, luôn là bản mới nhất.", excelHint: "mở bằng Excel hoặc LibreOffice",
         csvHint: "cho phần mềm xử lý dữ liệu", jsonHint: "mỗi dòng một bản ghi",
         commandHint: "Hoặc tải bằng dòng lệnh:",
         fields: "Các trường", field: "Trường", meaning: "Ý nghĩa", kind: "Kiểu", codeList: "theo danh mục mã",

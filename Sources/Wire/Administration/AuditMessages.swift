@@ -61,6 +61,8 @@ package struct AuditAct: AdminObject {
     package var method = ""
     package var target = ""
     package var verb: String?
+    /// Only a refused dry run has a line.
+    package var isDryRun = false
     package var changes: [String]?
     package var level: Int64?
     /// `done`, or an error such as `KHO-2003`.
@@ -80,6 +82,7 @@ package struct AuditAct: AdminObject {
         coder.required("method", &method)
         coder.required("target", &target)
         coder.nullable("verb", &verb)
+        coder.flag("dryRun", &isDryRun)
         coder.nullable("changes", &changes)
         coder.nullable("level", &level)
         coder.required("outcome", &outcome)

@@ -24,7 +24,9 @@ struct LockoutCheck {
             return warnUnasked("the context belongs to another authority")
         }
         let began = ContinuousClock.now, end = began + access.timeout.duration
-        var lockouts = Lockouts(of: change, caller: caller, look: await Self.look(administration, until: end))
+        let first = await Self.look(administration, until: end)
+        if case .success(let look) = first { try ContextWatch.admit(look.sightings, isChange: !isOverridden) }
+        var lockouts = Lockouts(of: change, caller: caller, look: first)
         // A look that is cut short would take nodes for silent.
         let lastLook = min(began + Self.reloadTime, end - .seconds(2))
         while lockouts.awaitsNodes, !isOverridden, ContinuousClock.now < lastLook {
@@ -49,9 +51,7 @@ struct LockoutCheck {
     private static func look(
         _ administration: Administration, until end: ContinuousClock.Instant
     ) async -> Result<ClusterLook, CommandError> {
-        var settings = administration.settings
-        settings.deadline = (end - .now) / 3
-        let hurried = Administration(endpoints: administration.endpoints, tls: administration.tls, settings: settings)
+        let hurried = administration.limited(to: (end - .now) / 3)
         do throws(CommandError) { return .success(try await ClusterLook.take(hurried).withHolders(hurried)) } catch {
             return .failure(error)
         }

@@ -39,6 +39,16 @@ struct Administration: Sendable {
         return await survey(watch, isBrief: isBrief)
     }
 
+    /// Asks the administration addresses alone, and leaves the context as it is.
+    func unrecordedSurvey() async -> Survey { await only(endpoints).survey(isBrief: true) }
+
+    /// The same with another limit for each call.
+    func limited(to deadline: Duration) -> Administration {
+        var settings = settings
+        settings.deadline = deadline
+        return Administration(endpoints: endpoints, tls: tls, settings: settings, watch: watch)
+    }
+
     private func survey(_ watch: ContextWatch, isBrief: Bool) async -> Survey {
         let survey = await Survey.take(
             only(watch.adminAddresses), queries: watch.queryAddresses, watch.noSightings, limit: lookLimit, isBrief: isBrief)

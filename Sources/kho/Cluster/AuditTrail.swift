@@ -24,7 +24,7 @@ struct AuditTrail: Sendable {
         _ administration: Administration, _ request: AuditRequest,
         keeping wanted: @escaping @Sendable (AuditAct) -> Bool
     ) async throws(CommandError) -> AuditTrail {
-        let look = try await ClusterLook.take(administration)
+        let look = try await ClusterLook.take(administration).warningOfOtherClusters()
         let parts = await withTaskGroup(of: Part.self) { group in
             for node in look.nodes { group.addTask { await part(of: node, administration, request, wanted) } }
             return await group.reduce(into: []) { $0.append($1) }

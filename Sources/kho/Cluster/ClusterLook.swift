@@ -71,6 +71,12 @@ struct ClusterLook: Sendable {
     /// Throws what a change would be refused with, for a command that looks before it asks or acts.
     func checkOneCluster() throws(CommandError) { try ContextWatch.admit(sightings, isChange: true) }
 
+    /// The same look, after a warning if the addresses answer as different clusters or as a former one.
+    func warningOfOtherClusters() -> ClusterLook {
+        try? ContextWatch.admit(sightings, isChange: false)
+        return self
+    }
+
     fileprivate static func applied(_ answer: NodeStatus) -> Int64 { answer.replica?.appliedIndex ?? -1 }
 
     /// A node that answers at a member's address may be another one, or have lost its data directory.

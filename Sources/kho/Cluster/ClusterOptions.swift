@@ -38,11 +38,16 @@ struct ClusterAccess: Sendable {
         let watch = ContextWatch(queryAddresses: endpoints.value, memory: settings.memory(for: endpoints))
         let end = nodes.end()
         while true {
-            let found: (client: KhoClient, survey: Survey)
+            var found: (client: KhoClient, survey: Survey)
             do throws(KhoError) { found = try await Self.connect(watch, nodes) } catch {
                 guard waitsForLeader, error.isRefusedByANode, ContinuousClock.now < end else { throw CommandError(error) }
                 try? await Task.sleep(for: .milliseconds(100))
                 continue
+            }
+            if found.survey.sightings.lacksKnown, let whole = try? administration() {
+                // The query nodes alone must not lead the context away from the cluster of its other addresses.
+                let others = await whole.unrecordedSurvey().sightings.all
+                found.survey.sightings.all += others.filter { !found.survey.sightings.all.contains($0) }
             }
             watch.take(found.survey)
             do throws(CommandError) { try ContextWatch.admit(found.survey.sightings, isChange: toWrite) } catch {

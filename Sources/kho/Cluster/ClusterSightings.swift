@@ -48,7 +48,7 @@ struct ClusterSightings: Equatable, Sendable {
         return CommandError(
             ErrorCode.refused.rawValue, "only a former cluster of context \(context) answers", details: [line(id)],
             remedy:
-                "stop these nodes and start those of cluster \(known.id); to go back to the former cluster, kho context add \(context) --cluster-id \(id)"
+                "if this is the right cluster, kho context add \(context) --cluster-id \(id); if not, stop its nodes and start those of cluster \(known.id)"
         )
     }
 

@@ -31,8 +31,7 @@ struct RollingRestart {
                 guard !administration.isLate else {
                     throw CommandError.checkFailed("the time of --timeout is over", remedy: Self.command(for: left))
                 }
-                left.removeAll { $0 == node.name }
-                rows.append(try await restart(node, look))
+                rows.append(try await restart(node, look) { left.removeAll { $0 == node.name } })
                 if !left.isEmpty { look = try await whole(until: administration.end(after: patience.duration)) }
             }
         } catch var error as CommandError {
@@ -73,7 +72,8 @@ struct RollingRestart {
         try ClusterLook.checkRestart(of: nodes, answers: answers)
     }
 
-    private func restart(_ node: ClusterLook.Node, _ look: ClusterLook) async throws -> Row {
+    /// - Parameter ordered: is called once the node has been told to restart.
+    private func restart(_ node: ClusterLook.Node, _ look: ClusterLook, ordered: () -> Void) async throws -> Row {
         let endpoint = try endpoint(node)
         let only = administration.only(endpoint)
         let role = node.isVoter ? "storage" : node.servesClients ? "query" : "learner"
@@ -82,10 +82,16 @@ struct RollingRestart {
         let (begin, end) = (MonotonicTime.now(), administration.end(after: patience.duration))
         tell("\(node.name) restarts")
         try await order(node, only)
+        ordered()
         var last = "it does not answer"
         while true {
             if let reason = await missing(node, endpoint, since: node.identity?.starts) { last = reason } else { break }
             guard ContinuousClock.now < end else {
+                if administration.isLate {
+                    throw CommandError.checkFailed(
+                        "the time of --timeout is over", details: ["\(node.name) is not back yet"],
+                        remedy: "kho cluster status")
+                }
                 let waited = min(patience.milliseconds, UInt64(MonotonicTime.now().milliseconds(since: begin)))
                 throw CommandError.checkFailed(
                     "\(node.name) is not back after \(TimeSpan(milliseconds: waited))", details: [.relayed(last)],

@@ -59,8 +59,17 @@ struct AuditCommand: AsyncParsableCommand {
     ) throws(CommandError) -> Int64? {
         guard let text else { return nil }
         let hour: Int64 = 3_600_000
-        if let day = CalendarDate(text: text) { return (Int64(day.day) + (isEnd ? 1 : 0)) * 24 * hour - 7 * hour }
+        // As tables show a day in Vietnamese.
+        let turned = text.split(separator: "/").reversed().joined(separator: "-")
+        if let day = CalendarDate(text: text)
+            ?? (text.split(separator: "/").last?.count == 4 ? CalendarDate(text: turned) : nil)
+        {
+            return (Int64(day.day) + (isEnd ? 1 : 0)) * 24 * hour - 7 * hour
+        }
         if let moment = TimestampText.parse(text) { return moment + (isEnd ? 1 : 0) }
+        if text.hasSuffix("+07:00"), let moment = TimestampText.parse(text.dropLast(6) + "Z") {
+            return moment - 7 * hour + (isEnd ? 1 : 0)
+        }
         let units: [Character?: Int64] = ["m": 60_000, "h": hour, "d": 24 * hour]
         guard let unit = units[text.last], let count = UInt16(text.dropLast()) else {
             throw .usage("\(option) must be a time such as 2026-12-01, 2026-12-01T08:30:00Z or 7d, not \"\(text)\"")
@@ -87,6 +96,7 @@ extension AuditAct {
         case .nodeDrain: "node \(verb ?? "drain")"
         case .catalogueApply, .catalogueChange: verb ?? "apply"
         case .nodeBackupPiece: "node backup (sent)"
+        case .nodeBackupEnd: "node backup (\(verb ?? "ended"))"
         case nil: method
         default: method.replacing(".", with: " ")
         }
@@ -100,7 +110,8 @@ extension AuditTrail {
             let changes = (act.changes ?? []) + (act.level.map { ["level \($0)"] } ?? [])
             let shown: [Document.Member] = [
                 .init("by", .string(act.actor)),
-                .init("command", .string(act.command)), .init("summary", .string(changes.joined(separator: "; "))),
+                .init("command", .string(act.command + (act.isDryRun ? " --dry-run" : ""))),
+                .init("summary", .string(changes.joined(separator: "; "))),
             ]
             return .object((act.document.members ?? []) + shown)
         }

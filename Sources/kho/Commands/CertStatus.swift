@@ -19,7 +19,7 @@ extension CertCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            let look = try await ClusterLook.take(administration).withHolders(administration)
+            let look = try await ClusterLook.take(administration).warningOfOtherClusters().withHolders(administration)
             async let principals = Self.list("principal", look, administration)
             async let issuers = Self.list("issuer", look, administration)
             let catalogue = await (principals: principals, issuers: issuers)

@@ -37,6 +37,7 @@ struct ClusterCommand: ParsableCommand {
                 if output.output != .table { try ContextWatch.admit(look.sightings, isChange: false) }
                 guard watch else { return }
                 try await Task.sleep(for: .seconds(2))
+                CommandClock.restart()
             }
         }
     }

@@ -35,7 +35,7 @@ extension ClusterCommand {
 
         /// A look at a cluster of which every member answers; a node that is starting gets its time.
         private func everyNode(_ administration: Administration, until end: MonotonicTime) async throws -> ClusterLook {
-            var look = try await ClusterLook.take(administration)
+            var look = try await ClusterLook.take(administration).warningOfOtherClusters()
             while look.nodes.contains(where: { $0.answer == nil }), MonotonicTime.now() < end {
                 try await Task.sleep(for: .milliseconds(200))
                 look = try await ClusterLook.take(administration)

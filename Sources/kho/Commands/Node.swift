@@ -113,7 +113,7 @@ struct NodeCommand: ParsableCommand {
             guard let endpoint = Endpoint(node, defaultPort: Reach.adminPort) else { throw CommandError.usage("\"\(node)\" is neither a member name nor HOST:PORT") }
             return administration.only(endpoint)
         }
-        guard let endpoint = try await ClusterLook.take(administration, isBrief: true).member(node).endpoint else { throw CommandError.bug("\(node) has no administration address") }
+        guard let endpoint = try await ClusterLook.take(administration, isBrief: true).warningOfOtherClusters().member(node).endpoint else { throw CommandError.bug("\(node) has no administration address") }
         return administration.only(endpoint)
     }
 }

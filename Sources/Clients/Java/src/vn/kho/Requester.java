@@ -113,8 +113,8 @@ final class Requester {
     void recover(NodeError error, boolean isWrite, Connection connection, Attempt attempt) {
         KhoException failure = KhoException.of(error);
         if (error.number == ErrorNumbers.UNAUTHENTICATED) {
-            // It may be the certificate that is refused, and its successor is on the disk.
-            if (connector.files.reload() != connection.identity) {
+            // The successor of a revoked certificate may be on the disk. A refused token is no reason to leave.
+            if (error.detail.contains(" was revoked") && connector.files.reload() != connection.identity) {
                 connector.leave(connection);
                 return;
             }
