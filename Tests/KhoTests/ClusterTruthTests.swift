@@ -125,7 +125,7 @@ import Testing
         #expect(
             [seen("b", "b"), seen("c"), seen("a"), seen("c", "b"), seen()].map(\.agreed) == ["b", "c", nil, nil, nil])
         #expect(seen("a", "a", "c", "b").clusters == ["b", "c", "a"])
-        #expect(seen("a").objection?.remedy?.description.hasSuffix("kho context add main --cluster-id a") == true)
+        #expect(seen("a").objection?.remedy?.description.contains("kho context add main --cluster-id a;") == true)
         #expect(seen("c", "b").objection?.details == ["cluster b, used so far: n b:1", "cluster c: n c:1"])
     }
 }

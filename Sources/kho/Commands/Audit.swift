@@ -125,7 +125,8 @@ extension AuditTrail {
             rows: "acts",
             columns: [
                 .init("TIME", "time", .time), .init("NODE", "node"), .init("BY", "by"), .init("COMMAND", "command"),
-                .init("TARGET", "target"), .init("OUTCOME", "outcome", .words), .init("INDEX", "index"),
+                .init("TARGET", "target"),
+                .init("OUTCOME", "outcome", shown: { $0["outcome"] == "done" ? "done" : nil }), .init("INDEX", "index"),
                 .init("CHANGES", "summary"),
             ])
     }
