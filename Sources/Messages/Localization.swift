@@ -54,11 +54,17 @@ package struct Localization: Sendable {
         language == .english ? text : Notation.time(text) ?? Notation.measure(text) ?? text
     }
 
+    /// The time at which a term ends. In Vietnamese a term of whole days is given by its last day.
+    package func end(ofTerm time: String) -> String {
+        language == .english ? time : Notation.lastDay(time) ?? measure(time)
+    }
+
     /// Whether the answer to a question is yes. `c` is so in Vietnamese only: in English it may mean "cancel".
     package func isYes(_ answer: String) -> Bool {
         let words = answer.lowercased().split(whereSeparator: \.isWhitespace)
         // Strings are equal whether their accents are composed or not.
-        return words.count == 1 && (["y", "yes", "có"] + (language == .english ? [] : ["c", "co"])).contains(words[0])
+        return words.count == 1
+            && (["y", "yes", "có"] + (language == .english ? [] : ["c", "co", "vâng"])).contains(words[0])
     }
 
     /// Each line as a sentence, with the blanks around it. A line with a mark below it, as `^`, is quoted, and stays.

@@ -63,6 +63,12 @@ enum Notation {
             + "\(two(time.tm_hour)):\(two(time.tm_min)):\(two(time.tm_sec))"
     }
 
+    /// The end of a term of whole days: `2027-12-31T17:00:00Z`, a midnight in Vietnam, becomes `hết 31/12/2027`.
+    static func lastDay(_ text: String) -> String? {
+        let midnight = "T\(24 - hoursAheadOfUTC):00:00Z"
+        return text.hasSuffix(midnight) ? date(String(text.dropLast(midnight.count))).map { "hết " + $0 } : nil
+    }
+
     /// Whether a text with letters may be a figure.
     static func isFigure(_ text: String) -> Bool { (time(text) ?? measure(text) ?? duration(text)) != nil }
 

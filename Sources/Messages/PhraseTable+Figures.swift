@@ -25,6 +25,11 @@ extension PhraseTable.Pair {
         guard !isTyped else { return value }
         guard value.utf8.first.map({ (0x30...0x39).contains($0) }) == true else { return Self.named(value) }
         if isCounted(place), let number = Notation.number(value) { return number }
+        if word == "until" || word == "was" && marks.contains(where: { $0.following.hasSuffix(" until ") }),
+            let day = Notation.lastDay(value)
+        {
+            return day
+        }
         let isMeasure = Self.leading.contains(word) || Self.trailing.contains(wordAfter(place))
         if isMeasure, let text = Notation.duration(value) ?? Notation.date(value) { return text }
         // A `%` may be anything that somebody wrote. Names and codes, which `@` stands for, have neither form.

@@ -103,6 +103,21 @@ import Testing
         #expect(stat(path, &status) == 0 && status.st_mode & 0o777 == 0o600)
     }
 
+    @Test(arguments: [true, false]) func aFileIsSavedThroughItsLink(_ exists: Bool) throws {
+        let folder = "/tmp/kho-contexts-\(SystemRandom.uint64())", real = folder + "/real.toml"
+        defer { FileAccess.removeTree(folder) }
+        try FileAccess.makeFolders(folder)
+        if exists { try FileAccess.create(real, [], mode: 0o644) }
+        var file = ContextFile(path: folder + "/link.toml")
+        try #require(symlink("real.toml", file.path) == 0)
+        file.contexts = contexts.contexts
+        try file.save()
+        #expect(try FileAccess.text(real) == file.text)
+        var status = stat()
+        #expect(lstat(file.path, &status) == 0 && status.st_mode & S_IFMT == S_IFLNK)
+        #expect(stat(real, &status) == 0 && status.st_mode & 0o777 == (exists ? 0o644 : 0o600))
+    }
+
     @Test(arguments: [
         ("curent = \"a\"\n", "c:1: unknown key curent; did you mean \"current\"?"), ("current = \"x\"\n", "c:1: there is no context \"x\""),
         ("[contexts.a]\nendpoint = [\"x\"]\n", "c:2: unknown key contexts.a.endpoint; did you mean \"contexts.a.endpoints\"?"),

@@ -172,15 +172,13 @@ import Testing
         #expect(try value("text", "1.50") == .string("1.50"), "a text keeps the digits that were written")
     }
 
-    @Test func rejectsAreAFileOfTheirOwn() throws {
-        let path = "/tmp/kho-rejects-\(SystemRandom.uint64()).csv"
-        defer { unlink(path) }
-        var file = RejectsFile(path: path)
-        #expect(!FileAccess.exists(path))
-        try file.write([.init(line: 2, column: "a,b", rule: .cells, message: "m"), .init(line: 3, rule: .schema(.required), message: "say \"x\"")])
-        try file.flush()
-        #expect(file.count == 2)
-        #expect(try FileAccess.text(path) == "line,column,rule,message\r\n2,\"a,b\",cells,m\r\n3,,required,\"say \"\"x\"\"\"\r\n")
+    @Test func rejectsAreAFileOfTheirOwn() {
+        let lines = RejectsFile.lines([
+            .init(line: 2, column: "a,b", rule: .cells, message: "m"),
+            .init(line: 3, rule: .schema(.required), message: "say \"x\""),
+        ])
+        let text = String(decoding: RejectsFile.header + lines, as: UTF8.self)
+        #expect(text == "line,column,rule,message\r\n2,\"a,b\",cells,m\r\n3,,required,\"say \"\"x\"\"\"\r\n")
     }
 }
 

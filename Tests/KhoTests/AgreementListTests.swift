@@ -1,5 +1,6 @@
 import Console
 import KhoClient
+import Messages
 import Testing
 
 @testable import kho
@@ -44,5 +45,11 @@ import Testing
             let text = Self.report.rendered(format)
             #expect(!text.contains("expired") && !text.contains("not yet valid"), "\(text)")
         }
+    }
+
+    @Test func aTermOfWholeDaysIsListedByItsLastDay() {
+        var table = Table(columns: AgreementNoun.columns, rows: [["until": "2027-12-31T17:00:00Z"]])
+        table.localization = Localization(.vietnamese)
+        #expect(table.rendered().contains("hết 31/12/2027"))
     }
 }

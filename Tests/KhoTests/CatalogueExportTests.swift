@@ -94,9 +94,23 @@ import Testing
         #expect(try FileAccess.text(issuers) == "mine" && !FileAccess.exists(agencies))
 
         #expect(try folder.write(whole, replacing: true).count == 2)
-        #expect(try FileAccess.text(notes) == "mine" && !FileAccess.exists(issuers))
+        #expect(try FileAccess.text(notes) == "mine" && FileAccess.text(issuers) == "mine")
         try FileAccess.replace(agencies, Array("-----BEGIN PRIVATE KEY-----".utf8))
         #expect(throws: CommandError.self) { try self.folder.write(whole, replacing: true) }
         #expect(try FileAccess.text(agencies).hasPrefix("-----BEGIN"))
+    }
+
+    @Test func onlyWhatAnExportWroteIsLost() throws {
+        _ = try folder.write(Self.whole(try Self.grown()), replacing: false)
+        func file(_ name: String) -> String { "\(folder.path)/\(name).yaml" }
+        let edited = try ["agencies", "datasets"].map { name in
+            let bytes = try FileAccess.bytes(file(name)) + Array("# mine\n".utf8)
+            try FileAccess.replace(file(name), bytes)
+            return bytes
+        }
+        _ = try folder.write(Self.whole(Self.empty()), replacing: true)
+        #expect(try [file("agencies") + ".old", file("datasets")].map(FileAccess.bytes) == edited)
+        #expect(try !FileAccess.text(file("agencies")).contains("# mine"))
+        #expect(!FileAccess.exists(file("agreements")) && !FileAccess.exists(file("principals") + ".old"))
     }
 }

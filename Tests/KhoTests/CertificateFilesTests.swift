@@ -134,4 +134,69 @@ import Testing
             #expect(taken?.remedy?.description.contains("--force") == false)
         }
     }
+
+    @Test(arguments: [
+        ("x.key", String(repeating: "0a", count: 32) + "\n"), ("x.key", "notes"), ("x.crt", "notes"),
+        ("n1.key", String(repeating: "0a", count: 32) + "\n"),
+    ])
+    func aFileOfAnotherKindIsNeverReplaced(_ file: String, _ text: String) async throws {
+        try await withCertificates { folder in
+            try FileAccess.replace(folder.path + "/" + file, Array(text.utf8))
+            let before = try files(folder), name = String(file.dropLast(4)), dir = folder.path
+            let errors = [
+                await #expect(throws: CommandError.self) {
+                    try await tool.kho("cert", "node", "--name", name, "--host", "h", "--dir", dir)
+                },
+                await #expect(throws: CommandError.self) {
+                    try await tool.kho("cert", "node", "--name", name, "--host", "h", "--force", "--dir", dir)
+                },
+            ]
+            #expect(errors.allSatisfy { $0?.remedy?.description.contains("another --name") == true })
+            await #expect(throws: CommandError.self) { try await tool.kho("cert", "renew", name, "--dir", dir) }
+            #expect(try files(folder) == before)
+        }
+    }
+
+    @Test func aKeyWithoutItsCertificateIsKept() async throws {
+        try await withCertificates { folder in
+            let key = try FileAccess.bytes(folder.key("n1"))
+            FileAccess.removeTree(folder.certificate("n1"))
+            for name in ["n1", "n2"] {
+                try await tool.kho("cert", "node", "--name", name, "--host", "h", "--force", "--dir", folder.path)
+            }
+            let after = try files(folder)
+            #expect(after["n1.key.old"] == key && after["n2.key.old"] == nil)
+        }
+    }
+
+    @Test func aRenewalWritesThroughLinks() async throws {
+        try await withCertificates { folder in
+            let manager = FileManager.default, dir = folder.path, vault = CertificateFolder(dir + "/vault")
+            try FileAccess.makeFolders(vault.path)
+            for suffix in [".key", ".crt"] {
+                try manager.moveItem(atPath: dir + "/n1" + suffix, toPath: vault.path + "/n1" + suffix)
+                for (name, target) in [("n1", "vault/n1"), ("alias", "n1"), ("root", "ca")] {
+                    try manager.createSymbolicLink(
+                        atPath: "\(dir)/\(name)\(suffix)", withDestinationPath: target + suffix)
+                }
+            }
+            let earlier = try files(vault)
+            try await tool.kho("cert", "renew", "n1", "alias", "--dir", dir)
+            let renewed = try files(vault)
+            #expect(renewed.count == 2 && renewed.allSatisfy { earlier[$0.key] != $0.value })
+            #expect(try manager.destinationOfSymbolicLink(atPath: folder.key("n1")) == "vault/n1.key")
+            #expect(!vault.hasStrayKey("n1"))
+
+            // Neither the authority nor half of another pair changes through a link.
+            FileAccess.removeTree(folder.key("n2"))
+            try manager.createSymbolicLink(atPath: folder.key("n2"), withDestinationPath: "n1.key")
+            let before = try files(folder)
+            for name in ["root", "n2"] {
+                await #expect(throws: CommandError.self) {
+                    try await tool.kho("cert", "node", "--name", name, "--host", "h", "--force", "--dir", dir)
+                }
+            }
+            #expect(try files(folder) == before)
+        }
+    }
 }

@@ -71,4 +71,16 @@ import Testing
         expect("dataset \("2026")", "tập dữ liệu 2026")
         expect("type the number of records to remove, \(1_200), to go on:", "gõ số bản ghi cần xóa, 1200, để tiếp tục:")
     }
+
+    @Test func aTermOfWholeDaysEndsWithItsLastDay() {
+        let (midnight, noon) = ("2027-12-31T17:00:00Z", "2027-12-31T05:00:00Z")
+        #expect([midnight, noon].map(vietnamese.end(ofTerm:)) == ["hết 31/12/2027", "31/12/2027 12:00:00"])
+        expect("from \(midnight) until \(midnight)", "từ 01/01/2028 00:00:00 đến hết 31/12/2027")
+        let change = vietnamese.word("~ key RS256 until \(noon), was \(midnight)")
+        #expect(change == "~ khóa RS256 đến 31/12/2027 12:00:00, trước đây hết 31/12/2027")
+    }
+
+    @Test func aNameBeforeAFigureStaysBeforeIt() {
+        expect("\("admin")  \(364) days left", "admin  còn 364 ngày")
+    }
 }

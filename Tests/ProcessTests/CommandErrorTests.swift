@@ -29,6 +29,17 @@ import Testing
         #expect(result.errors.hasPrefix("kho: error KHO-8003: write the standard output: No space left on device (errno 28)\n  try: "), "\(result.errors)")
     }
 
+    @Test func aBackupKeyThatCannotBeWrittenLeavesNoFile() async throws {
+        let folder = try TemporaryFolder(prefix: "kho-errors")
+        defer { folder.remove() }
+        let program = try await World.programs + "/kho", key = folder.path + "/backup.key"
+        let limited = "trap '' XFSZ; ulimit -f 0; exec \"$0\" node backup-key \"$1\""
+        #expect(try ChildProcess.run("/bin/sh", ["-c", limited, program, key]).status == 1)
+        #expect(!Files.exists(key))
+        #expect(try await run("kho", "node", "backup-key", key).status == 0)
+        #expect(try await run("kho", "node", "backup-key", key).status == 1 && Files.exists(key))
+    }
+
     @Test func aReaderThatWentAwayIsNoError() async throws {
         let program = try await World.programs + "/kho"
         let result = try ChildProcess.run("/bin/sh", ["-c", "\"$0\" --help | true", program])

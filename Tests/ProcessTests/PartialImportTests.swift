@@ -69,6 +69,25 @@ extension ProcessTests {
         _ = try await world.run(mirror, as: partner.identity)
         let record = try await world.succeed(["get", code, "2", "-o", "json"], as: Self.owner)
         #expect(record.contains("\"kept\"") && record.contains("\"b\""), "\(record)")
+
+        // The refusal's remedy: empty cells clear the other fields.
+        try Files.write("key,name,area,secret\n2,x,,\n", to: file)
+        _ = try await world.succeed(["import", code, "-f", file], as: partner.identity)
+        let replaced = try await world.succeed(["get", code, "2", "-o", "json"], as: Self.owner)
+        #expect(replaced.contains("\"x\"") && !replaced.contains("\"kept\""), "\(replaced)")
+    }
+
+    @Test func aDryRunReplacesOnlyAListOfRejects() async throws {
+        let world = try await World.ready()
+        let code = try await places(world)
+        let file = "\(world.folder)/\(code).csv", rejects = file + ".rejects"
+        try Files.write("key,name\n1,a\n,b\n", to: file)
+        let command = ["import", code, "-f", file, "--dry-run", "--rejects", rejects]
+        for (earlier, status) in [("key,name\n", 64), ("", 65), ("line,column,rule,message\r\n", 65)] {
+            try Files.write(earlier, to: rejects)
+            #expect(try await world.run(command, as: Self.owner).status == status)
+            #expect(try (Files.text(rejects) == earlier) == (status == 64))
+        }
     }
 
     /// Half a file is the usual accident: nothing goes without a word, or beside a record that was rejected.

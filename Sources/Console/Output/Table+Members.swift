@@ -28,6 +28,7 @@ extension Table {
             return text(value, .time, localization)
         case .int: return text(value, member.hasSuffix("Bytes") ? .bytes : .count, localization)
         case .double(let number): return localization.number("\(number)")
+        case .string(let time) where word == "until": return localization.end(ofTerm: HumanText.escaped(time))
         case .string(let text): return localization.measure(HumanText.escaped(text))
         case .array(let values): return values.map { text($0, of: member, localization) }.joined(separator: ", ")
         default: return text(value, .plain, localization)

@@ -170,13 +170,18 @@ package struct ContextFile: Equatable, Sendable {
     }
 
     /// Writes the file by one rename, readable by its owner only, and makes its folder.
+    ///
+    /// A symbolic link stays. Its target keeps its mode, since other users may read it.
     package func save() throws(CommandError) {
+        let target = SymbolicLinks.file(at: path)
+        var status = stat()
+        let mode = target != path && stat(target, &status) == 0 ? status.st_mode & 0o777 : 0o600
         do throws(FileError) {
             if let slash = path.lastIndex(of: "/"), slash != path.startIndex { try FileAccess.makeFolders(String(path[..<slash]), mode: 0o700) }
-            do throws(FileError) { try FileAccess.replace(path, Array(text.utf8), mode: 0o600) } catch {
+            do throws(FileError) { try FileAccess.replace(target, Array(text.utf8), mode: mode) } catch {
+                unlink(target + ".new")
                 // A file that is mounted by itself cannot be replaced, only written.
                 guard error.code == EBUSY else { throw error }
-                unlink(path + ".new")
                 try writeInPlace()
             }
         } catch {

@@ -160,7 +160,7 @@ extension OutputOptions {
     func print(_ outcome: ChangeOutcome, isDryRun: Bool = false) {
         if !isDryRun { for text in outcome.warnings { StandardStreams.warn(.relayed(text)) } }
         outcome.tellUncompared()
-        guard output == .table else { return print(isDryRun ? outcome.planned : outcome.applied) }
+        guard output == .table else { return self.print(isDryRun ? outcome.planned : outcome.applied) }
         let colours = Terminal.current().coloursOutput
         StandardStreams.write(isDryRun ? outcome.plannedText(colours: colours) : outcome.appliedText(colours: colours))
     }

@@ -8,22 +8,25 @@ import Messages
 extension CertificateFolder {
     /// Writes both files, the key readable by its owner only. Files that exist are replaced only with `force`.
     package func write(_ issued: IssuedCertificate, name: String, force: Bool) throws(CommandError) {
+        try expectReplaceable(name)
         if !force { try expectUnused(name) }
         do throws(FileError) { try FileAccess.makeFolders(path, mode: 0o750) } catch { throw .file(error) }
         var files = FileReplacement()
-        let copy = name == "ca" ? try keepKey(of: name, in: &files) : nil
+        let copy = name == "ca" || hasStrayKey(name) ? try keepKey(of: name, in: &files) : nil
         add(issued, name: name, to: &files)
         try write(files, replacing: force)
         tell(copy, ofKeyOf: name)
     }
 
     /// Replaces certificates and their keys, all or none. A key that is not that of the earlier certificate is kept.
-    func write(renewed: [(name: String, earlier: CertificateInfo, issued: IssuedCertificate)]) throws(CommandError) {
+    func write(renewed: [(name: String, issued: IssuedCertificate)]) throws(CommandError) {
         var files = FileReplacement(), copies: [(name: String, path: String?)] = []
-        for (name, earlier, issued) in renewed {
-            if let key = Self.readKey(key(name)), !earlier.certificate.belongs(to: key) {
-                copies.append((name, try keepKey(of: name, in: &files)))
-            }
+        var done: Set<String> = []
+        for (name, issued) in renewed {
+            try expectReplaceable(name)
+            // Links can give one certificate several names.
+            guard done.insert(SymbolicLinks.resolved(certificate(name)) ?? name).inserted else { continue }
+            if hasStrayKey(name) { copies.append((name, try keepKey(of: name, in: &files))) }
             add(issued, name: name, to: &files)
         }
         try write(files)
@@ -33,6 +36,7 @@ extension CertificateFolder {
     /// Writes the next authority: its certificate before those of `kept`, which are still trusted. The earlier key is
     /// kept. The certificate comes before the key, so that `ca.key` belongs to `ca.crt` at each moment.
     func write(authority issued: IssuedCertificate, keeping kept: [String]) throws(CommandError) {
+        try expectReplaceable("ca")
         var files = FileReplacement()
         let copy = try keepKey(of: "ca", in: &files)
         files.add(certificate("ca"), Array(([issued.certificate] + kept).joined().utf8), mode: 0o644)
@@ -57,10 +61,11 @@ extension CertificateFolder {
 
     /// Gives the key of an unfinished authority its name.
     func finishAuthority() throws(CommandError) {
-        guard rename(FileReplacement.part(of: key("ca")), key("ca")) == 0 else {
+        let target = SymbolicLinks.file(at: key("ca"))
+        guard rename(FileReplacement.part(of: target), target) == 0 else {
             throw .file(FileError(operation: "rename", path: key("ca"), code: errno))
         }
-        do throws(FileError) { try FileAccess.syncName(of: key("ca")) } catch { throw .file(error) }
+        do throws(FileError) { try FileAccess.syncName(of: target) } catch { throw .file(error) }
     }
 
     /// Nil if the file is missing, encrypted or no key.
@@ -92,7 +97,7 @@ extension CertificateFolder {
     /// Adds a copy of the key under an unused name, and returns that name; nil if there is no key.
     private func keepKey(of name: String, in files: inout FileReplacement) throws(CommandError) -> String? {
         guard !FileAccess.isMissing(key(name)) else { return nil }
-        let copy = ProtectedFiles.unusedName(key(name) + ".old", "")
+        let copy = ProtectedFiles.unusedName(SymbolicLinks.file(at: key(name)) + ".old", "")
         do throws(FileError) { files.add(copy, try FileAccess.bytes(key(name)), mode: 0o600) } catch {
             throw .file(error)
         }

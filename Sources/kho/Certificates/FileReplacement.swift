@@ -1,3 +1,4 @@
+import Console
 import Core
 import Glibc
 
@@ -5,6 +6,7 @@ import Glibc
 ///
 /// All are written as `FILE.kho-part` before the first is renamed, so a full disk changes none. If a rename fails,
 /// those before it are undone. Only a process that dies between two renames leaves some changed and others as parts.
+/// A symbolic link stays, and its target is replaced.
 struct FileReplacement {
     private struct File {
         var path: String
@@ -15,11 +17,11 @@ struct FileReplacement {
     private var files: [File] = []
 
     /// Where a file's new contents wait.
-    static func part(of path: String) -> String { path + ".kho-part" }
+    static func part(of path: String) -> String { SymbolicLinks.file(at: path) + ".kho-part" }
 
     /// Files are renamed in the order in which they are added.
     mutating func add(_ path: String, _ bytes: [UInt8], mode: mode_t) {
-        files.append(File(path: path, bytes: bytes, mode: mode))
+        files.append(File(path: SymbolicLinks.file(at: path), bytes: bytes, mode: mode))
     }
 
     /// - Parameter replacing: false makes a file that exists an error (EEXIST).
@@ -42,7 +44,7 @@ struct FileReplacement {
             }
         }
         try renameAll()
-        if let first = files.first { try FileAccess.syncName(of: first.path) }
+        for file in files { try FileAccess.syncName(of: file.path) }
     }
 
     private func renameAll() throws(FileError) {

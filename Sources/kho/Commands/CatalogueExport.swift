@@ -17,6 +17,9 @@ struct CatalogueCommand: ParsableCommand {
             discussion: """
                 Writes one file for each kind of object that the catalogue has, such as agencies.yaml and \
                 agreements.yaml. Other files in the directory stay as they are.
+
+                --force deletes only files that an export wrote and nobody has edited. Any other file that it replaces \
+                is kept as FILE.old.
                 """)
         @Option(
             help: ArgumentHelp("Directory for the files; created if it is missing.", valueName: "directory"),
@@ -62,7 +65,20 @@ struct CatalogueFolder {
         }
     }
 
-    /// Replaces no file before all are written.
+    /// The first line of a file. Its checksum of the other lines tells whether somebody has edited them.
+    private static func mark(of body: [UInt8]) -> [UInt8] {
+        Array("# Written by kho catalogue export; checksum \(CRC32C.of(body))\n".utf8)
+    }
+
+    /// Whether the file is as an export wrote it.
+    private static func isExported(_ file: String) -> Bool {
+        guard ProtectedFiles.hasContents(file), let bytes = try? FileAccess.bytes(file),
+            let end = bytes.firstIndex(of: UInt8(ascii: "\n"))
+        else { return false }
+        return bytes[...end].elementsEqual(mark(of: Array(bytes[(end + 1)...])))
+    }
+
+    /// Replaces no file before all are written, and loses none that a person wrote.
     ///
     /// - Returns: `{file, kind, objects}` for each file.
     func write(_ catalogue: WholeCatalogue, replacing: Bool) throws(CommandError) -> [Document] {
@@ -73,20 +89,29 @@ struct CatalogueFolder {
             let documents = catalogue.documents(of: kind)
             // `kho apply` refuses a file without objects, and an earlier one would make deleted objects again.
             guard !documents.isEmpty else {
-                if replacing { outdated.append(file(kind)) }
+                if FileAccess.exists(file(kind)) { outdated.append(file(kind)) }
                 continue
             }
             let output = try OutputFile(file(kind))
-            try output.write(Array(documents.map { YAMLWriter.text($0) }.joined(separator: "---\n").utf8))
+            let body = Array(documents.map { YAMLWriter.text($0) }.joined(separator: "---\n").utf8)
+            try output.write(Self.mark(of: body) + body)
             try output.sync()
             files.append(output)
             rows.append([
                 "file": .string(output.path), "kind": .string(kind.name), "objects": .int(Int64(documents.count)),
             ])
         }
-        for output in files { try output.finish() }
-        for file in outdated where unlink(file) != 0 && errno != ENOENT {
-            throw .file(FileError(operation: "remove", path: file, code: errno))
+        for output in files {
+            let isByHand = ProtectedFiles.hasContents(output.path) && !Self.isExported(output.path)
+            if isByHand { try output.finishKeepingEarlier() } else { try output.finish() }
+        }
+        for file in outdated {
+            guard Self.isExported(file) else {
+                StandardStreams.warn("\(file) stays, although the catalogue has no objects of its kind")
+                continue
+            }
+            guard unlink(file) == 0 else { throw .file(FileError(operation: "remove", path: file, code: errno)) }
+            StandardStreams.note("\(file) is deleted, since the catalogue has no objects of its kind")
         }
         return rows
     }

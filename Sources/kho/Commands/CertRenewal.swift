@@ -49,10 +49,7 @@ extension CertCommand {
                 try await lockout.check.run(.renew(by: authority.listed, includesNodes: includesNodes), in: folder)
             }
             let renewed = try chosen.map {
-                (
-                    name: $0.file, earlier: $0.info,
-                    issued: try authority.issue($0.name, hosts: $0.info.hosts, days: days)
-                )
+                (name: $0.file, issued: try authority.issue($0.name, hosts: $0.info.hosts, days: days))
             }
             try folder.write(renewed: renewed)
             for (entry, new) in zip(chosen, renewed) {

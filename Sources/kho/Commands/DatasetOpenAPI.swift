@@ -46,6 +46,6 @@ struct DatasetOpenAPI: AsyncParsableCommand {
         let document = OpenAPIDocument(
             code: code, name: object["name"]?.string ?? "", keyName: object["key"]?.string ?? "key", fields: fields,
             codeLists: codes, url: url.hasSuffix("/") ? String(url.dropLast()) : url)
-        print(JSONWriter.indented(document.document(edition)))
+        StandardStreams.write(JSONWriter.indented(document.document(edition)) + "\n")
     }
 }

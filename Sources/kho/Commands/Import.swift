@@ -65,6 +65,11 @@ struct ImportCommand: AsyncParsableCommand {
         // Not opened yet: a pipe would take that for its reader.
         if file != "-", access(file, R_OK) != 0 { throw CommandError.file(FileError(operation: "open", path: file, code: errno)) }
         try transfer.protect(from: rejects, inputs: [file == "-" ? "/dev/stdin" : file])
+        if dryRun, let rejects, !OutputFile.isInherited(rejects), ImportFiles.isOtherFile(rejects) {
+            throw CommandError.usage(
+                "\(rejects) is not a list of rejected records, and a dry run does not replace it",
+                remedy: "another file name")
+        }
         let client = try await transfer.client(toWrite: true)
         defer { client.close() }
         let dataset = try await client.dataset(named: dataset)
@@ -81,15 +86,14 @@ struct ImportCommand: AsyncParsableCommand {
         var options = ImportOptions()
         (options.batchRecords, options.concurrency, options.timeout) = (batch, concurrency, transfer.timeout.duration)
         (options.isDryRun, options.isWhole) = (dryRun, state.isWhole)
-        let files: ImportFiles
-        do throws(FileError) { files = try ImportFiles(state, at: statePath, rejects: rejects) } catch { throw CommandError.file(error) }
+        let files = try ImportFiles(state, at: statePath, rejects: rejects)
         let bar = ImportBar(lines: input.lastLine, from: state.progress.line)
         let summary: ImportSummary
         do throws(ImportFailure) {
             summary = try await Importer(input.records, into: dataset, by: client, from: state.progress, options, journal: files, tell: bar.update).run()
         } catch {
             bar.finish()
-            throw interrupted(error, statePath, isExact: state.options.isExact)
+            throw interrupted(error, statePath, files)
         }
         if let lastLine = input.lastLine { bar.update(lastLine) }
         bar.finish()
@@ -125,10 +129,10 @@ struct ImportCommand: AsyncParsableCommand {
         return path
     }
 
-    private func interrupted(_ failure: ImportFailure, _ statePath: String?, isExact: Bool) -> CommandError {
+    private func interrupted(_ failure: ImportFailure, _ statePath: String?, _ files: ImportFiles) -> CommandError {
         var error: CommandError
         switch failure {
-        case let .journal(failure): error = .file(failure)
+        case let .journal(failure): error = files.failure ?? .file(failure)
         case let .file(refusal):
             error = CommandError(refusal, file: file)
             guard refusal.line > 0 else { break }

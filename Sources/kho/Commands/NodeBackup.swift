@@ -2,6 +2,7 @@ import ArgumentParser
 import Backup
 import Console
 import Core
+import Glibc
 import KhoClient
 import Messages
 import Node
@@ -142,7 +143,14 @@ extension NodeCommand {
         var file: String
 
         func run() throws {
-            do throws(FileError) { try FileAccess.create(file, BackupKey().text, mode: 0o600) } catch { throw CommandError.file(error) }
+            do throws(FileError) {
+                try FileAccess.create(file, BackupKey().text, mode: 0o600)
+                try FileAccess.syncName(of: file)
+            } catch {
+                // After any later step the file is this command's, and would be in the way of the next attempt.
+                if error.operation != "create" { unlink(file) }
+                throw CommandError.file(error)
+            }
             StandardStreams.note("\(file): backup key created")
         }
     }

@@ -1,31 +1,70 @@
+import Console
 import Core
 import Files
+import Glibc
 import Imports
 
-/// The files that an import writes beside its own: the rejects, and how far it is. The rejects first: what the state calls settled must be
-/// in their file.
+/// The files that an import writes beside its own: the rejects, and how far it is. The rejects first: what the state
+/// calls settled must be in their file.
+///
+/// The list begins with the first reject, as `FILE.kho-part`. It gets its name when the import ends, also with an
+/// error, unless the list itself could not be written.
 final class ImportFiles: ImportJournal {
+    /// Why the list could not be written. Nothing is saved after that.
+    private(set) var failure: CommandError?
     private var state: ImportState
     private let statePath: String?
-    private var rejects: RejectsFile?
+    private let rejectsPath: String?
+    private var list: OutputFile?
+    private var listBytes = 0
 
-    /// - Parameter state: a new one, or that of an interrupted import which is gone on with.
-    init(_ state: ImportState, at statePath: String?, rejects path: String?) throws(FileError) {
-        self.state = state
-        self.statePath = statePath
-        guard let path else { return }
-        rejects =
-            try state.rejectsBytes > 0 ? RejectsFile(resuming: path, at: state.rejectsBytes) : RejectsFile(path: path)
+    /// - Parameter state: a new one, or that of an interrupted import, whose list is continued if it is still there.
+    init(_ state: ImportState, at statePath: String?, rejects path: String?) throws(CommandError) {
+        (self.state, self.statePath, rejectsPath) = (state, statePath, path)
+        guard let path, state.rejectsBytes > 0 else { return }
+        // An import that was killed has left the part.
+        let begun = [OutputFile.part(of: path), path].first {
+            ProtectedFiles.hasContents($0, bytes: state.rejectsBytes) && !Self.isOtherFile($0)
+        }
+        guard let begun else { return }
+        list = try OutputFile(resuming: path, at: state.rejectsBytes, inPlace: begun == path)
+        listBytes = state.rejectsBytes
     }
 
-    func write(_ rejects: [Reject]) throws(FileError) { try self.rejects?.write(rejects) }
+    /// Whether the file holds something other than a list of rejects.
+    static func isOtherFile(_ path: String) -> Bool {
+        ProtectedFiles.hasContents(path) && !ProtectedFiles.start(of: path).starts(with: RejectsFile.header)
+    }
+
+    func write(_ rejects: [Reject]) throws(FileError) {
+        try withList { path throws(CommandError) in
+            let bytes = (list == nil ? RejectsFile.header : []) + RejectsFile.lines(rejects)
+            if list == nil { list = try OutputFile(path) }
+            try list?.write(bytes)
+            listBytes += bytes.count
+        }
+    }
 
     func save(_ progress: ImportProgress, isLast: Bool) throws(FileError) {
-        try rejects?.flush()
-        guard let statePath else { return }
+        try withList { path throws(CommandError) in
+            guard let list, isLast || listBytes != state.rejectsBytes else { return }
+            guard isLast else { return try list.sync() }
+            if Self.isOtherFile(path) { try list.finishKeepingEarlier() } else { try list.finish() }
+        }
+        // A temporary file without a name ends with the process.
+        guard let statePath, isLast || list?.way != .spool else { return }
         state.progress = progress
-        state.rejectsBytes = rejects?.bytes ?? 0
+        state.rejectsBytes = listBytes
         // An import does not depend on its state, for which there may be no room.
-        try? state.save(statePath)
+        if (try? state.save(statePath)) != nil { list?.keepsPart = true }
+    }
+
+    /// Does nothing without `--rejects`. The error only stops the importer; `failure` has the cause.
+    private func withList(_ body: (_ path: String) throws(CommandError) -> Void) throws(FileError) {
+        guard let rejectsPath else { return }
+        if failure == nil {
+            do throws(CommandError) { return try body(rejectsPath) } catch { failure = error }
+        }
+        throw FileError(operation: "write", path: rejectsPath, code: ECANCELED)
     }
 }

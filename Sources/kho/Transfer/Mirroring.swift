@@ -52,7 +52,9 @@ struct Mirroring {
                 remedy: "--remove-at-most \(count)")
         }
         StandardStreams.prompt("type the number of records to remove, \(count), to go on:")
-        guard readLine()?.trimmed == String(count) else { throw CommandError(8009, "nothing was written") }
+        // As the prompt has it, or as the lines above it do.
+        let accepted = [String(count), records, Localization.current.number(records)]
+        guard accepted.contains(readLine()?.trimmed ?? "") else { throw CommandError(8009, "nothing was written") }
     }
 
     /// The keys that the file does not have.

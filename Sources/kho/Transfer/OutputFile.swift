@@ -11,7 +11,7 @@ final class OutputFile {
     enum Way {
         /// A pipe, a device, or a descriptor that the command was started with.
         case stream
-        /// The file itself, which an interrupted export of release 0.3.0 or earlier has begun.
+        /// The file itself, which an interrupted import, or export of release 0.3.0 or earlier, has begun.
         case inPlace
         /// `FILE.kho-part`.
         case part
@@ -41,7 +41,7 @@ final class OutputFile {
         (self.path, self.target, self.isPrivate) = (path, target, isPrivate)
     }
 
-    /// Continues after the first `bytes` of an interrupted export.
+    /// Continues after the first `bytes` of an interrupted command.
     init(resuming path: String, at bytes: Int, inPlace: Bool) throws(CommandError) {
         let target = Self.followingLinks(path)
         let name = inPlace ? path : target + Self.partSuffix
@@ -79,6 +79,12 @@ final class OutputFile {
         return way == .part && lstat(target + Self.partSuffix, &named) == 0 && fstat(descriptor, &own) == 0
             && (named.st_dev, named.st_ino) == (own.st_dev, own.st_ino)
     }
+
+    /// Where the bytes for `path` wait.
+    static func part(of path: String) -> String { followingLinks(path) + partSuffix }
+
+    /// Whether `path` names a descriptor that the command was started with, as `/dev/stdout` does.
+    static func isInherited(_ path: String) -> Bool { ownDescriptor(followingLinks(path)) != nil }
 
     // MARK: Opening
 
@@ -137,35 +143,14 @@ final class OutputFile {
 
     /// The name that the links lead to, which need not exist. Stops at a descriptor of this process.
     private static func followingLinks(_ path: String) -> String {
-        var path = path
-        var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
-        // The kernel follows as many.
-        for _ in 0..<40 {
-            let count = readlink(path, &buffer, buffer.count)
-            guard count > 0, ownDescriptor(path) == nil else { break }
-            let link = String(decoding: buffer[..<count].map { UInt8(bitPattern: $0) }, as: UTF8.self)
-            path = link.utf8.starts(with: "/".utf8) ? link : split(path).folder + link
-        }
-        return path
+        SymbolicLinks.target(of: path) { ownDescriptor($0) != nil }
     }
 
     /// 1 for `/dev/fd/1` or `/proc/self/fd/1`.
     private static func ownDescriptor(_ path: String) -> Int32? {
-        let (folder, name) = split(path)
-        guard let number = Int32(name), let real = realpath(folder, nil) else { return nil }
-        defer { free(real) }
-        guard let own = realpath("/proc/self/fd", nil) else { return nil }
-        defer { free(own) }
-        return strcmp(real, own) == 0 ? number : nil
-    }
-
-    /// The folder ends with a slash.
-    private static func split(_ path: String) -> (folder: String, name: String) {
-        guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return ("./", path) }
-        return (
-            String(decoding: path.utf8[...slash], as: UTF8.self),
-            String(decoding: path.utf8[slash...].dropFirst(), as: UTF8.self)
-        )
+        let (folder, name) = SymbolicLinks.split(path)
+        guard let number = Int32(name), let real = SymbolicLinks.resolved(folder) else { return nil }
+        return real == SymbolicLinks.resolved("/proc/self/fd") ? number : nil
     }
 
     private static func failure(_ operation: String, _ path: String) -> CommandError {
@@ -197,6 +182,17 @@ final class OutputFile {
             keepsPart = false
         }
         do throws(FileError) { try FileAccess.syncName(of: target) } catch { throw .file(error) }
+    }
+
+    /// As `finish`, but the earlier file is kept under an unused name, which is told.
+    func finishKeepingEarlier() throws(CommandError) {
+        guard way == .part || way == .spool else { return try finish() }
+        try sync()
+        _ = takeOverOwnerAndMode()
+        let kept = ProtectedFiles.unusedName(target + ".old", "")
+        guard rename(target, kept) == 0 else { throw Self.failure("rename", path) }
+        StandardStreams.warn("\(path) had other contents, which are kept as \(kept)")
+        try finish()
     }
 
     /// False if a new file cannot take the earlier one's place: that has further names or an access control list, or

@@ -40,6 +40,12 @@ enum ProtectedFiles {
         return name
     }
 
+    /// Whether this is a regular file of at least so many bytes.
+    static func hasContents(_ path: String, bytes: Int = 1) -> Bool {
+        var status = stat()
+        return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG && status.st_size >= bytes
+    }
+
     /// Device and inode of a regular file.
     private static func identity(_ path: String) -> [UInt]? {
         var status = stat()
@@ -48,7 +54,7 @@ enum ProtectedFiles {
     }
 
     /// More than a backup key has; nothing if the file cannot be read.
-    private static func start(of path: String) -> [UInt8] {
+    static func start(of path: String) -> [UInt8] {
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { return [] }
         defer { close(file) }
