@@ -91,6 +91,7 @@ import Testing
                 "your certificate ends: ops/admin in 2 days",
                 "; administrators' certificates end: ops/second in 5 days",
                 "; clients' certificates end: a/late has ended, a/shortened in 1 day",
+                "; copy the new files if they are renewed already",
             ])
     }
 
@@ -135,6 +136,18 @@ import Testing
         ]
         #expect(
             try lockouts(removal, look([(both, new)], caller: both, clients: clients))
-                == (["a/elsewhere has no", "a/late still connects"], 1))
+                == (["a/elsewhere has no", "a/late still connects"], 2))
+    }
+
+    @Test func onlyAClockSaysThatACertificateIsNotValidYet() throws {
+        let start = Self.now + Self.day, end = start + Self.day
+        #expect(try !look([([old], old)], caller: [old]).mayBeValid(from: start, until: end))
+        let older = ClusterLookTests.look([.success(ClusterLookTests.status("follower", applied: 9))])
+        #expect(older.mayBeValid(from: start, until: end) && !older.mayBeValid(from: -2, until: -1))
+    }
+
+    @Test func aRevocationIsShownWithTheTimeOfIssue() {
+        let row: Document = ["before": "2026-12-24T09:00:00Z"]
+        #expect(CertCommand.Revoked.cutOff.shown?(row) == "2026-12-24T10:00:00Z")
     }
 }

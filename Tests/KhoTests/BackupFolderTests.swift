@@ -68,7 +68,9 @@ import Testing
         let old = (0..<2).map { BackupFolder.Entry(name: "\($0)", time: Int64($0) * Self.day, isVerified: true) }
         #expect(BackupFolder.surplus(old + [stale], keep: DayCount(days: 2), now: Self.now).isEmpty)
         let new = BackupFolder.Entry(name: "new", time: Self.now, isVerified: true)
-        #expect(BackupFolder.surplus(old + [stale, new], keep: DayCount(days: 3), now: Self.now) == [stale])
+        #expect(BackupFolder.surplus(old + [stale, new], keep: DayCount(days: 3), now: Self.now).isEmpty)
+        #expect(BackupFolder.surplus([stale, new], keep: DayCount(days: 2), now: Self.now).isEmpty)
+        #expect(BackupFolder.surplus([stale, new], keep: DayCount(days: 1), now: Self.now) == [stale])
     }
 
     @Test func roomIsNeverMadeOfTheNewestOrTheNewestVerified() {

@@ -134,4 +134,31 @@ import Testing
             #expect(taken?.remedy?.description.contains("--force") == false)
         }
     }
+
+    @Test func certificatesOfOneNameBeginOneAfterTheOther() async throws {
+        try await withCertificates { folder in
+            func start() throws -> Int64 { try #require(folder.all().first { $0.name == "n1" }).info.notBefore }
+            var starts = [try start()]
+            for _ in 0..<3 {
+                try await tool.kho("cert", "renew", "n1", "--dir", folder.path)
+                starts.append(try start())
+                try await tool.kho("cert", "node", "--name", "n1", "--host", "h", "--force", "--dir", folder.path)
+                starts.append(try start())
+            }
+            #expect(zip(starts, starts.dropFirst()).allSatisfy { $0 < $1 }, "\(starts)")
+        }
+    }
+
+    @Test func aKilledChangeLeavesNoHiddenKey() async throws {
+        try await withCertificates { folder in
+            try await tool.kho("cert", "ca", "--next", "--dir", folder.path)
+            let whole = try files(folder), key = folder.key("ca")
+            try FileManager.default.moveItem(atPath: key, toPath: FileReplacement.part(of: key))
+            for copy in [key, key + ".kho-earlier"] {
+                try FileManager.default.copyItem(atPath: key + ".old", toPath: copy)
+            }
+            try await tool.kho("cert", "ca", "--next", "--dir", folder.path)
+            #expect(try files(folder) == whole)
+        }
+    }
 }

@@ -85,6 +85,14 @@ import Testing
         #expect(try #require(trusted) >= cluster.time + 200 * 86_400_000)
         // A restore must not put agreements into force that have expired since the backup.
         #expect(try NewClusterOptions.parse([]).clock(after: cluster, mayAsk: false, expectsGap: true) != nil)
+        var questions = 0
+        for expectsGap in [true, false] {
+            let clock = try NewClusterOptions.parse([]).clock(after: cluster, mayAsk: true, expectsGap: expectsGap) {
+                questions += 1
+                return false
+            }
+            #expect((clock != nil) == expectsGap && questions == (expectsGap ? 0 : 1))
+        }
         let kept = try NewClusterOptions.parse(["--keep-time"])
         #expect(kept.clock(after: cluster, mayAsk: false, expectsGap: true) == nil)
     }

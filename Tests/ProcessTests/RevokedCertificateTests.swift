@@ -66,6 +66,8 @@ extension ProcessTests {
         await #expect(throws: KhoError.self) { try await write() }
         await #expect(throws: KhoError.self) { _ = try await lost.describe() }
         await #expect(throws: KhoError.self) { _ = try await client("lost-s1").describe() }
+        let again = try cluster.run(["cert", "revoke", "--older-than", "\(folder)/lost-s1.crt"])
+        #expect(again.errors.contains("is revoked already") && !again.errors.contains("stays valid"), "\(again.errors)")
         let new = try await client("s1")
         defer { new.close() }
         _ = try await new.describe()

@@ -33,7 +33,7 @@ package struct DataDirectory: Sendable {
     /// Whether a node's files are there, or may be: whoever may not look is told so when opening them. An empty
     /// directory may be the place where a disk is to be mounted.
     private static func isUsed(_ path: String) -> Bool {
-        ["identity", "log", "state", "identity.lost"].contains { !FileAccess.isMissing(path + "/" + $0) }
+        ["identity", "log", "state", "identity.lost", "restoring"].contains { !FileAccess.isMissing(path + "/" + $0) }
     }
 
     // MARK: A new node

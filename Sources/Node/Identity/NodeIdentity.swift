@@ -1,4 +1,5 @@
 import Core
+import Glibc
 
 /// What a data directory is: whose it is, and since which life. The file `identity`, made at the first start and completed when the node
 /// joins a cluster; a directory of another node or cluster is refused by it.
@@ -86,12 +87,15 @@ package struct NodeIdentity: Equatable, Sendable {
     static func path(in directory: String) -> String { directory + "/identity" }
     /// Where the identity is while `kho node recover` works: without one no node starts.
     static func hiddenPath(in directory: String) -> String { directory + "/identity.lost" }
+    /// An empty file that is there while `kho node restore` works: a state and a log without identity are its own.
+    static func restoreMark(in directory: String) -> String { directory + "/restoring" }
 
     /// Reads the directory's identity, or gives it a new one if it may. Throws if it is another cluster's or node's.
     package static func open(in directory: String, clusterName: String, name: String, mayBegin: Bool = true) throws(NodeError) -> NodeIdentity {
         let path = path(in: directory)
         guard !FileAccess.isMissing(path) else {
             guard !FileAccess.exists(hiddenPath(in: directory)) else { throw .recovering(path: directory) }
+            guard !FileAccess.exists(restoreMark(in: directory)) else { throw .restoring(path: directory) }
             // A log or a state without an identity belongs to somebody, and must not be taken for an empty directory.
             for rest in ["log", "state"] where FileAccess.exists(directory + "/" + rest) {
                 throw .damaged(path: path, what: "the file is missing, but \(directory)/\(rest) is there")
@@ -117,6 +121,8 @@ package struct NodeIdentity: Equatable, Sendable {
 
     /// Takes the directory up for another start, durably.
     package mutating func begin(in directory: String) throws(NodeError) {
+        // Of a restore that was killed at its very beginning or end. Saving syncs the directory.
+        unlink(Self.restoreMark(in: directory))
         starts += 1
         try save(in: directory)
     }

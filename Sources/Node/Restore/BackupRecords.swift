@@ -28,6 +28,16 @@ package struct BackupRecords {
         self.dataset = dataset
     }
 
+    /// The code of the agency that owns the dataset.
+    package var owner: String {
+        (try? Self.reading(store) { view throws(StoreError) in view.catalogue.agency(dataset.owner)?.code }) ?? ""
+    }
+
+    /// The cluster's name.
+    package var cluster: String {
+        (try? Self.reading(store) { view throws(StoreError) in view.catalogue.clusterName }) ?? ""
+    }
+
     private static func reading<T>(
         _ store: StateStore, _ body: (borrowing ReadView) throws(StoreError) -> T
     ) throws(RestoreError) -> T {

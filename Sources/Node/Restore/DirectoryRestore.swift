@@ -46,10 +46,16 @@ package final class DirectoryRestore {
         let data = configuration.data
         let identity = try? NodeIdentity.open(in: data, clusterName: cluster, name: configuration.name, mayBegin: false)
         let blank = identity?.place == nil ? identity : nil
-        for name in (blank == nil ? ["identity"] : []) + ["identity.lost", "state", "log", "met"] where FileAccess.exists(data + "/" + name) {
+        let names = (blank == nil ? ["identity"] : []) + ["identity.lost"] + (wasKilled(in: data) ? [] : ["state", "log"]) + ["met"]
+        for name in names where FileAccess.exists(data + "/" + name) {
             throw .occupied(directory: data, name: name)
         }
         return blank
+    }
+
+    /// Whether state and log are the unfinished work of an earlier run, from which no node has started.
+    private static func wasKilled(in data: String) -> Bool {
+        FileAccess.exists(NodeIdentity.restoreMark(in: data)) && FileAccess.isMissing(NodeIdentity.path(in: data))
     }
 
     /// A dry run: reads the file to its end, and throws if it is not whole or its entries alone exceed the free space. Writes nothing.
@@ -97,7 +103,14 @@ package final class DirectoryRestore {
     private func fill(over blank: NodeIdentity?, _ clock: Int64?, _ progress: (UInt64) -> Void) throws(RestoreError) -> Outcome {
         let voter = FoundingVoter(configuration: configuration), data = configuration.data
         let founding = Founding(after: header, with: voter.place.firstMembership, now: clock ?? 0)
+        let mark = NodeIdentity.restoreMark(in: data)
+        defer { unlink(mark) }
         do throws(RestoreError) {
+            for name in ["state", "log"] { FileAccess.removeTree(data + "/" + name) }
+            do throws(FileError) {
+                if FileAccess.isMissing(mark) { try FileAccess.create(mark, [], mode: 0o640) }
+                try FileAccess.syncFolder(of: mark)
+            } catch { throw .node(.file(error)) }
             if blank != nil { try forgetIdentity() }
             let content = try state(of: voter.cluster, founding, progress)
             do throws(LogError) { try voter.makeLog(in: data + "/log", after: founding.position) } catch { throw .node(.log(error)) }

@@ -85,7 +85,14 @@ package final class ClusterProbe: Sendable {
     }
 
     /// Why callers are not answered, and what to do.
-    func explanation(_ error: KhoError) -> String {
+    func explanation(_ error: KhoError) -> String { Self.explanation(error, certificate: certificate) }
+
+    /// The same for a client with this certificate.
+    static func explanation(_ error: KhoError, certificate: String) -> String {
+        if isOfOwnFiles(error) {
+            return "no query node can be reached with \(certificate): \(error)\n"
+                + "  try: copy the current certificate, key and ca.crt over the files in [tls], then systemctl reload kho-http"
+        }
         guard case .node(let refusal) = error, refusal.errorClass == .unauthenticated else {
             return "no query node answers: \(error)\n  try: kho cluster health"
         }
@@ -94,5 +101,16 @@ package final class ClusterProbe: Sendable {
             ? "copy the newer certificate and its key over the old ones, then systemctl reload kho-http"
             : "kho principal list shows whether its gateway is registered and active"
         return "the cluster refuses \(certificate): \(error)\n  try: \(remedy)"
+    }
+
+    /// Whether a handshake has failed for this service's certificate or `ca.crt`. Then the cluster may well be healthy.
+    private static func isOfOwnFiles(_ error: KhoError) -> Bool {
+        if case .identity = error { return true }
+        guard case .unreachable(let reasons) = error else { return false }
+        let signs = [
+            "does not trust this certificate", "the authority that is trusted here", "this side's certificate",
+            "ALERT_CERTIFICATE", "ALERT_BAD_CERTIFICATE",
+        ]
+        return reasons.contains { reason in signs.contains { reason.contains($0) } }
     }
 }

@@ -1,6 +1,7 @@
 import Console
 import Core
 import Cryptography
+import Glibc
 import Messages
 import Records
 
@@ -25,6 +26,7 @@ struct AuthorityChange {
 
     /// `kho cert ca --next`. It does not need the key of the present authority, which may be lost.
     func begin(days: Int) throws(CommandError) {
+        defer { clearEarlierFiles() }
         var end = first.notAfter
         if folder.hasUnfinishedAuthority {
             try folder.finishAuthority()
@@ -73,7 +75,20 @@ struct AuthorityChange {
         let successors = issued.compactMap { entry in entry.info.name.map { ($0, entry.info.issuedAt) } }
         try await check.run(.keepOnly(authority.listed, successors: successors), in: folder)
         try folder.write(onlyAuthority: authority.certificateText)
+        clearEarlierFiles()
         tell("the new authority alone; copy this file to all nodes and clients")
+    }
+
+    /// Removes what a killed `begin` has left of the earlier authority. Its key goes only if it is kept elsewhere.
+    private func clearEarlierFiles() {
+        let key = folder.key("ca"), left = key + ".kho-earlier"
+        guard let bytes = try? FileAccess.bytes(left) else { return }
+        let copies = (1...).lazy.map { key + ($0 == 1 ? ".old" : ".old-\($0)") }.prefix { FileAccess.exists($0) }
+        guard let copy = copies.first(where: { (try? FileAccess.bytes($0)) == bytes }), unlink(left) == 0 else {
+            return StandardStreams.warn("\(left) is a key that a killed command has left: delete it after the change")
+        }
+        unlink(folder.certificate("ca") + ".kho-earlier")
+        StandardStreams.tell("\(key): the earlier key is kept as \(copy)")
     }
 
     private func tell(_ text: Message) { StandardStreams.tell("\(folder.certificate("ca")): \(text)") }

@@ -67,8 +67,12 @@ package struct CertificateAuthority {
 
     /// Issues a certificate of this name. `hosts`: DNS names and IP addresses where a node is reached. It ends with the authority's
     /// at the latest.
+    ///
+    /// - Parameter earlier: certificates that were issued before. It begins later than those of its name, also within
+    ///   one second, since a revocation tells them apart by that.
     package func issue(
-        _ name: CertificateName, hosts: [String] = [], days: Int, now: Int64 = WallClock.now()
+        _ name: CertificateName, hosts: [String] = [], days: Int, after earlier: [CertificateInfo] = [],
+        now: Int64 = WallClock.now()
     ) throws(CommandError) -> IssuedCertificate {
         guard name.cluster == cluster else { throw .usage("the authority belongs to cluster \(cluster), not to \(name.cluster)") }
         let end = certificate.notAfter
@@ -77,11 +81,14 @@ package struct CertificateAuthority {
         var names: [Certificate.Name] = [.uri(name.description)]
         for host in hosts { names.append(try Self.generalName(host)) }
         let isNode = name.role == "node"
+        // One from a clock that was far ahead must not keep its successor from being valid now.
+        let later = earlier.filter { $0.name == name }.map { $0.notBefore + 1_000 }.filter { $0 <= now }
+        let notBefore = later.reduce(max(now - Self.toleratedClockDifference, certificate.notBefore), max)
         // Nodes call each other, so a node is a client too.
         let template = CertificateTemplate(
             isNode ? .serverAndClient : .client, organization: "Kho",
             commonName: Self.commonName(isNode ? name.system : "\(name.agency)/\(name.system)", else: name.role), names: names,
-            notBefore: max(now - Self.toleratedClockDifference, certificate.notBefore), notAfter: notAfter)
+            notBefore: notBefore, notAfter: notAfter)
         return try Self.issued(template, by: (certificate, key))
     }
 

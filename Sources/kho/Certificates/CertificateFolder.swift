@@ -52,8 +52,8 @@ package struct CertificateFolder {
         return authority
     }
 
-    /// Every certificate, by name.
-    package func all() throws(CommandError) -> [(name: String, info: CertificateInfo)] {
+    /// The names of the certificates' files without `.crt`, in order.
+    private func names() throws(CommandError) -> [String] {
         guard let folder = opendir(path) else {
             let error = FileError(operation: "open", path: path, code: errno)
             throw .file(error, remedy: error.code == ENOENT ? "--dir with the directory of the certificates, or kho cert ca --cluster NAME --dir \(shell: path)" : nil)
@@ -64,8 +64,18 @@ package struct CertificateFolder {
             let name = withUnsafeBytes(of: entry.pointee.d_name) { String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self) }
             if name.hasSuffix(".crt") { names.append(String(name.dropLast(4))) }
         }
+        return names.sorted()
+    }
+
+    /// The certificates that can be read.
+    func readable() -> [CertificateInfo] {
+        ((try? names()) ?? []).compactMap { try? CertificateInfo(pem: text(certificate($0)), file: $0) }
+    }
+
+    /// Every certificate, by name.
+    package func all() throws(CommandError) -> [(name: String, info: CertificateInfo)] {
         var all: [(name: String, info: CertificateInfo)] = []
-        for name in names.sorted() {
+        for name in try names() {
             let file = certificate(name), pem = try text(file)
             do throws(CommandError) { all.append((name, try CertificateInfo(pem: pem, file: file))) } catch {
                 throw .certificate(error.message, remedy: name == "ca" ? "copy the current ca.crt here" : Self.moveAside(file))

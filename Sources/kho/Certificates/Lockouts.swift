@@ -88,7 +88,8 @@ struct Lockouts {
         }
     }
 
-    /// A client that has not connected since its successor was issued may well have it.
+    /// A client that has not connected since its successor was issued may well have it. Its open connection is no
+    /// reason either: it looks like that of a thief, whom the change is to cut off.
     private mutating func expectClients(
         of look: ClusterLook, issuedBy authority: NodeDescription.Authority,
         _ successors: [(name: CertificateName, issuedAt: Int64)]
@@ -110,7 +111,8 @@ struct Lockouts {
             }
         }
         guard !unseen.isEmpty else { return }
-        doubts.append(
-            "not seen with a new certificate yet, and locked out without one: \(unseen.joined(separator: ", "))")
+        let names = unseen.joined(separator: ", ")
+        doubts.append("these clients last connected with a certificate of the old authority: \(names)")
+        doubts.append("they are cut off when the nodes get this ca.crt: first copy their new certificates and keys")
     }
 }

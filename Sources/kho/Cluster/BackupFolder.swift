@@ -127,7 +127,8 @@ struct BackupFolder {
     /// that have any; never the last one that was verified. Days without a backup do not count, so that neither a clock that
     /// jumps ahead nor a timer that stood still leaves nothing.
     ///
-    /// A stale one takes nobody's place, and stays until a later one is verified.
+    /// A stale one takes nobody's place, and may be the last copy of a lost cluster: it stays until a later one is verified
+    /// and `keep` later days have a backup.
     ///
     /// - Parameter countingToday: as if today had a backup.
     static func surplus(_ entries: [Entry], keep: DayCount, now: Int64, countingToday: Bool = false) -> [Entry] {
@@ -138,7 +139,9 @@ struct BackupFolder {
         let days = Set(current.map(\.day) + (countingToday ? [day(now)] : [])).sorted().suffix(keep.days)
         return entries.filter { entry in
             guard !last.contains(entry), now - entry.time > 86_400_000 else { return false }
-            if entry.isStale { return entry.time < verified?.time ?? .min }
+            if entry.isStale {
+                return entry.time < verified?.time ?? .min && days.count(where: { $0 > entry.day }) == keep.days
+            }
             guard days.contains(entry.day) else { return true }
             let sameDay = current.filter { $0.day == entry.day }
             return entry != sameDay.first(where: \.isVerified) ?? sameDay.first

@@ -27,6 +27,11 @@ extension ClusterLook {
         return clocks.isEmpty ? newestReplica?.logTime ?? WallClock.now() : clocks[clocks.count / 2]
     }
 
+    /// Whether the nodes' clocks can be within this time. The log's time, which older nodes say, may lag by any amount.
+    func mayBeValid(from start: Int64, until end: Int64) -> Bool {
+        clusterTime < end && (start <= clusterTime || nodes.allSatisfy { $0.identity?.time == nil })
+    }
+
     /// Whole days by the nodes' clocks; below 0 once the time has passed.
     func days(until end: Int64) -> Int64 { CertificateInfo.days(until: end, from: clusterTime) }
 
@@ -43,6 +48,10 @@ extension ClusterLook {
             findings.append("the authority ends: \(Self.list(authorities)); kho cert ca --next")
         }
         findings += expiringHolders
+        // The directory in which they are renewed may be on another machine.
+        if findings.contains(where: { $0.hasSuffix("kho cert renew") }) {
+            findings.append("copy the new files if they are renewed already")
+        }
         guard !findings.isEmpty else {
             return Check(name: "certificates", holds: true, finding: "none ends within \(Self.warningDays) days")
         }

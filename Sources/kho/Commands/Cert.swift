@@ -45,7 +45,7 @@ struct CertCommand: ParsableCommand {
         guard CertificateName.isPart(file), file != "ca" else {
             throw .usage("--name may contain only lower-case letters a–z, digits, '-', '_' and '.', and must not be \"ca\"")
         }
-        let issued = try authority.issue(name, hosts: hosts, days: issue.days)
+        let issued = try authority.issue(name, hosts: hosts, days: issue.days, after: folder.readable())
         try folder.write(issued, name: file, force: issue.force)
         tell(issued, name, as: file, in: folder)
         warn(ifSuperseded: authority, in: folder)

@@ -48,10 +48,11 @@ extension CertCommand {
                 let includesNodes = changing.contains { $0.name.role == "node" }
                 try await lockout.check.run(.renew(by: authority.listed, includesNodes: includesNodes), in: folder)
             }
+            let earlier = folder.readable()
             let renewed = try chosen.map {
                 (
                     name: $0.file, earlier: $0.info,
-                    issued: try authority.issue($0.name, hosts: $0.info.hosts, days: days)
+                    issued: try authority.issue($0.name, hosts: $0.info.hosts, days: days, after: earlier)
                 )
             }
             try folder.write(renewed: renewed)

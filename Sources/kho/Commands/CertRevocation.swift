@@ -35,26 +35,31 @@ extension CertCommand {
             let administration = try cluster.administration()
             let look = try await ClusterLook.take(administration)
             try expectTrusted(info, chain: text, look)
-            guard info.notBefore <= look.clusterTime, look.clusterTime < info.notAfter else {
+            guard look.mayBeValid(from: info.notBefore, until: info.notAfter) else {
                 throw CommandError.certificate(
                     "\(olderThan) is not valid by the nodes' clocks, so its holder would be locked out",
                     remedy: "check this machine's clock, then issue another successor with kho cert renew")
             }
+            let inForce = await Self.cutOff(of: name, administration) ?? .min, isRevoked = info.notBefore < inForce
             let age = (look.clusterTime - info.notBefore) / 86_400_000
-            guard yes || age < Self.usualDays else {
+            guard yes || isRevoked || age < Self.usualDays else {
                 throw CommandError.usage(
                     "\(olderThan) was issued \(age) days ago: is it the lost one? It would stay valid",
                     remedy: "kho cert renew, then repeat the command; --yes if this is the successor")
             }
-            if name.role == "node" { try expectInUse(info, by: name.system, look) }
-            let time = TimestampText.write(info.notBefore)
+            if name.role == "node", !isRevoked { try expectInUse(info, by: name.system, look) }
+            let time = TimestampText.write(max(info.notBefore, inForce))
             let change = ApplyRequest(
                 kind: "revocation", object: ["code": .string(name.description), "before": .string(time)])
             let answer = try await administration.call(.catalogueApply, change) { error in
                 // The node's words say what to do.
                 error.code == .refused ? CommandError(error.number, .relayed(error.detail)) : nil
             }
-            StandardStreams.note("certificates of \(name) issued before \(time) are revoked; \(olderThan) stays valid")
+            if isRevoked {
+                StandardStreams.warn("\(olderThan) is revoked already, with all older certificates of \(name)")
+            } else {
+                StandardStreams.note("all older certificates of \(name) are revoked; \(olderThan) stays valid")
+            }
             if let index = answer.index { await waitForAll(index, administration) }
             output.print(
                 Report(
@@ -62,7 +67,15 @@ extension CertCommand {
                     body: [
                         "name": .string(name.description), "before": .string(time),
                         "effect": .string(answer.object.effect),
-                    ]))
+                    ],
+                    columns: [.init("CERTIFICATES OF", "name"), Revoked.cutOff, .init("EFFECT", "effect", .words)]))
+        }
+
+        /// The start before which certificates of this name are revoked; nil if none are, or the cluster does not say.
+        private static func cutOff(of name: CertificateName, _ administration: Administration) async -> Int64? {
+            let rows = try? await administration.call(.catalogueList, ListRequest(kind: "revocation"))
+            let row = rows?.first { $0["code"]?.string == name.description }
+            return row?["before"]?.string.flatMap { TimestampText.parse($0) }
         }
 
         /// Days after which a certificate is more likely the lost one than its successor.
@@ -129,12 +142,22 @@ extension CertCommand {
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
+        /// The catalogue has the successor's start, which is backdated. People are shown when it was issued.
+        static var cutOff: Table.Column {
+            Table.Column(
+                "ISSUED BEFORE", "before",
+                shown: { row in
+                    guard let start = row["before"]?.string.flatMap({ TimestampText.parse($0) }) else { return nil }
+                    return TimestampText.write(start + CertificateAuthority.toleratedClockDifference)
+                })
+        }
+
         func run() async throws {
             let rows = try await cluster.administration().call(.catalogueList, ListRequest(kind: "revocation"))
             output.print(
                 Report(
                     schema: "kho.revocation.list/1", body: ["revocations": .array(rows)], rows: "revocations",
-                    columns: [.init("CERTIFICATES OF", "code"), .init("ISSUED BEFORE", "before")]))
+                    columns: [.init("CERTIFICATES OF", "code"), Self.cutOff]))
         }
     }
 }

@@ -66,7 +66,9 @@ final class LocalBackup {
             throw .usage("node \(other) answers at \(configuration.listen.admin), not \(configuration.name)")
         }
         let isStale = backup.staleness != nil, today = BackupFolder.day(now)
-        let hasVerified = try folder.entries().contains { $0.isVerified && $0.day == today }
+        let hasVerified = try folder.entries().contains {
+            $0.isVerified && $0.day == today && isOfSameCluster($0, as: backup)
+        }
         let verifies = isStale || !hasVerified
         let path = path(of: backup, isVerified: verifies)
         if isStale, FileAccess.exists(path) { return nil }
@@ -92,6 +94,15 @@ final class LocalBackup {
         if !isStale { _ = prune(forNew: false) }
         return backup.report(
             outcome, file: path, [.init("verified", .bool(verifies)), .init("deleted", deleted.document)])
+    }
+
+    /// After a recovery the folder has backups of the lost cluster. An older node does not say which is its own.
+    private func isOfSameCluster(_ entry: BackupFolder.Entry, as backup: BegunBackup) -> Bool {
+        guard let origin = backup.start.origin else { return true }
+        guard let key = try? BackupKey(path: keyPath), let file = try? BackupFile(path: folder.path + "/" + entry.name),
+            let reader = try? file.reader(key)
+        else { return false }
+        return reader.description.cluster.description == origin.clusterID
     }
 
     /// Deletes what `--keep` does not want; true if there was something. `forNew`: space is lacking for this run's.

@@ -31,9 +31,12 @@ struct NewClusterOptions: ParsableArguments {
     /// The time at which the new cluster is to begin; nil to keep the log's, which the leader moves on in steps. The
     /// log's time never runs back, so a clock that is ahead would end agreements for good.
     ///
-    /// - Parameter expectsGap: whether the clock is trusted when nobody says or can be asked. A backup may be months
-    ///   old, and agreements that have expired since must not be in force again.
-    func clock(after cluster: FormerCluster, mayAsk: Bool, expectsGap: Bool = false) -> Int64? {
+    /// - Parameter expectsGap: whether the clock is trusted without a question, unless `--keep-time` is given. A backup
+    ///   may be months old, and agreements that have expired since must not be in force again.
+    func clock(
+        after cluster: FormerCluster, mayAsk: Bool, expectsGap: Bool = false,
+        isConfirmed: () -> Bool = NewClusterOptions.askForClock
+    ) -> Int64? {
         let now = WallClock.now(), ahead = now - cluster.time
         let isPresumed = trustClock || expectsGap && !keepTime
         guard abs(ahead) > Limits.logTimeStepMilliseconds else { return isPresumed ? now : nil }
@@ -43,8 +46,11 @@ struct NewClusterOptions: ParsableArguments {
             return nil
         }
         StandardStreams.note("this machine's clock says \(time), \(span) after the last entry")
-        let asks = mayAsk && !dryRun && !trustClock && !keepTime && Confirmation.isPossible
-        if asks ? isConfirmed : isPresumed { return now }
+        if isPresumed, !trustClock {
+            let last = TimestampText.write(cluster.time)
+            StandardStreams.note("the new cluster takes this clock; with --keep-time it would begin at \(last)")
+        }
+        if isPresumed || mayAsk && !dryRun && !keepTime && isConfirmed() { return now }
         let steps = ahead / (Limits.logTimeStepMilliseconds - Limits.logTimeIdleMilliseconds)
         let wait = HumanText.duration(seconds: Int(steps * Limits.logTimeIdleMilliseconds / 1_000))
         StandardStreams.warn("the new cluster needs \(wait) to reach that time; until then agreements expire late")
@@ -52,8 +58,16 @@ struct NewClusterOptions: ParsableArguments {
         return nil
     }
 
-    private var isConfirmed: Bool {
+    /// False also where there is no terminal.
+    static func askForClock() -> Bool {
         (try? Confirmation.ask("is this clock right", act: "", remedy: "", refusal: "")) != nil
+    }
+
+    /// The last words of both commands.
+    static func warnOfRights() {
+        StandardStreams.warn(
+            "rights and certificates that were revoked after this data are in force again: revoke them before clients connect"
+        )
     }
 
     /// The answer of a dry run that found no obstacle.

@@ -2,6 +2,7 @@ import ArgumentParser
 import Console
 import Core
 import Files
+import Messages
 import Node
 import Records
 
@@ -82,9 +83,24 @@ extension NodeCommand {
             try output.finish()
             let count = HumanText.grouped(output.records)
             StandardStreams.note(target.map { "\(count) records in \($0)" } ?? "\(count) records")
-            let command = "kho import \(dataset.code) -f \(output.isStream ? "FILE" : target ?? "FILE") --exact"
-            StandardStreams.note("to restore them unchanged: \(command)")
+            let file = output.isStream ? "FILE" : target ?? "FILE", context = Self.context(of: records)
+            let command: Message =
+                "kho import \(dataset.code) -f \(shell: file) --exact --context \(context ?? "OWNER")"
+            StandardStreams.note("to restore them unchanged: \(command.description)")
+            if context == nil { StandardStreams.note("OWNER is the context of a system of agency \(records.owner)") }
             StandardStreams.note("kho cluster verify then shows the content digest \(records.content)")
+        }
+
+        /// The context that has a certificate of the dataset's owner, if exactly one has.
+        private static func context(of records: BackupRecords) -> String? {
+            let owner = records.owner, cluster = records.cluster
+            let fitting = ((try? ContextCommand.load())?.contexts ?? []).filter { context in
+                guard let path = context.reach.certificate,
+                    let name = (try? CertificateInfo(pem: FileAccess.text(path), file: path))?.name
+                else { return false }
+                return name.cluster == cluster && name.role == "consumer" && name.agency == owner
+            }
+            return fitting.count == 1 ? fitting[0].name : nil
         }
 
         /// A text has nothing before its first record that could fail.

@@ -41,7 +41,11 @@ extension NodeCommand {
                 do throws(RestoreError) { return try body() } catch {
                     if case .notAStorageNode = error {
                         throw .usage(
-                            Message(error), remedy: "role = \"storage\" in \(config), then repeat the command")
+                            Message(error),
+                            remedy: """
+                                in \(config) set role = "storage" and remove listen.client, advertise.client, \
+                                limits.connections and loops.busy_poll_microseconds, then repeat the command
+                                """)
                     }
                     throw NodeCommand.failure(error, file: configuration.data, check: false)
                 }
@@ -63,6 +67,7 @@ extension NodeCommand {
             }
             bar.finish()
             output.print(Self.report(outcome, found, configuration.name))
+            NewClusterOptions.warnOfRights()
         }
 
         private func confirm(_ found: FormerCluster, _ node: String) throws(CommandError) {

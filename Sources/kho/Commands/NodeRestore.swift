@@ -38,7 +38,7 @@ extension NodeCommand {
             let former = restore.former
             let members = await FormerMembers.ask(former, as: configuration, timeout: options.timeout)
             try options.pass(members, members.obstacle(toRestoring: name, at: configuration.advertise.admin))
-            let clock = options.clock(after: former, mayAsk: true, expectsGap: true)
+            let clock = options.clock(after: former, mayAsk: false, expectsGap: true)
             let bar = WorkBar("restore", total: Int(file.bytes), unit: "bytes")
             guard !options.dryRun else {
                 try told { () throws(RestoreError) in try restore.check { bar.update(Int($0)) } }
@@ -58,6 +58,7 @@ extension NodeCommand {
             ]
             let line = NodeCommand.heading(newCluster: outcome.cluster, index, time)
             output.print(outcome.content.report(Self.schema, more, below: line))
+            NewClusterOptions.warnOfRights()
         }
 
         private func told<T>(_ body: () throws(RestoreError) -> T) throws(CommandError) -> T {

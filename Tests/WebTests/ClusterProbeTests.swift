@@ -1,0 +1,16 @@
+import KhoClient
+import Testing
+
+@testable import Web
+
+@Suite struct ClusterProbeTests {
+    @Test(arguments: [
+        ("connection refused", "kho cluster health"),
+        ("the node does not trust this certificate: another authority issued it", "copy the current certificate"),
+        ("the other side says that this side's certificate has expired", "copy the current certificate"),
+    ])
+    func theRemedyFitsTheReason(reason: String, remedy: String) {
+        let text = ClusterProbe.explanation(.unreachable(["q1:7400: " + reason]), certificate: "web.crt")
+        #expect(text.contains("try: " + remedy), "\(text)")
+    }
+}
