@@ -29,7 +29,9 @@ struct DialError: Error {
     private static func tlsText(_ text: String) -> String {
         if text.contains("ALERT_UNKNOWN_CA") { return "the node does not trust this certificate: another authority issued it" }
         if text.contains("CERTIFICATE_VERIFY_FAILED") { return "the node's certificate was not issued by the authority that is trusted here" }
-        guard let start = text.firstRange(of: "OPENSSL_internal:")?.upperBound else { return text }
+        guard let start = text.firstRange(of: "OPENSSL_internal:")?.upperBound else {
+            return text.hasPrefix("handshakeFailed") ? "the node closed the connection during the TLS handshake" : text
+        }
         return "TLS: " + text[start...].prefix { $0 != " " && $0 != "]" }
     }
 

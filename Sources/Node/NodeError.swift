@@ -28,6 +28,8 @@ package enum NodeError: Error, CustomStringConvertible {
     case replica(ReplicaFailure)
     case log(LogError)
     case store(StoreError)
+    /// `kho node restore` was interrupted there.
+    case restoring(path: String)
 
     package var description: String {
         switch self {
@@ -37,6 +39,7 @@ package enum NodeError: Error, CustomStringConvertible {
         case let .inUse(path): "\(path) is in use by another khod"
         case let .noDirectory(path): "\(path) is no node's data directory"
         case let .recovering(path): "kho node recover was interrupted in \(path)"
+        case let .restoring(path): "kho node restore was interrupted in \(path)"
         case let .networkFileSystem(path, name): "\(path) is on a network file system (\(name)), where file locks and memory maps are not reliable"
         case let .wrongCertificate(path, says, expected): "\(path): the certificate says \(says), but this node needs \(expected)"
         case let .transport(error): error.description
@@ -64,7 +67,7 @@ package enum NodeError: Error, CustomStringConvertible {
         case .store: 8112
         case .networkFileSystem: 8113
         case .noDirectory: 8114
-        case .recovering: 8115
+        case .recovering, .restoring: 8115
         }
     }
 
@@ -80,6 +83,7 @@ package enum NodeError: Error, CustomStringConvertible {
         case .inUse: "stop the other process; a data directory serves one node"
         case .noDirectory: "mount its disk, or kho node new if it never had data"
         case .recovering: "repeat kho node recover"
+        case .restoring: "repeat kho node restore"
         case .networkFileSystem: "set data in the configuration to a directory on a local disk"
         case .wrongCertificate: "issue a certificate with kho cert node --name NAME, where NAME is the name in the configuration"
         case .transport: "check the files named in [tls]"
@@ -95,7 +99,7 @@ package enum NodeError: Error, CustomStringConvertible {
     package var exitCode: Int32 {
         switch self {
         case .file, .damaged, .replica, .log, .store: 74
-        case .inUse, .noDirectory, .recovering: 75
+        case .inUse, .noDirectory, .recovering, .restoring: 75
         case .foreignDirectory, .networkFileSystem, .wrongCertificate, .transport, .peers, .listen: 78
         }
     }

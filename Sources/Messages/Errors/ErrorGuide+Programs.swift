@@ -160,8 +160,8 @@ extension ErrorGuide {
             causes: ["The node's disk is not mounted.", "The node is new, and khod runs with `--existing`."],
             remedies: ["Mount the disk.", "Create the directory of a new node: `kho node new`."]),
         Entry(
-            8115, "`kho node recover` was interrupted",
+            8115, "`kho node recover` or `kho node restore` was interrupted",
             causes: ["The machine or the command stopped before the new cluster's files were complete."],
-            remedies: ["Repeat `kho node recover` before khod starts. The node's data is still there."]),
+            remedies: ["Repeat the command before khod starts. The node's data or the backup is still there."]),
     ]
 }
