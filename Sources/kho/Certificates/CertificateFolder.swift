@@ -67,6 +67,11 @@ package struct CertificateFolder {
         return names.sorted()
     }
 
+    /// The certificates that can be read.
+    func readable() -> [CertificateInfo] {
+        ((try? names()) ?? []).compactMap { try? CertificateInfo(pem: text(certificate($0)), file: $0) }
+    }
+
     /// Every certificate, by name.
     package func all() throws(CommandError) -> [(name: String, info: CertificateInfo)] {
         var all: [(name: String, info: CertificateInfo)] = []

@@ -48,8 +48,9 @@ extension CertCommand {
                 let includesNodes = changing.contains { $0.name.role == "node" }
                 try await lockout.check.run(.renew(by: authority.listed, includesNodes: includesNodes), in: folder)
             }
+            let earlier = folder.readable()
             let renewed = try chosen.map {
-                (name: $0.file, issued: try authority.issue($0.name, hosts: $0.info.hosts, days: days))
+                (name: $0.file, issued: try authority.issue($0.name, hosts: $0.info.hosts, days: days, after: earlier))
             }
             try folder.write(renewed: renewed)
             for (entry, new) in zip(chosen, renewed) {
