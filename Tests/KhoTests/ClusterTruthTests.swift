@@ -97,6 +97,21 @@ import Testing
         #expect(refusal { try ready.checkTransfer(to: "q4") } == "q4 is not a voter")
     }
 
+    @Test func aCopyIsNeitherRebuiltNorPromoted() {
+        let copied = look(leader(hearing: [2], ["copiedMembers": [3]]), node(), node(["leader": 0, "damage": "why"]))
+        let expected = "s3 is refused because its data directory was copied or put back"
+        #expect(refusal { try copied.checkRebuild(of: "s3") } == expected)
+        #expect(refusal { try copied.checkPromotion(of: "s3") } == expected)
+        let oneDown = look(leader(hearing: [2]), node(), down)
+        #expect(oneDown.nodes.map { oneDown.warning(ofPromoting: $0) != nil } == [false, false, true])
+    }
+
+    @Test func swappedNamesOfAReplacementArePutRight() {
+        let look = look(leader(hearing: [2, 3, 4]), node(), node(), node())
+        let obstacle = #expect(throws: Obstacle.self) { try look.checkReplacement(of: "q4", by: "s2") }
+        #expect(obstacle?.error.remedy?.description == "kho member replace s2 --by q4")
+    }
+
     @Test func aDrainNeedsASuccessor() throws {
         let last = look(leader(hearing: [2]), node(["draining": true]), down)
         #expect(refusal { _ = try last.checkDrain(of: last.nodes[0]) }?.hasSuffix("can take over") == true)

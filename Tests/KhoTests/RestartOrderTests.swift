@@ -42,7 +42,22 @@ import Testing
         let silent = ClusterLookTests.look([
             ClusterLookTests.refused, .success(ClusterLookTests.status("follower", applied: 9)),
         ])
-        #expect(silent.missingVoters == ["no node leads"])
+        #expect(silent.missingVoters == ["no node leads", "s1: 10.0.0.2:7402: Connection refused"])
+    }
+
+    @Test func aVoterThatSomebodyElseRestartedEndsTheRound() throws {
+        let earlier = look()
+        func after(restartOf place: Int) throws -> ClusterLook {
+            var look = earlier
+            var status = try look.nodes[place].status.get()
+            status.identity.starts = 99
+            look.nodes[place].status = .success(status)
+            return look
+        }
+        let voter = try after(restartOf: 0)
+        #expect(throws: CommandError.self) { try voter.checkNoVoterStarted(since: earlier, but: "s3") }
+        try voter.checkNoVoterStarted(since: earlier, but: "s1")
+        try after(restartOf: 3).checkNoVoterStarted(since: earlier, but: nil)
     }
 
     @Test func aNodeThatWouldNotStartIsNotToBeRestartedByHand() throws {

@@ -110,6 +110,9 @@ import Testing
         #expect(try reasons { _ in } == [])
         #expect(Readiness.reasons(nil) == ["belongs to no cluster yet"])
         #expect(try reasons { $0.isDraining = true } == ["draining"])
+        var keeping = try Self.page { $0.isDraining = true }.figures
+        keeping?.takesClients = true
+        #expect(Readiness.reasons(keeping) == [])
         #expect(try reasons { $0.raft.id = NodeID(99) } == ["not a member"])
         #expect(try reasons { $0.stalenessMilliseconds = 9_999 } == ["9 s behind"])
         #expect(try reasons { $0.stalenessMilliseconds = nil } == ["not up to date yet"])

@@ -115,7 +115,7 @@ extension ProcessTests {
         #expect(try await git.run("principal", "show", principal, "-o", "json").output.contains("\"active\": true"))
 
         // Nothing goes that is needed, or unasked.
-        #expect(try await git.run("agreement", "delete", git.agreement).status == 64)
+        #expect(try await git.run("agreement", "delete", git.agreement).status == 1)
         var result = try await git.run("agency", "delete", git.agency, "--yes")
         #expect(result.status == 1 && result.errors.contains("agency \(git.agency): "), "\(result.errors)")
         result = try await git.run("agreement", "delete", git.agreement, "--yes")
@@ -127,6 +127,7 @@ extension ProcessTests {
         let dryRun = try await git.run("agreement", "approve", git.agreement, "--dry-run")
         #expect(result.status == 65 && dryRun.status == 65 && dryRun.errors == result.errors, "\(dryRun.errors)")
         #expect(try await git.run("agreement", "delete", git.agreement, "--dry-run").status == 0)
+        #expect(try await git.run("agreement", "delete", git.agreement).status == 64)
         for (kind, code) in [("agreement", git.agreement), ("principal", principal), ("agency", git.agency)] {
             result = try await git.run(kind, "delete", code, "--yes")
             #expect(result.status == 0 && result.output.contains("deleted"), "\(result.errors)")

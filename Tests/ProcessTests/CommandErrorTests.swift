@@ -59,13 +59,6 @@ import Testing
         let check = try await run("kho", "config", "check", "/nonexistent/khod.toml")
         #expect(check.status == 78 && check.errors.contains("\n  try: kho config check FILE"), "\(check.errors)")
     }
-
-    /// Children have no terminal.
-    @Test func nothingIsRemovedUnasked() async throws {
-        let result = try await run("kho", "delete", "households", "1")
-        #expect(result.status == 64)
-        #expect(result.errors.contains("\n  try: --yes"), "\(result.errors)")
-    }
 }
 
 extension ProcessTests {
@@ -79,7 +72,13 @@ extension ProcessTests {
         let key = Array("delete-me".utf8)
         try await client.put(key, in: dataset.id, operation.fields)
         let delete = ["delete", DemoCatalogue.households, "delete-me"]
-        #expect(try await world.run(delete, as: DemoCatalogue.publisher.identity).status == 64)
+        // Children have no terminal. They are told of --yes only if that would help.
+        let unasked = try await world.run(delete, as: DemoCatalogue.publisher.identity)
+        #expect(unasked.status == 64 && unasked.errors.contains("\n  try: --yes"), "\(unasked.errors)")
+        for what in ["k", "--all"] {
+            let unknown = try await world.run(["delete", "nothing", what], as: DemoCatalogue.publisher.identity)
+            #expect(unknown.status != 0 && !unknown.errors.contains("--yes"), "\(unknown.errors)")
+        }
         let preview = try await world.run(delete + ["--dry-run", "-o", "json"], as: DemoCatalogue.publisher.identity)
         #expect(preview.status == 0 && preview.output.contains("\"would_remove\": true"), "\(preview.errors)")
         #expect(try await client.get(key, from: dataset.id).value != nil)

@@ -15,6 +15,7 @@ extension ProcessTests {
         init(_ configuration: String = "", storage: Int = 4, founders: Int = 3, older: [String] = []) async throws {
             folder = try TemporaryFolder(prefix: "kho-members")
             cluster = LocalCluster(name: "members", folder: folder.path, programs: try World.programs)
+            cluster.placement = { _ in .init(metricsPort: HeldPort.forGood(1)[0]) }
             cluster.extraConfiguration = "\n[consensus]\ntick_milliseconds = 20\n" + configuration
             try cluster.makeAuthority()
             try cluster.makeNodes(storage: storage, query: 1)
@@ -161,8 +162,10 @@ extension ProcessTests {
         // Without --yes it only says what it would do.
         let asked = try members.cluster.run(["member", "remove", "n1"])
         #expect(asked.status == 64 && asked.errors.contains("--yes"), "\(asked.errors)")
-        try await members.succeed(["member", "remove", "n1", "--yes"])
+        let removed = try members.cluster.run(["member", "remove", "n1", "--yes"])
+        #expect(removed.status == 0 && removed.errors.contains("keep the audit files of n1"), "\(removed.errors)")
         members.cluster.kill("n1")
+        #expect(try await members.succeed(["audit", "-o", "json"]).contains("member.remove"))
         #expect(try await members.voters() == ["n2", "n3", "n4"])
         try await Self.patience("another leader") {
             for name in ["n2", "n3", "n4"] where await members.status(name)?["raftRole"]?.string == "leader" { return true }

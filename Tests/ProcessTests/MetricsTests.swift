@@ -58,14 +58,18 @@ extension ProcessTests {
         #expect(try world.metrics(of: leader)["kho_sync_seconds_count"] ?? 0 > 0)
     }
 
-    @Test func aDrainedNodeIsNotReady() async throws {
+    @Test func aDrainedNodeIsNotReadyUnlessItKeepsItsClients() async throws {
         let world = try await World.ready()
-        let query = try #require(world.cluster.queryNodes.first?.name)
-        _ = try await world.succeed(["node", "drain", query])
-        let answer = try world.probe(query, "/readyz")
-        #expect(answer.status == 503 && answer.text == "draining\n")
-        #expect(try world.metrics(of: query)["kho_ready"] == 0)
-        _ = try await world.succeed(["node", "resume", query])
+        let queries = world.cluster.queryNodes.map(\.name)
+        let query = try #require(queries.last), drained = ["n1"] + queries
+        for node in drained { _ = try await world.succeed(["node", "drain", node]) }
+        for node in drained.dropLast() {
+            let answer = try world.probe(node, "/readyz")
+            #expect(answer.status == 503 && answer.text.hasPrefix("draining\n"))
+            #expect(try world.metrics(of: node)["kho_ready"] == 0)
+        }
+        try await wait(for: "\(query) to be ready", seconds: 30) { try world.probe(query, "/readyz").status == 200 }
+        for node in drained { _ = try await world.succeed(["node", "resume", node]) }
         #expect(try world.probe(query, "/readyz").status == 200)
     }
 }

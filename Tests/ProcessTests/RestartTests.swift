@@ -61,6 +61,19 @@ extension ProcessTests {
         #expect(unfit.status == 2 && unfit.errors.contains("n1: it would not start again"), "\(unfit.errors)")
         #expect(cluster.nodes.map { cluster.pid($0.name) } == running)
 
+        // A voter that hangs meanwhile is named, and not the node whose turn it is.
+        if queryNodes == 2 {
+            let hanging = try #require(cluster.pid("n3"))
+            let round = Task { @Processes in try await supervised.run(["cluster", "restart", "--patience", "5s"]) }
+            try await wait(for: "n4 to end", seconds: 30) { !cluster.isRunning("n4") }
+            kill(hanging, SIGSTOP)
+            let blamed = try await round.value
+            kill(hanging, SIGCONT)
+            #expect(blamed.status == 2 && blamed.errors.contains("\n  n3: no answer"), "\(blamed.errors)")
+            #expect(!blamed.errors.contains("is not back"), "\(blamed.errors)")
+            try await supervised.succeed(["cluster", "verify", "--quick"])
+        }
+
         // A node that does not come back ends the round, and the others go on.
         let followers = cluster.storageNodes.map(\.name)
         supervised.abandoned = ["n4"]

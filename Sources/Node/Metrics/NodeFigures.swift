@@ -11,6 +11,10 @@ struct NodeFigures {
     let deaf: [NodeID]
     /// Clients that are connected.
     let connections: Int
+    /// Whether it is a query node that does not send its clients away.
+    var takesClients = false
+    /// Whether other nodes have refused it since it last reached one.
+    var isRefused = false
 
     static func take(_ stack: ReplicaStack, _ runtime: NodeRuntime, _ monitor: NodeMonitor) async -> NodeFigures {
         let status: ReplicaStatus = await withCheckedContinuation { continuation in
@@ -18,6 +22,8 @@ struct NodeFigures {
         }
         return NodeFigures(
             status: status, alarms: monitor.judged(status, stack, runtime), deaf: monitor.deaf,
-            connections: stack.query?.connections ?? 0)
+            connections: stack.query?.connections ?? 0,
+            takesClients: stack.query != nil && !monitor.sendsClientsAway.load(ordering: .relaxed),
+            isRefused: stack.adapter.isRefused)
     }
 }

@@ -9,14 +9,22 @@ enum Readiness {
     static let staleMillisecondsMax: UInt64 = 5_000
 
     /// Why clients should go to another node, or administrators should look at this one. None of a node that is ready.
-    static func reasons(_ status: ReplicaStatus) -> [String] {
+    static func reasons(_ figures: NodeFigures?) -> [String] {
+        guard let figures else { return ["belongs to no cluster yet"] }
+        let status = figures.status
         var reasons: [String] = []
         if let damage = status.damage { reasons.append("damaged: \(damage)") }
         if !status.membership.members.isEmpty, !status.membership.contains(status.raft.id) {
             reasons.append("not a member")
         }
-        if status.isDraining { reasons.append("draining") }
-        if status.raft.leader == .none { reasons.append("no leader") }
+        // A drained query node keeps its clients if no other can take them.
+        if status.isDraining, !figures.takesClients { reasons.append("draining") }
+        if status.raft.leader == .none {
+            reasons.append("no leader")
+            if figures.isRefused {
+                reasons.append("refused by other nodes: it may have been removed; its log says why")
+            }
+        }
         let (committed, applied) = (status.raft.commitIndex.rawValue, status.applied.position.index.rawValue)
         let behind = committed > applied ? committed - applied : 0
         if behind > behindMax { reasons.append("\(behind) entries behind") }
@@ -28,10 +36,5 @@ enum Readiness {
         default: break
         }
         return reasons
-    }
-
-    /// The same of a node that perhaps belongs to no cluster yet.
-    static func reasons(_ figures: NodeFigures?) -> [String] {
-        figures.map { reasons($0.status) } ?? ["belongs to no cluster yet"]
     }
 }

@@ -19,6 +19,8 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
     /// Held while the network is told whom to dial: what one thread has read must not come after what another has.
     private let dialling = Mutex(())
     private let unreadable = Atomic<Int>(0)
+    /// What `refusals` was when this node last reached another.
+    private let pastRefusals = Atomic<UInt64>(0)
     /// Certificates of these nodes count if they were issued then or later, in milliseconds since 1970.
     private let revoked = Mutex<[String: Int64]>([:])
     /// When the newest certificate begins that each node was admitted with, in seconds since 1970.
@@ -113,7 +115,12 @@ final class PeerAdapter: PeerDelegate, ReplicaTransport {
 
     func name(of node: NodeID) -> String { admission.withLock { $0.membership.member(node)?.name } ?? node.numbered }
 
-    func connected(_ node: NodeID) {}
+    /// Whether other nodes have refused this one since it last reached one.
+    var isRefused: Bool { refusals > pastRefusals.load(ordering: .relaxed) }
+
+    private var refusals: UInt64 { ends.withLock { $0.network }?.counters.refused[.byPeer] ?? 0 }
+
+    func connected(_ node: NodeID) { pastRefusals.store(refusals, ordering: .relaxed) }
     func disconnected(_ node: NodeID) { ends.withLock { $0.replica }?.disconnected(node) }
 
     var standing: PeerStanding { admission.withLock { $0.standing } }

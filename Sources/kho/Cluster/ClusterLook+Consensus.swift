@@ -88,7 +88,8 @@ extension ClusterLook {
         return Check(name: "members", holds: findings.isEmpty, finding: finding)
     }
 
-    private static func renewal(of node: Node) -> String {
+    /// What to do with a member whose data directory is of no more use.
+    static func renewal(of node: Node) -> String {
         node.isVoter
             ? "replace the node (kho member replace \(node.name) --by NEW)"
             : "replace the directory by an empty one (kho member add --learner \(node.member.admin))"

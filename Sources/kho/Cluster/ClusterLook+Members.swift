@@ -38,10 +38,22 @@ struct Obstacle: Error {
 extension ClusterLook {
     func checkPromotion(of name: String) throws(Obstacle) {
         let node = try named(name)
+        if let refusal = refusal(ofDirectoryOf: node) { throw Obstacle(kind: .lasting, error: refusal) }
         guard !node.isVoter else { return }
         try checkMayVote(node)
         try checkLeader()
         try checkCaughtUp(node)
+    }
+
+    /// What to say of a member that has its vote already, and cannot use it.
+    func warning(ofPromoting node: Node) -> Message? {
+        guard node.isVoter, !takesPart(node), let reason = unfitness(of: node) else { return nil }
+        return "\(node.name) cannot vote: \(reason)"
+    }
+
+    /// Whether the member leads, and another voter can take over.
+    func canHandOver(_ name: String) -> Bool {
+        leader?.name == name && successors.contains { unfitness(of: $0) == nil }
     }
 
     func checkRemoval(of name: String) throws(Obstacle) {
@@ -62,7 +74,9 @@ extension ClusterLook {
         }
         let (old, new) = (try named(name), try named(successor))
         guard old.isVoter else {
-            throw .mistake(.refused, "\(name) is not a voter", remedy: "kho member remove \(name)")
+            throw .mistake(
+                .refused, "\(name) is not a voter",
+                remedy: new.isVoter ? "kho member replace \(successor) --by \(name)" : "kho member remove \(name)")
         }
         guard !new.isVoter else {
             throw .mistake(.refused, "\(successor) is already a voter", remedy: "kho member list")

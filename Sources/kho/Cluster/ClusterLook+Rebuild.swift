@@ -7,6 +7,7 @@ extension ClusterLook {
     /// Throws unless another member can send this one a state. A state that is marked already has nothing to lose.
     func checkRebuild(of name: String) throws(CommandError) {
         let node = try member(name)
+        if let refusal = refusal(ofDirectoryOf: node) { throw refusal }
         guard node.answer?.damage == nil else { return }
         let others = nodes.filter { $0.member.node != node.member.node }
         let obstacles = others.compactMap { other in
@@ -21,6 +22,22 @@ extension ClusterLook {
                 ? "kho member add to add a node, or kho node restore to go back to a backup"
                 : "start khod on the other nodes; if they are lost, kho node backup \(name) FILE, then kho node recover"
         )
+    }
+
+    /// Why the member cannot take part with the data directory that it has; no new state and no vote changes that.
+    func refusal(ofDirectoryOf node: Node) -> CommandError? {
+        if isRefusedAsCopy(node) {
+            return CommandError(
+                ErrorCode.refused.rawValue, "\(node.name) is refused because its data directory was copied or put back",
+                remedy: .relayed(Self.renewal(of: node)))
+        }
+        guard case .failure(.invalid(let reason)) = node.status, reason.hasPrefix("it has an empty data directory")
+        else { return nil }
+        return CommandError(
+            ErrorCode.refused.rawValue, "\(node.name) has an empty data directory",
+            remedy: node.isVoter
+                ? "mount its disk and restart khod; if its data is lost, kho member replace \(node.name) --by NEW"
+                : "mount its disk and restart khod; if its data is lost, kho member add --learner \(node.member.admin)")
     }
 
     /// A node takes only a state that is as new as its own. A source that follows the leader's log gets there.

@@ -6,14 +6,34 @@ import Messages
 /// Whether nodes may restart one after the other, and whose turn it is.
 extension ClusterLook {
     /// Why a voter that restarts now could stop writes: who does not follow the leader. Empty if all do.
-    var missingVoters: [String] {
-        guard let leader else { return ["no node leads"] }
-        return voters.compactMap { voter in
-            if let trouble = voter.trouble { return "\(voter.name): \(trouble)" }
-            guard voter.name != leader.name else { return nil }
-            guard follower(voter)?.isActive == true else { return "\(voter.name) does not answer the leader" }
-            let lag = lag(of: voter)
-            return lag > Self.lagEntries ? "\(voter.name) is \(HumanText.grouped(lag)) entries behind" : nil
+    var missingVoters: [String] { (leader == nil ? ["no node leads"] : []) + voters.compactMap(absence) }
+
+    /// Why this voter does not follow the leader; nil if it does, or if no node leads.
+    func absence(of voter: Node) -> String? {
+        if let trouble = voter.trouble { return "\(voter.name): \(trouble)" }
+        guard let leader, voter.name != leader.name else { return nil }
+        guard follower(voter)?.isActive == true else { return "\(voter.name) does not answer the leader" }
+        let lag = lag(of: voter)
+        return lag > Self.lagEntries ? "\(voter.name) is \(HumanText.grouped(lag)) entries behind" : nil
+    }
+
+    /// Throws unless every voter follows.
+    func checkVotersFollow() throws(CommandError) {
+        guard !missingVoters.isEmpty else { return }
+        throw .checkFailed(
+            "not every voter follows, so no node may stop", details: missingVoters.map(Message.relayed),
+            remedy: "kho cluster health")
+    }
+
+    /// Throws if a voter other than `expected` has started since an earlier look. Two commands that wait for the same
+    /// voter would go on in the same moment, each with another one.
+    func checkNoVoterStarted(since earlier: ClusterLook, but expected: String?) throws(CommandError) {
+        for voter in voters where voter.name != expected {
+            guard let before = try? earlier.member(voter.name).identity, before.starts != voter.identity?.starts
+            else { continue }
+            throw .checkFailed(
+                "\(voter.name) has restarted meanwhile, and not by this command",
+                remedy: "kho audit --since 1h shows who else restarts nodes; wait until that has ended")
         }
     }
 

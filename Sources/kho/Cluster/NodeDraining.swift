@@ -12,7 +12,7 @@ enum NodeDraining {
         try look?.checkOneCluster()
         if let member, let warning = try look?.checkDrain(of: member) { StandardStreams.warn(warning) }
         let sendsClientsAway = isOn && member.map { $0.servesClients && look?.isOnlyQueryNode($0) == false } ?? false
-        if isOn, member?.servesClients == true, !sendsClientsAway {
+        if isOn, member?.servesClients == true, !sendsClientsAway, member?.replica?.sendsClientsAway != true {
             StandardStreams.warn("no other query node answers, so \(name) keeps its clients")
         }
         let answer = try await administration.call(

@@ -22,17 +22,23 @@ struct RollingRestart {
     /// - Throws: before anything has happened, if a voter does not follow or a node cannot be restarted this way; later, if a
     ///   node is not back in time. The others go on as they are then.
     func run(_ names: [String]) async throws -> [Row] {
+        let begin = ContinuousClock.now
         var look = try await whole(until: administration.end(), naming: names)
+        // Another command may have waited for the same voter. It goes first, and the next look shows that.
+        try await Task.sleep(for: min(.now - begin, .seconds(1)))
         var left = names.isEmpty ? look.nodes.map(\.name) : names
         try await checkAll(left, look)
         var rows: [Row] = []
         do {
-            while let node = look.next(of: left) {
+            var last: String?
+            while !left.isEmpty {
+                look = try await whole(since: look, restarted: last)
+                guard let node = look.next(of: left) else { break }
                 guard !administration.isLate else {
                     throw CommandError.checkFailed("the time of --timeout is over", remedy: Self.command(for: left))
                 }
                 rows.append(try await restart(node, look) { left.removeAll { $0 == node.name } })
-                if !left.isEmpty { look = try await whole(until: administration.end(after: patience.duration)) }
+                last = node.name
             }
         } catch var error as CommandError {
             guard !left.isEmpty else { throw error }
@@ -54,15 +60,17 @@ struct RollingRestart {
             let look = try await ClusterLook.take(administration)
             try look.checkOneCluster()
             for name in names { _ = try look.member(name) }
-            let missing = look.missingVoters
-            if missing.isEmpty { return look }
-            guard ContinuousClock.now < end else {
-                throw CommandError.checkFailed(
-                    "not every voter follows, so no node may stop", details: missing.map(Message.relayed),
-                    remedy: "kho cluster health")
-            }
+            if ContinuousClock.now >= end { try look.checkVotersFollow() }
+            if look.missingVoters.isEmpty { return look }
             try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
         }
+    }
+
+    /// The look right before an order: every voter follows, and nobody else restarts them.
+    private func whole(since earlier: ClusterLook, restarted: String? = nil) async throws -> ClusterLook {
+        let look = try await whole(until: administration.end(after: patience.duration))
+        try look.checkNoVoterStarted(since: earlier, but: restarted)
+        return look
     }
 
     /// Asks every node whether it would, before the first one does.
@@ -78,15 +86,14 @@ struct RollingRestart {
         let only = administration.only(endpoint)
         let role = node.isVoter ? "storage" : node.servesClients ? "query" : "learner"
         if look.isOnlyQueryNode(node) { tell("\(node.name) is the only query node: clients wait until it is back") }
-        if node.name == look.leader?.name, look.voters.count > 1 { try await handOver(node, only) }
+        if node.name == look.leader?.name, look.voters.count > 1 { try await handOver(node, only, look) }
         let (begin, end) = (MonotonicTime.now(), administration.end(after: patience.duration))
         tell("\(node.name) restarts")
         try await order(node, only)
         ordered()
-        var last = "it does not answer"
-        while true {
-            if let reason = await missing(node, endpoint, since: node.identity?.starts) { last = reason } else { break }
+        while let (last, cluster) = await missing(node, endpoint) {
             guard ContinuousClock.now < end else {
+                try cluster?.checkVotersFollow()
                 if administration.isLate {
                     throw CommandError.checkFailed(
                         "the time of --timeout is over", details: ["\(node.name) is not back yet"],
@@ -119,32 +126,47 @@ struct RollingRestart {
         }
     }
 
-    /// Why the node is not back yet; nil if it answers in another process than before, and every voter follows.
-    private func missing(_ node: ClusterLook.Node, _ endpoint: Endpoint, since before: Int64?) async -> String? {
-        let limit = administration.lookLimit
+    /// Why the node is not back yet; nil if it can answer in another process than before and, as a voter, follows.
+    /// `cluster` is there if the node runs again, and other voters may be the reason.
+    private func missing(
+        _ node: ClusterLook.Node, _ endpoint: Endpoint
+    ) async -> (reason: String, cluster: ClusterLook?)? {
+        let (limit, before) = (administration.lookLimit, node.identity?.starts)
+        var reason: String?
         switch await administration.ask(endpoint, .nodeRestart, RestartRequest(isDryRun: true), within: limit) {
-        case let .failure(error): return CommandError(error).headline.description
-        case let .success(answer) where answer.starts == before: return "it has not ended yet"
+        case let .failure(error):
+            let headline = CommandError(error).headline.description
+            if case .unreachable = error { return (headline, nil) }
+            reason = headline
+        case let .success(answer) where answer.starts == before: return ("it has not ended yet", nil)
         case .success: break
         }
-        guard let look = try? await ClusterLook.take(administration) else { return "no node answers" }
-        return look.missingVoters.first
+        guard let look = try? await ClusterLook.take(administration), let now = try? look.member(node.name) else {
+            return ("no node answers", nil)
+        }
+        guard let reason = reason ?? (now.isVoter ? look.absence(of: now) : nil) else { return nil }
+        let runs = now.identity.map { $0.starts != before } == true
+        let isAlone = look.voters.allSatisfy { $0.name == node.name || look.absence(of: $0) == nil }
+        return (reason, runs && !isAlone ? look : nil)
     }
 
-    /// Has the leader drain, and waits until another voter leads.
-    private func handOver(_ node: ClusterLook.Node, _ only: Administration) async throws {
+    /// Has the leader drain, and waits until every voter follows another one. If not, the node is resumed.
+    private func handOver(_ node: ClusterLook.Node, _ only: Administration, _ earlier: ClusterLook) async throws {
         tell("\(node.name) hands leadership over")
         _ = try await only.call(.nodeDrain, DrainRequest(isOn: true), target: .verbatim(node.name))
         let end = administration.end(after: min(patience.duration, .seconds(20)))
-        while true {
-            let look = try await ClusterLook.take(administration, isBrief: true)
-            if let leader = look.leader, leader.name != node.name { return }
-            guard ContinuousClock.now < end else {
-                _ = try await only.call(.nodeDrain, DrainRequest(isOn: false), target: .verbatim(node.name))
-                throw CommandError.checkFailed(
-                    "\(node.name) is still the leader: no other voter takes over", remedy: "kho cluster health")
+        do {
+            while [nil, node.name].contains(try await ClusterLook.take(administration, isBrief: true).leader?.name) {
+                guard ContinuousClock.now < end else {
+                    throw CommandError.checkFailed(
+                        "\(node.name) is still the leader: no other voter takes over", remedy: "kho cluster health")
+                }
+                try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
             }
-            try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
+            _ = try await whole(since: earlier)
+        } catch {
+            _ = try await only.call(.nodeDrain, DrainRequest(isOn: false), target: .verbatim(node.name))
+            throw error
         }
     }
 

@@ -62,25 +62,22 @@ struct ApplyOptions: ParsableArguments {
         if let failure = outcome.failure { throw failure }
     }
 
-    /// Where no node can be asked, the files' syntax is all that is checked: a dry run was no more than that in the first release, and checks of repositories
-    /// that know no cluster rely on it.
+    /// Is refused where applying would be. Only the files' syntax is checked where no cluster is configured, as in the
+    /// checks of a repository, and where the nodes can apply files but not compare them.
     private func preview(_ changes: [ObjectChange], _ cluster: ClusterOptions, _ output: OutputOptions) async throws {
+        let settings = try cluster.settings()
         let outcome: ChangeOutcome
         do throws(CommandError) {
             outcome = try await ChangeRun(try cluster.administration()).preview(changes)
         } catch {
-            guard let reason = Self.reason(error) else { throw error }
+            let isOlder = error.number == ErrorCode.unsupported.rawValue
+            guard isOlder || settings.adminEndpoints == nil && settings.endpoints == nil else { throw error }
+            let reason = isOlder ? CommandError.olderNodes("compare files with their catalogue").message : error.headline
             StandardStreams.warn("only the syntax of the files was checked: \(reason)")
             return output.print(Self.unapplied(changes))
         }
         output.print(outcome, isDryRun: true)
         outcome.tellWidened(by: changes)
-    }
-
-    /// Why no node compares the files; nil if one has, and refuses them.
-    private static func reason(_ error: CommandError) -> Message? {
-        if error.number == ErrorCode.unsupported.rawValue { return CommandError.olderNodes("compare files with their catalogue").message }
-        return error.status == .unreachable || error.status == .configuration ? error.headline : nil
     }
 
     private static func unapplied(_ changes: [ObjectChange]) -> Report {

@@ -35,12 +35,34 @@ struct ConfigCommand: ParsableCommand {
             } catch {
                 throw CommandError.configuration(Message(error), remedy: .relayed(error.remedy)).at(file)
             }
+            warnOfUnnamedHosts(configuration)
             let machine = MachineCheck(configuration)
             for warning in machine.warnings { StandardStreams.warn(.relayed(warning)) }
             StandardStreams.say("\(file): \(words: configuration.role.rawValue) node \(configuration.name), no errors")
             if let time = machine.syncMicroseconds99, let disk = machine.disk {
                 StandardStreams.say("disk: \(ByteSize.text(disk.freeBytes)) free, 99 of 100 syncs within \(time / 1_000).\(time % 1_000 / 100) ms")
             }
+        }
+
+        /// Clients and `kho` compare the host that they dial with the certificate; other nodes do not.
+        private func warnOfUnnamedHosts(_ configuration: NodeConfiguration) {
+            let path = configuration.tls.certificate
+            guard let pem = try? FileAccess.text(path), let named = try? CertificateInfo(pem: pem, file: path).hosts else { return }
+            let hosts = [configuration.advertise.admin, configuration.advertise.client].compactMap { $0.flatMap { Endpoint($0)?.host } }
+            for host in Set(hosts).sorted() where !named.contains(where: { Self.name($0, covers: host) }) {
+                StandardStreams.warn(
+                    "\(path) does not name the advertised host \(host), so kho and clients refuse the node there; kho cert node --help shows how to issue another")
+            }
+        }
+
+        /// Whether a name in a certificate stands for this host.
+        static func name(_ name: String, covers host: String) -> Bool {
+            func plain(_ text: String) -> [UInt8] {
+                var address = [UInt8](repeating: 0, count: 16)
+                return inet_pton(AF_INET6, text, &address) == 1 ? address : Array(text.lowercased().utf8)
+            }
+            guard name.hasPrefix("*.") else { return plain(name) == plain(host) }
+            return plain(name).dropFirst().elementsEqual(plain(host).drop { $0 != UInt8(ascii: ".") })
         }
 
         private func look(at path: String, ifMissing remedy: Message) throws(CommandError) {

@@ -43,6 +43,10 @@ struct DeleteCommand: AsyncParsableCommand {
         guard let key else { return try await clear() }
         if dryRun { return try await preview(key) }
         if !yes {
+            // Refused before somebody is asked, or told to add --yes.
+            let client = try await cluster.client(toWrite: true)
+            defer { client.close() }
+            _ = try await writable(client)
             try Confirmation.ask(
                 "delete record \(key) of \(dataset)", act: "deleting a record",
                 remedy: "--yes to delete it, or --dry-run to see whether it exists", refusal: "nothing was deleted")
@@ -74,11 +78,11 @@ struct DeleteCommand: AsyncParsableCommand {
     }
 
     private func clear() async throws {
-        // A question before anything is looked up: a script without --yes fails whatever the dataset holds.
-        if !yes, !dryRun, !Confirmation.isPossible { try confirm(records: nil) }
         let client = try await cluster.client(toWrite: true)
         defer { client.close() }
         let dataset = try await writable(client)
+        // A script without --yes fails whatever the dataset holds.
+        if !yes, !dryRun, !Confirmation.isPossible { try confirm(records: nil) }
         let clearing = DatasetClearing(client: client, dataset: dataset, context: disclosure.context)
         let records = try await clearing.count()
         if dryRun { return output.print(report(dataset, records)) }

@@ -48,7 +48,11 @@ struct MemberCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let members = try await cluster.administration().call(.memberList)
+            let administration = try cluster.administration()
+            let members = try await administration.call(.memberList)
+            if let status = try? await administration.call(.nodeStatus), status.replica?.leader == 0 {
+                StandardStreams.warn("\(status.identity.name) knows no leader, so its list may be old; kho cluster status asks all members")
+            }
             output.print(Self.report(members))
         }
 

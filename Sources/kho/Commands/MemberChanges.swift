@@ -19,7 +19,8 @@ extension MemberCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            _ = try await administration.look { look throws(Obstacle) in try look.checkPromotion(of: name) }
+            let look = try await administration.look { look throws(Obstacle) in try look.checkPromotion(of: name) }
+            if let warning = look.warning(ofPromoting: try look.member(name)) { StandardStreams.warn(warning) }
             output.print(try await MemberChange.carryOut(.memberPromote, MemberRequest(name: name), of: name, administration))
         }
     }
@@ -48,7 +49,7 @@ extension MemberCommand {
             }
             if let warning = look.warning(ofRemoving: try look.member(name)) { StandardStreams.warn(warning) }
             guard yes else { throw MemberChange.unconfirmed("\(name) would be removed from", "kho member remove \(name) --yes", look) }
-            output.print(try await MemberChange.carryOut(.memberRemove, MemberRequest(name: name), of: name, administration))
+            output.print(try await MemberChange.takeOut(name, .memberRemove, MemberRequest(name: name), look, administration))
         }
     }
 
@@ -79,7 +80,7 @@ extension MemberCommand {
             guard yes else {
                 throw MemberChange.unconfirmed("\(name) would be replaced by \(by) in", "kho member replace \(name) --by \(by) --yes", look)
             }
-            output.print(try await MemberChange.carryOut(.memberReplace, ReplaceMemberRequest(name: name, by: by), of: name, administration))
+            output.print(try await MemberChange.takeOut(name, .memberReplace, ReplaceMemberRequest(name: name, by: by), look, administration))
         }
     }
 
@@ -116,6 +117,23 @@ enum MemberChange {
             if failure.number == ErrorCode.outcomeUnknown.rawValue { failure.remedy = "kho member list shows whether it took effect; repeat the command if not" }
             throw failure
         }
+    }
+
+    /// Carries out a change by which a member leaves. A leader hands over first, since an act is only in the audit
+    /// file of the node that answers it.
+    static func takeOut<Request>(
+        _ member: String, _ call: AdminCall<Request, MembersAnswer>, _ request: Request, _ look: ClusterLook,
+        _ administration: Administration
+    ) async throws(CommandError) -> Report {
+        if look.canHandOver(member) {
+            // If this fails, the leader can still take itself out.
+            _ = try? await administration.call(.memberTransfer, TransferRequest(name: nil))
+            // Finds the new leader, which the settings need not name.
+            _ = try await ClusterLook.take(administration)
+        }
+        let report = try await carryOut(call, request, of: member, administration)
+        StandardStreams.note("keep the audit files of \(member): kho audit no longer lists the acts that it answered")
+        return report
     }
 
     /// The error of a change that was not confirmed, with how the cluster is.

@@ -91,10 +91,17 @@ struct NodeCommand: ParsableCommand {
 
         private func checkSource(for target: Administration) async throws {
             let status = try await target.call(.nodeStatus, target: .verbatim(node))
-            guard status.isSound else { return }
+            let name = status.identity.name
+            guard status.isSound else {
+                // It has no state to lose, and may not know the members.
+                guard let look = try? await ClusterLook.take(try cluster.administration()) else { return }
+                guard [nil, look.clusterID].contains(status.identity.place?.clusterID) else { return }
+                if let refusal = look.refusal(ofDirectoryOf: try look.member(name)) { throw refusal }
+                return
+            }
             let look = try await NodeCommand.look(at: target, cluster)
             try look.checkOneCluster()
-            try look.checkRebuild(of: status.identity.name)
+            try look.checkRebuild(of: name)
         }
     }
 

@@ -45,13 +45,9 @@ struct DeleteObject<Noun: CatalogueNoun>: AsyncParsableCommand {
         let run = ChangeRun(try cluster.administration())
         if !yes, !dryRun {
             // Refused before somebody is asked, who also sees what goes with the object.
-            if Confirmation.isPossible {
-                let outcome = try await run.preview(change)
-                for line in outcome.lines.map(\.detail) where !line.isEmpty {
-                    StandardStreams.warn(.relayed(line))
-                }
-                outcome.tellDeletionIsForgotten()
-            }
+            let outcome = try await run.preview(change)
+            for line in outcome.lines.map(\.detail) where !line.isEmpty { StandardStreams.warn(.relayed(line)) }
+            outcome.tellDeletionIsForgotten()
             try Confirmation.ask(
                 "delete \(words: Noun.kind.name) \(code)",
                 act:
