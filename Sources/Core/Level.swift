@@ -69,6 +69,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - The order of a principal's attributes is no change.
     package var keepsWithdrawals: Bool { self >= .withdrawals }
 
+    /// Whether a write can say by which catalogue its names became numbers, and is refused if that has changed since.
+    package var checksDescriptions: Bool { self >= .withdrawals }
+
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }
 

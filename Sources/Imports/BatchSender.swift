@@ -43,24 +43,23 @@ struct BatchOutcome: Sendable {
 /// Sends a batch so that everything in it is acknowledged or named as refused.
 struct BatchSender: Sendable {
     let client: KhoClient
-    let dataset: DatasetDescription
     /// Without an acknowledgement for so long, the batch fails.
     let timeout: Duration
-    private let context: RequestContext
-    private let plan: RecordOperations
+    private let options: ImportOptions
+    private let target: ImportTarget
 
     init(client: KhoClient, dataset: DatasetDescription, _ options: ImportOptions) {
         self.client = client
-        self.dataset = dataset
         timeout = options.timeout
-        context = options.context
-        plan = RecordOperations(client: client, dataset: dataset, options)
+        self.options = options
+        target = ImportTarget(dataset)
     }
 
     /// A batch takes effect as a whole or not at all. Where a node refuses one of its records, the rest is sent without it, in halves as long as
     /// more is refused, so that a file in which every record is wrong does not send each of them hundreds of times.
     func send(_ batch: ImportBatch) async -> BatchOutcome {
-        var outcome = BatchOutcome(number: batch.number, lastLine: batch.lastLine, read: batch.read, rejects: batch.rejects)
+        var outcome = BatchOutcome(
+            number: batch.number, lastLine: batch.lastLine, read: batch.read, rejects: batch.rejects)
         var rest = batch.records[...]
         var size = max(1, rest.count)
         var refused = 0
@@ -97,23 +96,32 @@ struct BatchSender: Sendable {
     private func acknowledged(
         _ records: ArraySlice<MappedRecord>, _ additions: inout Set<[UInt8]>
     ) async throws(KhoError) -> KhoReply<LogIndex> {
-        let end = MonotonicTime.now().adding(milliseconds: UInt64(max(0, timeout.components.seconds)) * 1_000)
+        let attempts = client.writeAttempts(timeout)
         var races = 0
         while true {
-            let operations = try await plan.operations(records)
+            let described = try target.description(for: records)
+            let operations = try await RecordOperations(client: client, dataset: described, options).operations(records)
+            var writing = WriteOptions(context: options.context, deadline: timeout)
+            writing.describedAt = described.describedAt
             additions = Set(operations.filter { $0.condition == .absent }.map(\.key))
             do throws(KhoError) {
-                return try await client.batch(operations, WriteOptions(context: context, deadline: timeout))
+                return try await client.batch(operations, writing)
             } catch {
+                if error.isCatalogueChanged, !attempts.isOver {
+                    try await target.renew(described, by: client, within: timeout)
+                    continue
+                }
                 // Somebody was faster, and has added or deleted one of them.
-                if case let .node(refusal) = error, races < Self.racesMax, MonotonicTime.now() < end,
+                if case let .node(refusal) = error, races < Self.racesMax, !attempts.isOver,
                     refusal.code == .conflict && !additions.isEmpty || refusal.code == .notFound
                 {
                     races += 1
                     continue
                 }
                 // What the client had tried itself until the deadline, or could not: a node that answers nonsense.
-                guard error.retry != .never, error != .timedOut, error != .cancelled, MonotonicTime.now() < end else { throw error }
+                guard error.retry != .never, error != .timedOut, error != .cancelled, !attempts.isOver else {
+                    throw error
+                }
                 try? await Task.sleep(nanoseconds: 100_000_000)
             }
         }
@@ -127,7 +135,7 @@ struct BatchSender: Sendable {
     private func reject(
         _ part: ArraySlice<MappedRecord>, _ error: KhoError, _ additions: Set<[UInt8]>
     ) -> (place: Int?, Reject)? {
-        guard let first = part.first else { return nil }
+        guard let first = part.first, !error.isCatalogueChanged else { return nil }
         func one(_ place: Int, _ column: String?, _ rule: Reject.Rule, _ message: String) -> (Int?, Reject) {
             (place, Reject(line: part[part.startIndex + place].line, column: column, rule: rule, message: message))
         }
@@ -136,17 +144,22 @@ struct BatchSender: Sendable {
             guard let place = error.operation ?? (part.count == 1 ? 0 : nil), place < part.count else {
                 return (nil, Reject(line: first.line, rule: .refused, message: ""))
             }
-            let column = error.field.flatMap { dataset.schema.field($0)?.name }
+            let column = error.field.flatMap { target.name(of: $0) }
             if let rule = error.rule { return one(place, column, .schema(rule), rule.text) }
             return one(place, column, .refused, "KHO-\(error.number): \(error.english)")
         // Who does not see every record cannot know that the key is free, and a whole record needs every field's right.
         case let .node(error) where error.code == .denied && !additions.isEmpty:
             let place = error.operation ?? (part.count == 1 ? 0 : nil)
-            guard let place, place < part.count else { return (nil, Reject(line: first.line, rule: .refused, message: "")) }
+            guard let place, place < part.count else {
+                return (nil, Reject(line: first.line, rule: .refused, message: ""))
+            }
             guard additions.contains(part[part.startIndex + place].key) else { return nil }
-            return one(place, nil, .refused, "there is no such record that you may see; to add one, name every field of the dataset")
+            return one(
+                place, nil, .refused,
+                "there is no such record that you may see; to add one, name every field of the dataset")
         case let .invalid(text):
-            return part.count == 1 ? one(0, nil, .refused, text) : (nil, Reject(line: first.line, rule: .refused, message: ""))
+            return part.count == 1
+                ? one(0, nil, .refused, text) : (nil, Reject(line: first.line, rule: .refused, message: ""))
         default: return nil
         }
     }

@@ -8,6 +8,9 @@ public struct WriteOptions: Sendable {
     public var context: RequestContext
     /// Instead of the settings' deadline.
     public var deadline: Duration?
+    /// `describedAt` of the description that the write's numbers are from; the lowest, if there are several. From level 3
+    /// on the cluster refuses the write if the catalogue has changed since (`KhoError.isCatalogueChanged`). 0: no check.
+    public var describedAt = LogIndex(0)
 
     public init(context: RequestContext = RequestContext(), deadline: Duration? = nil) {
         self.context = context
@@ -53,6 +56,11 @@ extension KhoClient {
         try await write(.batch, operations, options)
     }
 
+    /// Operations with the opcode that fits them: one alone is no BATCH.
+    package func send(_ operations: [WriteOperation], _ options: WriteOptions) async throws(KhoError) -> KhoReply<LogIndex> {
+        try await write(operations.count == 1 ? Write.opcode(for: operations[0].kind) : .batch, operations, options)
+    }
+
     private func write(
         _ opcode: Opcode, _ operations: [WriteOperation], _ options: WriteOptions
     ) async throws(KhoError) -> KhoReply<LogIndex> {
@@ -68,7 +76,7 @@ extension KhoClient {
                 let answer = try await requester.call(opcode, &attempt) { handle in
                     let preamble = RequestPreamble(handle: handle, context: options.context)
                     var write = Write(batch: operations, preamble: preamble, session: ticket.session, sequence: ticket.sequence)
-                    write.opcode = opcode
+                    (write.opcode, write.describedAt) = (opcode, options.describedAt)
                     return write.encodedBody
                 }
                 let reply = try answer.decoded(as: Written.self, .written)

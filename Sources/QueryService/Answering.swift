@@ -182,6 +182,11 @@ struct Answering {
                 case .session: return fail(.internal)
                 }
             }
+            // This error is final, so it needs the proof that no earlier attempt took effect. Later ones meet the same check.
+            if WriteCheck.isOutdated(message, view) {
+                let isRemembered = try view.remembers(message.sequence, of: message.session, by: principal)
+                if isRemembered || message.session == .none { return connection.fail(stream, .catalogueChanged) }
+            }
         } catch { return fail(.internal) }
         worker.audit(connection.denial(of: party, by: handle, on: stream, request.operation, denial.dataset))
         connection.fail(stream, WireError(denial.code, operation: denial.operation))

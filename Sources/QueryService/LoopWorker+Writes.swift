@@ -36,6 +36,8 @@ extension LoopWorker {
         let allowed: Writer?
         do throws(StoreError) {
             allowed = try store.withReadView { view throws(StoreError) in
+                // The writer has seen a newer catalogue, whose level may be higher than the one here.
+                guard write.describedAt <= view.state.policyIndex else { return nil }
                 guard let writer = writer(caller, from: connection, view) else { return nil }
                 return WriteCheck.denied(write, principal: writer.principal, view: view, plans: &plans) == nil ? writer : nil
             }
@@ -50,9 +52,10 @@ extension LoopWorker {
     }
 
     func propose(_ write: WriteBody, stream: UInt32, by writer: Writer, from connection: ClientConnection) {
+        let describedAt = write.describedAt != LogIndex(0) && store.level.checksDescriptions ? write.describedAt : LogIndex(0)
         let command = WriteCommand.encoded(
             by: writer.bearer, principal: writer.principal, session: write.session, sequence: write.sequence, policyIndex: store.applied.policyIndex,
-            operations: write.bytes)
+            operations: write.bytes, describedAt: describedAt)
         propose(command, stream: stream, operation: "\(write.opcode)", dataset: write.operations[0].dataset, by: writer, from: connection)
     }
 

@@ -35,11 +35,15 @@ enum ProposalAnswer: Equatable {
 extension WireError {
     /// Says no more than the rejection does, which says nothing of what the principal may not see.
     init(_ rejection: Rejection) {
+        guard rejection.reason != .catalogueChanged else {
+            self = .catalogueChanged
+            return
+        }
         let code: ErrorCode =
             switch rejection.reason {
             case .unauthenticated: .unauthenticated
             case .denied: .denied
-            case .conflict: .conflict
+            case .conflict, .catalogueChanged: .conflict
             case .notFound: .notFound
             case .schema: .schemaViolation
             case .sessionEnded: .sessionEnded

@@ -13,6 +13,12 @@ enum WriteCheck {
         let code: ErrorCode
     }
 
+    /// Whether the state machine would refuse the write because the catalogue has changed since it was described.
+    static func isOutdated(_ write: WriteBody, _ view: borrowing ReadView) -> Bool {
+        guard view.catalogue.level.checksDescriptions, write.describedAt != LogIndex(0) else { return false }
+        return write.describedAt < view.state.policyIndex
+    }
+
     /// The first operation that is not allowed; nil if all are.
     static func denied(_ write: WriteBody, principal: PrincipalID, view: borrowing ReadView, plans: inout PlanCache) -> Denial? {
         guard let who = view.catalogue.principal(principal), who.active else {

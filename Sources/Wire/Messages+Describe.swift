@@ -71,6 +71,14 @@ public struct DatasetDescription: Equatable, Sendable {
     public var writeOnly: [FieldID]
     /// Told behind the datasets too, and unknown of a node of release 0.1.0.
     public var summary: DatasetSummary?
+    /// The policy index of the answer that it came in, for `WriteOptions.describedAt`. Equality ignores it.
+    public var describedAt = LogIndex(0)
+
+    public static func == (a: DatasetDescription, b: DatasetDescription) -> Bool {
+        (a.id, a.code, a.name, a.owner, a.keyName) == (b.id, b.code, b.name, b.owner, b.keyName)
+            && (a.sharing, a.actions, a.schema) == (b.sharing, b.actions, b.schema)
+            && a.writeOnly == b.writeOnly && a.summary == b.summary
+    }
 
     public init(
         id: DatasetID, code: String, name: String, owner: String, keyName: String, sharing: SharingClass, actions: DatasetActions,
@@ -242,6 +250,7 @@ package struct Description: WireMessage {
         datasets = []
         for _ in 0..<(try reader.readCount16(minimumSize: 20)) { datasets.append(try DatasetDescription(from: &reader)) }
         more = try reader.readBool()
+        for place in datasets.indices { datasets[place].describedAt = info.policyIndex }
         guard !reader.isAtEnd else { return }
         // Bytes behind what a release knows never make a body malformed.
         try? readRest(&reader)

@@ -3,7 +3,7 @@ import Records
 
 /// A write: PUT, UPDATE, DELETE with one operation of that kind, or BATCH with several that take effect together or not at all.
 ///
-///     preamble | session u64 | sequence u64 | count u16, operation …
+///     preamble | session u64 | sequence u64 | count u16, operation … | described at u64, unless it is 0
 ///
 /// An operation is laid out as `WriteOperation` is; the preamble's dataset and fields are not looked at. No key may occur twice.
 package struct Write: WireMessage {
@@ -14,6 +14,8 @@ package struct Write: WireMessage {
     /// Grows by one with each write of the session; a retry has the number of the first attempt.
     package var sequence: UInt64
     package var operations: [WriteOperation]
+    /// The policy index of the description by which names became numbers; 0: the write is not checked against it.
+    package var describedAt = LogIndex(0)
 
     /// A batch.
     package init(batch operations: [WriteOperation], preamble: RequestPreamble, session: SessionID, sequence: UInt64) {
@@ -47,6 +49,7 @@ package struct Write: WireMessage {
         out.write(sequence)
         out.write(UInt16(operations.count))
         for operation in operations { operation.encode(into: &out) }
+        if describedAt != LogIndex(0) { out.write(describedAt.rawValue) }
     }
 
     /// As a BATCH; `init(opcode:from:)` takes the frame's opcode.
@@ -67,6 +70,7 @@ package struct Write: WireMessage {
         guard opcode == .batch || count == 1 && Self.opcode(for: operations[0].kind) == opcode else {
             throw .invalid(at: place, "the operation is not the opcode's one")
         }
+        if reader.remaining >= 8 { describedAt = LogIndex(try reader.readUInt64()) }
     }
 }
 

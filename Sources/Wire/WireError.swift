@@ -133,6 +133,18 @@ public struct WireError: Error, Equatable, Sendable, CustomStringConvertible {
     }
 }
 
+extension WireError {
+    /// `CATALOGUE_CHANGED`, 3011: the write did nothing, since its numbers may no longer belong to the names that its
+    /// sender meant. Its `code` is `conflict`.
+    public static let catalogueChanged: WireError = {
+        var error = WireError(.conflict)
+        error.number = 3011
+        error.english = "the catalogue has changed since the dataset was described"
+        error.vietnamese = "danh mục dữ liệu đã thay đổi kể từ khi tập dữ liệu được mô tả"
+        return error
+    }()
+}
+
 extension WireError: WireMessage {
     package var opcode: Opcode { .error }
 

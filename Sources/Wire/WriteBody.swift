@@ -12,6 +12,8 @@ package struct WriteBody: ~Escapable {
     package let operations: [EncodedOperation]
     /// Their count u16, and the operations.
     package let bytes: RawSpan
+    /// 0 if the body has none.
+    package let describedAt: LogIndex
 
     /// Throws where `Write` does. Allocates the array of operations.
     @_lifetime(copy body)
@@ -30,7 +32,9 @@ package struct WriteBody: ~Escapable {
         guard opcode == .batch || operations.count == 1 && Write.opcode(for: operations[0].kind) == opcode else {
             throw .invalid(at: place, "the operation is not the opcode's one")
         }
+        let end = place + reader.position
+        describedAt = LogIndex(reader.remaining >= 8 ? try reader.readUInt64() : 0)
         self.operations = operations
-        bytes = body.extracting(place..<place + reader.position)
+        bytes = body.extracting(place..<end)
     }
 }

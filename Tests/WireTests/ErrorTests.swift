@@ -15,6 +15,8 @@ import Testing
                 "| \(code.rawValue) | `\(code.name)` | \(code.errorClass.rawValue) | \(code.retry.rawValue) | \(code.errorClass.httpStatus) | \(code.english) | \(code.vietnamese) |"
             #expect(text.contains(row), "docs/protocol.md lacks: \(row)")
         }
+        let changed = WireError.catalogueChanged
+        #expect(text.contains("| \(changed.number) | `CATALOGUE_CHANGED` | 5 | 0 | 409 | \(changed.english) | \(changed.vietnamese) |"))
         for opcode in Opcode.allCases {
             let number = "0x" + Hex.encode([opcode.rawValue]).uppercased()
             #expect(text.contains("| \(number) | `\(opcode.specName)` |"), "docs/protocol.md lacks \(number) \(opcode.specName)")

@@ -183,6 +183,7 @@ func message(_ opcode: Opcode, _ v: JSON) throws -> any WireMessage {
             batch: try v["operations"].list.map(WriteOperation.init(vector:)), preamble: try preamble(),
             session: SessionID(UInt64(try v["session"].number)), sequence: UInt64(try v["sequence"].number))
         write.opcode = opcode
+        write.describedAt = LogIndex(UInt64(try v.find("describedAt")?.number ?? 0))
         return write
     case .written: return Written(info: try info(), index: LogIndex(UInt64(try v["index"].number)))
     case .describe: return Describe(preamble: try preamble(), code: try v["code"].text, after: DatasetID(UInt32(try v["after"].number)))

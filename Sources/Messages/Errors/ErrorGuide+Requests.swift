@@ -180,5 +180,14 @@ extension ErrorGuide {
                 says what stands where, “remedy” what settles it: send the file again with that as another part of \
                 the form.
                 """),
+        Entry(
+            3011, "the catalogue has changed since the dataset was described",
+            causes: ["An administrator changed the catalogue, so a name may now belong to another field."],
+            remedies: ["Check the names of the fields with `kho dataset show`, then repeat the command."],
+            hint: "kho dataset show to see the fields as they are now",
+            overHTTP: """
+                A field was changed while the file was written. Check the columns with GET /v1/datasets/{dataset}, \
+                then send the file again.
+                """),
     ]
 }

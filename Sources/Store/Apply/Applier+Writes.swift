@@ -37,6 +37,9 @@ extension Applier {
             target = nil
             guard catalogue.principal(principal)?.active == true else { return .rejected(Rejection(.unauthenticated)) }
         }
+        guard write.describedAt == LogIndex(0) || write.describedAt >= catalogue.policyIndex else {
+            return .rejected(Rejection(.catalogueChanged))
+        }
         guard !write.operations.isEmpty, write.operations.count <= Limits.batchOperations else {
             return .rejected(Rejection(.invalid, text: "a batch has 1 to \(Limits.batchOperations) operations"))
         }

@@ -69,6 +69,8 @@ package struct Rejection: Equatable, Sendable {
         case invalid = 9
         /// The cluster has begun already.
         case alreadyInitialised = 10
+        /// The catalogue has changed since the writer turned names into numbers.
+        case catalogueChanged = 11
     }
 
     package var reason: Reason

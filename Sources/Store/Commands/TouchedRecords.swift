@@ -76,6 +76,7 @@ package final class TouchedRecords: @unchecked Sendable {
                 _ = try reader.readSpan(Int(max(0, Int32(truncatingIfNeeded: try reader.readUInt56()))))
             }
         }
+        _ = try reader.readDescribedAt()
     }
 
     /// One thread writes.

@@ -17,12 +17,23 @@ struct WriteHeader: Equatable {
     }
 }
 
+extension ByteReader {
+    /// What may follow the operations of a write: `WriteCommand.describedAt`, which is left out where it is 0.
+    mutating func readDescribedAt() throws(DecodingError) -> LogIndex {
+        guard !isAtEnd else { return LogIndex(0) }
+        let index = try readUInt64()
+        guard index != 0 else { throw .invalid(at: position - 8, "a write is described at 0") }
+        return LogIndex(index)
+    }
+}
+
 /// A `WriteCommand` where it lies in its entry: the form in which it is applied.
 struct EncodedWrite {
     let header: WriteHeader
     /// Whose token it came by.
     let bearer: Bearer?
     let operations: [EncodedOperation]
+    let describedAt: LogIndex
 
     /// Nil if the command is no write, or malformed.
     init?(_ command: [UInt8]) {
@@ -33,6 +44,7 @@ struct EncodedWrite {
             bearer = head.bearer
             header = try WriteHeader(from: &reader)
             operations = try EncodedOperation.readAll(from: &reader)
+            describedAt = try reader.readDescribedAt()
             guard reader.isAtEnd else { return nil }
         } catch { return nil }
     }
@@ -48,6 +60,9 @@ package struct WriteCommand: Equatable, Sendable {
     /// The policy that the edge checked against; for the record only, since applying checks again.
     package var policyIndex: LogIndex
     package var operations: [WriteOperation]
+    /// The policy index at which the writer turned names into numbers: at a higher one the write is refused. 0: no check.
+    /// Only where `Level.checksDescriptions`.
+    package var describedAt = LogIndex(0)
 
     package init(principal: PrincipalID, session: SessionID, sequence: UInt64, policyIndex: LogIndex, operations: [WriteOperation]) {
         self.principal = principal
@@ -64,13 +79,15 @@ package struct WriteCommand: Equatable, Sendable {
         out.write(policyIndex.rawValue)
         out.write(UInt16(operations.count))
         for operation in operations { operation.encode(into: &out) }
+        if describedAt != LogIndex(0) { out.write(describedAt.rawValue) }
     }
 
     /// The command of such a write (`Command.write`), its operations encoded already: their count u16, then each as `WriteOperation` is laid out.
     ///
     /// - Parameter bearer: whose token it comes by.
     package static func encoded(
-        by bearer: Bearer? = nil, principal: PrincipalID, session: SessionID, sequence: UInt64, policyIndex: LogIndex, operations: RawSpan
+        by bearer: Bearer? = nil, principal: PrincipalID, session: SessionID, sequence: UInt64, policyIndex: LogIndex, operations: RawSpan,
+        describedAt: LogIndex = LogIndex(0)
     ) -> [UInt8] {
         var out = ByteWriter(capacity: 64 + operations.byteCount)
         Command.writeHead(Command.writeKind, by: bearer, into: &out)
@@ -79,6 +96,7 @@ package struct WriteCommand: Equatable, Sendable {
         out.write(sequence)
         out.write(policyIndex.rawValue)
         out.write(raw: operations)
+        if describedAt != LogIndex(0) { out.write(describedAt.rawValue) }
         return out.bytes
     }
 
@@ -87,5 +105,6 @@ package struct WriteCommand: Equatable, Sendable {
         (principal, session, sequence, policyIndex) = (header.principal, header.session, header.sequence, header.policyIndex)
         operations = []
         for _ in 0..<(try reader.readCount16(minimumSize: 10)) { operations.append(try WriteOperation(from: &reader)) }
+        describedAt = try reader.readDescribedAt()
     }
 }

@@ -8,10 +8,37 @@ extension WebService {
     func write(
         _ code: String, _ key: String, _ method: HTTPMethod, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse {
+        try await described(caller) { attempts throws(Problem) in
+            try await write(code, key, method, request, caller, attempts)
+        }
+    }
+
+    /// `POST /v1/batch`: operations that take effect together or not at all.
+    func batch(_ request: WebRequest, _ caller: Caller) async throws(Problem) -> WebResponse {
+        try await described(caller) { attempts throws(Problem) in try await batch(request, caller, attempts) }
+    }
+
+    /// Repeats a write from its names on, as long as the catalogue changes between its description and its entry.
+    private func described(
+        _ caller: Caller, _ attempt: (WriteAttempts) async throws(Problem) -> WebResponse
+    ) async throws(Problem) -> WebResponse {
+        let attempts = caller.client.writeAttempts()
+        repeat {
+            do throws(Problem) { return try await attempt(attempts) } catch {
+                guard error.number == WireError.catalogueChanged.number else { throw error }
+            }
+        } while !attempts.isOver
+        throw Problem(.unavailable, detail: "the catalogue is being changed; nothing was written")
+    }
+
+    private func write(
+        _ code: String, _ key: String, _ method: HTTPMethod, _ request: WebRequest, _ caller: Caller,
+        _ attempts: WriteAttempts
+    ) async throws(Problem) -> WebResponse {
         try RecordKey.check(key, "the key")
         _ = try request.parameters([])
         let condition = try WriteCondition(request)
-        let options = WriteOptions(context: try request.context())
+        var options = WriteOptions(context: try request.context())
         // Names of fields mean what they mean now.
         let view = try await caller.freshView(code)
         var operation = WriteOperation(
@@ -32,20 +59,10 @@ extension WebService {
         } else if request.body.readableBytes > 0 {
             throw .invalid("DELETE has no body")
         }
+        (options.describedAt, options.deadline) = (view.policy, attempts.timeLeft)
         let version: RecordVersion
         do throws(KhoError) {
-            let reply =
-                switch operation.kind {
-                case .put:
-                    try await caller.client.put(
-                        operation.key, in: operation.dataset, operation.fields, if: condition, options)
-                case .update:
-                    try await caller.client.update(
-                        operation.key, in: operation.dataset, operation.fields, if: condition, options)
-                case .delete:
-                    try await caller.client.delete(operation.key, in: operation.dataset, if: condition, options)
-                }
-            version = RecordVersion(reply.value)
+            version = RecordVersion(try await caller.client.send([operation], options).value)
         } catch {
             var problem = caller.problem(error, view)
             problem.operation = nil
@@ -56,8 +73,9 @@ extension WebService {
         return response
     }
 
-    /// `POST /v1/batch`: operations that take effect together or not at all.
-    func batch(_ request: WebRequest, _ caller: Caller) async throws(Problem) -> WebResponse {
+    private func batch(
+        _ request: WebRequest, _ caller: Caller, _ attempts: WriteAttempts
+    ) async throws(Problem) -> WebResponse {
         _ = try request.parameters([])
         let context = try request.context()
         let body = try JSONBody(request, known: ["operations"])
@@ -79,9 +97,11 @@ extension WebService {
                 throw problem
             }
         }
+        var options = WriteOptions(context: context, deadline: attempts.timeLeft)
+        options.describedAt = views.values.map(\.policy).min() ?? LogIndex(0)
         let index: LogIndex
         do throws(KhoError) {
-            index = try await caller.client.batch(operations, WriteOptions(context: context)).value
+            index = try await caller.client.batch(operations, options).value
         } catch {
             // The field that an error names is one of the operation's dataset.
             var view: DatasetView?

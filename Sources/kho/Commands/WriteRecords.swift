@@ -41,27 +41,22 @@ struct WritingOptions: ParsableArguments {
     ) async throws {
         let client = try await cluster.client(toWrite: true)
         defer { client.close() }
-        let dataset = try await client.dataset(named: dataset)
-        let fields = kind == .delete ? [] : try arguments.values(dataset.schema, keyName: dataset.keyName, complete: kind == .put)
-        let operation = WriteOperation(
-            kind: kind, dataset: dataset.id, key: KeyText.typed(key), condition: condition?.value ?? .none, fields: fields.map { .init($0.0, $0.1) })
+        var dataset = try await client.dataset(named: dataset)
         let index: LogIndex
-        do throws(KhoError) {
-            index = try await send(operation, client, WriteOptions(context: disclosure.context))
-        } catch {
+        do {
+            index = try await client.write(to: &dataset, WriteOptions(context: disclosure.context)) { dataset in
+                let fields = kind == .delete ? [] : try arguments.values(dataset.schema, keyName: dataset.keyName, complete: kind == .put)
+                let operation = WriteOperation(
+                    kind: kind, dataset: dataset.id, key: KeyText.typed(key), condition: condition?.value ?? .none,
+                    fields: fields.map { .init($0.0, $0.1) })
+                return [operation]
+            }.value
+        } catch let error as KhoError {
             throw told(error, "record \(key) in \(dataset.code)", dataset)
         }
         output.print(Report(
             schema: "kho.write/1",
             body: ["dataset": .string(dataset.code), "key": .string(key), "index": .int(Int64(clamping: index.rawValue))]))
-    }
-
-    private static func send(_ operation: WriteOperation, _ client: KhoClient, _ options: WriteOptions) async throws(KhoError) -> LogIndex {
-        switch operation.kind {
-        case .put: try await client.put(operation.key, in: operation.dataset, operation.fields, if: operation.condition, options).value
-        case .update: try await client.update(operation.key, in: operation.dataset, operation.fields, if: operation.condition, options).value
-        case .delete: try await client.delete(operation.key, in: operation.dataset, if: operation.condition, options).value
-        }
     }
 
     /// With a field's name instead of its number, and without the operation's place, of which there is one only.

@@ -37,12 +37,8 @@ struct Caller: Sendable {
                 try await client.count(dataset.id, step.selection, options).value
             }
             return ["count": .int(Int64(found))]
-        case "put", "update", "delete":
-            return try await write([try await operation(step)], step)
-        case "batch":
-            var operations: [WriteOperation] = []
-            for each in step["operations"]?.array ?? [] { operations.append(try await operation(each)) }
-            return try await write(operations, step)
+        case "put", "update", "delete": return try await write([step], step)
+        case "batch": return try await write(step["operations"]?.array ?? [], step)
         case "together": return await together(step["steps"]?.array ?? [])
         default: throw StepFailure(1010)
         }
@@ -98,8 +94,7 @@ struct Caller: Sendable {
 
     // MARK: Writing
 
-    private func operation(_ step: Document) async throws(StepFailure) -> WriteOperation {
-        let dataset = try await dataset(step["dataset"]?.string)
+    private func operation(_ step: Document, _ dataset: DatasetDescription) throws(StepFailure) -> WriteOperation {
         let condition: WriteCondition =
             switch step["if"] {
             case .string("absent"): .absent
@@ -118,27 +113,39 @@ struct Caller: Sendable {
             kind: kind, dataset: dataset.id, key: step.bytes("key"), condition: condition, fields: fields)
     }
 
-    private func write(_ operations: [WriteOperation], _ step: Document) async throws(StepFailure) -> Document {
-        do throws(KhoError) {
-            let index =
-                if step["do"] != "batch", let one = operations.first {
-                    switch one.kind {
-                    case .put: try await client.put(one.key, in: one.dataset, one.fields, if: one.condition).value
-                    case .update: try await client.update(one.key, in: one.dataset, one.fields, if: one.condition).value
-                    case .delete: try await client.delete(one.key, in: one.dataset, if: one.condition).value
-                    }
-                } else { try await client.batch(operations).value }
-            return ["index": .int(Int64(index.rawValue))]
-        } catch {
-            var failure = StepFailure(error)
-            if case let .node(said) = error, let field = said.field {
-                let place = said.operation ?? 0
-                let code = (step["operations"]?.array?[place] ?? step)["dataset"]?.string
-                let name = try await dataset(code).schema.field(field)?.name ?? "\(field)"
-                failure.members.append(.init("field", .string(name)))
+    /// Turns the names into numbers again as long as the catalogue changes before the write takes effect.
+    private func write(_ steps: [Document], _ step: Document) async throws(StepFailure) -> Document {
+        let attempts = client.writeAttempts()
+        while true {
+            var (operations, indexes): ([WriteOperation], [LogIndex]) = ([], [])
+            for each in steps {
+                let dataset = try await dataset(each["dataset"]?.string)
+                operations.append(try operation(each, dataset))
+                indexes.append(dataset.describedAt)
             }
-            throw failure
+            var options = WriteOptions(deadline: attempts.timeLeft)
+            options.describedAt = indexes.min() ?? LogIndex(0)
+            do throws(KhoError) {
+                let reply =
+                    step["do"] == "batch"
+                    ? try await client.batch(operations, options) : try await client.send(operations, options)
+                return ["index": .int(Int64(reply.value.rawValue))]
+            } catch {
+                guard error.isCatalogueChanged, !attempts.isOver else { throw try await failure(error, step) }
+            }
         }
+    }
+
+    /// With the name of the field that the error is about.
+    private func failure(_ error: KhoError, _ step: Document) async throws(StepFailure) -> StepFailure {
+        var failure = StepFailure(error)
+        if case let .node(said) = error, let field = said.field {
+            let place = said.operation ?? 0
+            let code = (step["operations"]?.array?[place] ?? step)["dataset"]?.string
+            let name = try await dataset(code).schema.field(field)?.name ?? "\(field)"
+            failure.members.append(.init("field", .string(name)))
+        }
+        return failure
     }
 }
 

@@ -35,8 +35,10 @@ private func compareInPlace(_ opcode: Opcode, _ body: [UInt8]) throws {
     let values = try? body.reading { reader throws(DecodingError) in try Write(opcode: opcode, from: &reader) }
     do throws(DecodingError) {
         let write = try WriteBody(opcode: opcode, in: body.span.bytes)
-        let (head, datasets) = ((write.handle, write.session, write.sequence), write.operations.map(\.dataset))
-        if let values, head == (values.preamble.handle, values.session, values.sequence), datasets == values.operations.map(\.dataset) { return }
+        let (head, datasets) = ((write.handle, write.session, write.sequence, write.describedAt), write.operations.map(\.dataset))
+        if let values, head == (values.preamble.handle, values.session, values.sequence, values.describedAt),
+            datasets == values.operations.map(\.dataset)
+        { return }
     } catch { if values == nil { return } }
     throw FuzzFinding(what: "a write is another one where it lies")
 }

@@ -1,0 +1,63 @@
+import Core
+import Files
+import KhoClient
+import Synchronization
+
+/// The dataset of an import while the catalogue changes. Shared by the batches in flight.
+///
+/// The file's columns became field numbers once, by the first description. A newer description is used as long as
+/// these numbers mean what they meant.
+final class ImportTarget: Sendable {
+    private let first: DatasetDescription
+    private let newest: Mutex<DatasetDescription>
+
+    init(_ dataset: DatasetDescription) {
+        first = dataset
+        newest = Mutex(dataset)
+    }
+
+    /// The newest description. Throws `CATALOGUE_CHANGED` if the records have a value for a field that has changed.
+    func description(for records: ArraySlice<MappedRecord>) throws(KhoError) -> DatasetDescription {
+        let dataset = newest.withLock { $0 }
+        guard dataset.describedAt != first.describedAt else { return dataset }
+        for field in first.schema.fields where !isUnchanged(field, in: dataset.schema) {
+            guard records.contains(where: { $0.values.contains { $0.0 == field.id } }) else { continue }
+            throw Self.stop("field \(field.name) was renamed, changed or removed during the import")
+        }
+        return dataset
+    }
+
+    /// Describes the dataset again after a node has refused `outdated`, unless another batch has done so.
+    func renew(_ outdated: DatasetDescription, by client: KhoClient, within timeout: Duration) async throws(KhoError) {
+        guard newest.withLock({ $0.describedAt }) == outdated.describedAt else { return }
+        guard let found = try await client.describe(code: first.code, deadline: timeout) else {
+            throw .node(WireError(.denied))
+        }
+        try adopt(found)
+    }
+
+    /// Goes on by this description, if it is the newest. Throws `CATALOGUE_CHANGED` if the import cannot.
+    func adopt(_ found: DatasetDescription) throws(KhoError) {
+        // Without the right to read, updates would become whole records and clear what the file does not name.
+        guard found.id == first.id, found.knowsItsRecords || !first.knowsItsRecords else {
+            throw Self.stop("the dataset or your rights to it were changed during the import")
+        }
+        newest.withLock { if $0.describedAt < found.describedAt { $0 = found } }
+    }
+
+    /// The field's name in the newest description.
+    func name(of field: FieldID) -> String? { newest.withLock { $0.schema.field(field)?.name } }
+
+    /// A column names its field by name or by title, and its values were made for the field's kind.
+    private func isUnchanged(_ field: FieldDefinition, in schema: Schema) -> Bool {
+        guard let now = schema.field(field.id), (now.name, now.kind, now.scale) == (field.name, field.kind, field.scale)
+        else { return false }
+        return now.title == field.title || field.title.isEmpty || !schema.fields.contains { $0.title == field.title }
+    }
+
+    private static func stop(_ detail: String) -> KhoError {
+        var error = WireError.catalogueChanged
+        error.detail = detail
+        return .node(error)
+    }
+}
