@@ -26,6 +26,13 @@ extension KhoError {
 }
 
 extension WireError {
+    /// Whether it is the outcome of the write itself: no attempt has taken effect, and none will. Any other refusal may
+    /// be of one attempt alone (docs/protocol.md, section 12).
+    var isFinal: Bool {
+        [ErrorCode.conflict, .notFound, .schemaViolation, .invalidRequest].contains { $0.rawValue == number }
+            || number == Self.catalogueChanged.number
+    }
+
     /// Whether the node says that the caller's certificate was revoked. That has no number of its own: the client port
     /// answers `UNAUTHENTICATED` and the administration port `DENIED`, both with this detail.
     package var isRevocation: Bool {

@@ -120,7 +120,7 @@ private final class ScanCursor {
     func next(isolation: isolated (any Actor)?) async throws(KhoError) -> Record? {
         while position == rows.count {
             if isComplete { return nil }
-            _ = try await fetch(isolation: isolation)
+            try await awaitBatch(isolation: isolation)
         }
         let row = rows[position]
         position += 1
@@ -130,8 +130,7 @@ private final class ScanCursor {
     /// The next batch as a whole; for a pass that asks for nothing else.
     func nextBatch(isolation: isolated (any Actor)?) async throws(KhoError) -> [ScanBatch.Row]? {
         if isComplete { return nil }
-        // A lost connection brings none, and the last one must not be handed out again.
-        while try await !fetch(isolation: isolation) {}
+        try await awaitBatch(isolation: isolation)
         position = rows.count
         // The next one comes while the caller looks at this one. If nobody can be asked, the next call says so.
         if scan.keepsRights, !isComplete, stream == nil { _ = try? await open(isolation: isolation) }
@@ -139,6 +138,12 @@ private final class ScanCursor {
     }
 
     private var deadline: MonotonicTime { scan.client.deadline(scan.options.deadline) }
+
+    /// The deadline runs from now: the reader's own time does not count, and no refusal or lost connection renews it.
+    private func awaitBatch(isolation: isolated (any Actor)?) async throws(KhoError) {
+        attempt.deadline = deadline
+        while try await !fetch(isolation: isolation) {}
+    }
 
     /// Takes the next batch, or begins anew behind the last one. Whether there was one.
     private func fetch(isolation: isolated (any Actor)?) async throws(KhoError) -> Bool {
@@ -158,7 +163,6 @@ private final class ScanCursor {
             self.stream = nil
             if case .answer = outcome { throw .brokenAnswer("a scan was answered with something else") }
             try await scan.client.requester.recover(from: outcome, on: stream.connection, &attempt)
-            attempt.deadline = deadline
         }
         return false
     }

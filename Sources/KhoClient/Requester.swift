@@ -66,7 +66,7 @@ final class Requester: Sendable {
 
     /// A connection, however many rounds it takes until the deadline.
     func connection(_ attempt: inout Attempt) async throws(KhoError) -> Connection {
-        if let caller, !caller.isPresentable { throw .node(WireError(.unauthenticated)) }
+        if let caller, !caller.isPresentable { throw attempt.verdict(.node(WireError(.unauthenticated))) }
         while true {
             let failure: KhoError
             do throws(KhoError) { return try await connector.connection(by: attempt.deadline) } catch { failure = error }
@@ -102,8 +102,7 @@ final class Requester: Sendable {
             if connector.isOutdated(connection) { return connector.leave(connection) }
         }
         switch error.retry {
-        // A condition that does not hold is an answer of the write itself; any other refusal may be of this attempt alone.
-        case .never: throw error.code == .conflict ? .node(error) : attempt.verdict(.node(error))
+        case .never: throw error.isFinal ? .node(error) : attempt.verdict(.node(error))
         case .later:
             // Another node may be better off; a throttling one is left in peace, and kept, as is one that says what any other would.
             if error.errorClass != .throttled, error.code != .lowSpace, connector.hasAlternatives { connector.leave(connection) }

@@ -117,6 +117,21 @@ extension ClientTests {
             await silent.stop()
         }
 
+        @Test(arguments: [
+            WireError(.conflict), WireError(.notFound), WireError(.schemaViolation), WireError(.invalidRequest), .catalogueChanged,
+        ])
+        func aFinalRefusalOfARetryIsTheWritesOutcome(_ refusal: WireError) async throws {
+            let node = try await ScriptedNode.start(
+                Self.behaviour { seen, connection in
+                    if seen.connection == 0 { connection.drop() } else { connection.send(refusal, seen.stream) }
+                })
+            let client = try client(node)
+            let error = await failure { () async throws(KhoError) in try await client.put(key("24"), in: dataset, Self.fields) }
+            #expect(error == .node(refusal) && node.seen(.put).count == 2)
+            client.close()
+            await node.stop()
+        }
+
         private func client_(_ node: ScriptedNode) throws -> KhoClient { try client(node) }
 
         @Test func aRefusalIsTheCallsError() async throws {
