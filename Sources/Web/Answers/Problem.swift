@@ -100,7 +100,8 @@ extension Problem {
                 self = hasToken && !error.isRevocation ? .tokenRefused : .serviceRefused
                 return
             }
-            self.init(error.code ?? .internal)
+            let isChanged = error.number == WireError.catalogueChanged.number
+            self.init(error.code ?? .internal, status: isChanged ? .conflict : nil)
             number = error.number
             title = error.english
             titleVietnamese = error.vietnamese

@@ -79,6 +79,8 @@ package final class Caller: Sendable {
         for _ in 0..<4 {
             let answer: (policy: LogIndex, value: T)
             do throws(Problem) { answer = try await body(view) } catch {
+                // A cluster that does not answer would keep the caller waiting a second time.
+                guard error.status != .serviceUnavailable else { throw error }
                 guard !isFresh, let newer = try await newer(than: view, code) else { throw error }
                 (view, isFresh) = (newer, true)
                 continue

@@ -48,9 +48,7 @@ extension Caller {
         of code: String, _ kind: Route.FileKind, _ query: PageQuery, _ now: Int64, _ patience: Patience
     ) async throws(Problem) -> FileTag? {
         guard kind != .xlsx, try await view(code).description.summary?.figures != nil else { return nil }
-        // Without it the file is sent.
-        guard let view = try? await freshView(code) else { return nil }
-        return FileTag(kind, query, view, now, restMilliseconds: patience.restMilliseconds)
+        return FileTag(kind, query, try await freshView(code), now, restMilliseconds: patience.restMilliseconds)
     }
 }
 

@@ -80,6 +80,7 @@ extension Caller {
     ) async throws(Problem) -> UInt64 {
         let view = try await view(code)
         do throws(Problem) { return try await count(view, selection, context: context, until: end) } catch {
+            guard error.status != .serviceUnavailable else { throw error }
             guard let newer = try await newer(than: view, code) else { throw error }
             return try await count(newer, selection, context: context, until: end)
         }

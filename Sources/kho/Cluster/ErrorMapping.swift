@@ -73,7 +73,7 @@ extension CommandError {
         case _ where error.isRevocation: "copy the newer certificate and its key over the files that kho context show names"
         case .unauthenticated? where !error.detail.isEmpty: "--context, or --cert and --key, with an administrator's certificate; kho context show names the one in use"
         case .denied? where !error.detail.isEmpty: "kho context show"
-        default: error.code.flatMap { ErrorGuide.entry($0.rawValue)?.hint }.map(Message.relayed)
+        default: (ErrorGuide.entry(error.number) ?? error.code.flatMap { ErrorGuide.entry($0.rawValue) })?.hint.map(Message.relayed)
         }
     }
 }

@@ -6,13 +6,21 @@ func example() async throws {
     let client = try await KhoClient.connect(endpoints: ["127.0.0.1:7430"], tls: tls)
     defer { client.close() }
 
-    guard let dataset = try await client.describe(code: "ho-kinh-doanh"),
-        let name = dataset.schema.field(named: "name")?.id,
-        let commune = dataset.schema.field(named: "commune")?.id
-    else { return print("no such dataset or field") }
+    guard var dataset = try await client.describe(code: "ho-kinh-doanh") else { return print("no such dataset") }
+    func field(_ name: String, of dataset: DatasetDescription) throws -> FieldID {
+        guard let field = dataset.schema.field(named: name) else { throw KhoError.invalid("no field \(name)") }
+        return field.id
+    }
 
     let key = Array("2400000009".utf8)
-    try await client.put(key, in: dataset.id, [.init(name, .string("Quán Mai")), .init(commune, .string("viet-yen"))])
+    try await client.write(to: &dataset) { dataset in
+        let fields: [WriteOperation.Field] = [
+            .init(try field("name", of: dataset), .string("Quán Mai")),
+            .init(try field("commune", of: dataset), .string("viet-yen")),
+        ]
+        return [WriteOperation(kind: .put, dataset: dataset.id, key: key, fields: fields)]
+    }
+    let name = try field("name", of: dataset)
 
     let record = try await client.get(key, from: dataset.id).value
     print(record?[name]?.text ?? "not found")
