@@ -14,6 +14,7 @@ the same number, so that the cluster applies it once.
 from __future__ import annotations
 
 import base64
+import contextlib
 import datetime
 import decimal
 import enum
@@ -32,9 +33,9 @@ import time
 import unicodedata
 import weakref
 from collections import deque
-from collections.abc import Iterable, Iterator, Mapping, Sequence
+from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
-from typing import Any, Final, Literal, NoReturn
+from typing import Any, Final, Literal, NoReturn, TypeVar
 
 __all__ = [
     "Action",
@@ -284,6 +285,7 @@ _CLASSES: Final[dict[int, type[KhoError]]] = {
     8: Unavailable,
     9: Unavailable,
     10: Unavailable,
+    11: Unavailable,
 }
 _RULES: Final = {
     1: "the dataset has no such field",
@@ -300,9 +302,9 @@ _RULES: Final = {
 _BAD_FRAME, _BAD_CHECKSUM, _FRAME_TOO_LARGE, _UNSUPPORTED_VERSION = 1001, 1002, 1003, 1004
 _UNSUPPORTED_FLAG, _UNKNOWN_OPCODE, _OUT_OF_ORDER, _BAD_BODY = 1005, 1006, 1007, 1008
 _UNAUTHENTICATED, _UNKNOWN_HANDLE, _INVALID_TOKEN, _TOO_LARGE, _THROTTLED = 2001, 2002, 3004, 3006, 4001
-_LOW_SPACE, _SESSION_ENDED, _SEQUENCE_TOO_OLD = 5006, 6001, 6002
+_CATALOGUE_CHANGED, _LOW_SPACE, _SESSION_ENDED, _SEQUENCE_TOO_OLD = 3011, 5006, 6001, 6002
 #: They answer the write itself, whichever attempt they come to.
-_FINAL: Final = frozenset((3001, 2004, 3002, 3005))
+_FINAL: Final = frozenset((3001, 2004, 3002, 3005, _CATALOGUE_CHANGED))
 
 
 class _Violation(Exception):
@@ -596,10 +598,10 @@ def _preamble(
 
 
 def _selection(
-    prefix: str = "", start: str = "", stop: str | None = None, where: str = "", after: bytes | None = None
+    prefix: str = "", start: str = "", stop: str | None = None, where: str = "", at: bytes | None = None
 ) -> bytes:
-    """`after`: begins behind this key instead of at `start`."""
-    first = _utf8(start, 507, "start") if after is None else after + b"\0"
+    """`at`: begins at this key instead of at `start`."""
+    first = _utf8(start, 507, "start") if at is None else at
     end = b"\0" if stop is None else b"\1" + _bytes16(_utf8(stop, 507, "stop"))
     return (
         _bytes16(_utf8(prefix, 507, "a prefix")) + _bytes16(first) + end + _bytes16(_utf8(where, 8192, "a condition"))
@@ -1213,11 +1215,15 @@ class _Connection:
             self._writing.release()
 
     def _push(self, data: bytes, until: float) -> None:
-        rest = memoryview(data)
+        rest, was_full = memoryview(data), False
         while rest:
             try:
                 rest = rest[self._socket.send(rest) :]
+                if was_full:
+                    # The node takes bytes, which is a sign of life.
+                    self._heard, self._asked = time.monotonic(), False
             except BlockingIOError:
+                was_full = True
                 # A node that has much to say takes nothing until somebody listens.
                 with self._lock:
                     reads = not self._is_read and self._state.phase != "greeting"
@@ -1264,7 +1270,9 @@ class _Connection:
                 if self._asked:
                     raise _Lost("the node stopped answering", True)
                 self._asked = True
-                self._send(_PING, 0, bytes(8), now + 1)
+                # PING cannot pass a frame that is stuck. That says nothing of the requests that were sent before.
+                with contextlib.suppress(_TimedOut):
+                    self._send(_PING, 0, bytes(8), min(until, now + 1))
             return
         data = self._socket.recv(1 << 18)
         self._heard, self._asked = time.monotonic(), False
@@ -1472,6 +1480,72 @@ class _Known:
         self.names = {each.number: each.name for each in self.dataset.fields}
         self.fields = {each.name: each for each in self.dataset.fields}
 
+    def is_like(self, other: _Known) -> bool:
+        """Whether records of both are read and written alike. Titles and rights of other kinds do not count."""
+
+        def shape(dataset: Dataset) -> object:
+            return dataset.number, [(f.number, f.name, f.kind, f.scale, f.write_only) for f in dataset.fields]
+
+        return shape(self.dataset) == shape(other.dataset)
+
+    def named(self, name: str) -> Field:
+        if name not in self.fields:
+            code, names = self.dataset.code, ", ".join(self.fields)
+            raise Invalid(f"{code} has no field {name!r} that the caller sees; it has {names}")
+        return self.fields[name]
+
+    def columns(self, wanted: list[str] | None) -> tuple[list[int] | None, dict[str, None]]:
+        """The numbers of the wanted fields, and a record of them without values."""
+        if wanted is None:
+            return None, dict.fromkeys(self.fields)
+        return [self.named(name).number for name in wanted], dict.fromkeys(wanted)
+
+    def encoded(self, operation: Put | Update | Delete) -> bytes:
+        """The operation with the numbers of this dataset and its fields."""
+        kind, fields = 3, []
+        if not isinstance(operation, Delete):
+            kind = 1 if isinstance(operation, Put) else 2
+            for name, value in operation.fields.items():
+                seen = self.named(name)
+                try:
+                    fields.append((seen.number, *_content(value, seen.kind, seen.scale)))
+                except Invalid as error:
+                    raise Invalid(f"{name}: {error.args[0]}", error.number) from None
+        return _operation(kind, self.dataset.number, operation.key, operation.condition, fields)
+
+
+_Answer = TypeVar("_Answer")
+
+
+class _Reading:
+    """One call's reads of a dataset. An answer is never read by names that have moved, and a refusal is never reported
+    by a description that is out of date."""
+
+    def __init__(self, caller: Caller, code: str, max_age: float | None, attempt: _Attempt) -> None:
+        self._describe = functools.partial(caller._newest, code, max_age, attempt)
+        self.known = caller._known(code, max_age, attempt)
+
+    def ask(self, asking: Callable[[_Known], tuple[_Answer, _Info]]) -> _Answer:
+        """Asks with the description that is at hand, and again if rights or fields have changed since."""
+        while True:
+            try:
+                answer, info = asking(self.known)
+            except (Denied, Invalid):
+                if not self.has_changed():
+                    raise
+            else:
+                if self.holds_for(info):
+                    return answer
+
+    def holds_for(self, info: _Info) -> bool:
+        """Whether the description by which an answer was asked for is that of the answer."""
+        return info.policy == self.known.policy or not self.has_changed()
+
+    def has_changed(self) -> bool:
+        """Describes the dataset again."""
+        old, self.known = self.known, self._describe()
+        return not self.known.is_like(old)
+
 
 class Caller:
     """Reads and writes for one system: `Client` for that of its certificate, `Client.as_` for others.
@@ -1498,15 +1572,17 @@ class Caller:
 
     # Reading
 
-    def describe(self, dataset: str | None = None, *, deadline: float | None = None) -> list[Dataset]:
+    def describe(
+        self, dataset: str | None = None, *, max_age: float | None = None, deadline: float | None = None
+    ) -> list[Dataset]:
         """The datasets of which the caller sees something, or the one of this code: a list of it, or an empty one."""
         attempt = self._attempt(deadline)
         if dataset is not None:
-            return [known.dataset for known in [self._describe(dataset, attempt)] if known is not None]
+            return [known.dataset for known in [self._describe(dataset, max_age, attempt)] if known is not None]
         datasets: list[Dataset] = []
         while True:
             after = datasets[-1].number if datasets else 0
-            body = _preamble(context=self._context) + b"\0\0" + after.to_bytes(4, "big")
+            body = _preamble(0, max_age, None, self._context) + b"\0\0" + after.to_bytes(4, "big")
             _, part, more = _decoded(_description, self._ask(_DESCRIBE, body, _DESCRIPTION, attempt))
             datasets += part
             if not more or not part:
@@ -1542,32 +1618,28 @@ class Caller:
         attempt = self._attempt(deadline)
         encoded = [_key(key) for key in keys]
         wanted = None if fields is None else list(fields)
-        known = self._known(code, attempt)
         records: list[Record | None] = []
-        while len(records) < len(encoded):
-            numbers, nothing, known = self._columns(known, wanted, attempt)
+
+        def ask(known: _Known) -> tuple[list[Record | None], _Info]:
+            numbers, nothing = known.columns(wanted)
             head = _preamble(known.dataset.number, max_age, numbers, self._context)
             part = encoded[len(records) : len(records) + 1024]
             if len(keys) == 1:
                 data, place, count = self._ask(_GET, head + part[0], _RECORD, attempt), 32, 1
-                info = _decoded(_Info.decoded, data)
             else:
                 data = self._ask(_MULTIGET, head + len(part).to_bytes(2, "big") + b"".join(part), _RECORDS, attempt)
-                info, place, count = _decoded(_Info.decoded, data), 34, int.from_bytes(data[32:34], "big")
+                place, count = 34, int.from_bytes(data[32:34], "big")
                 if not 0 < count <= len(part):
                     raise KhoError("a node answered with another number of records", _BAD_BODY)
-            settled = self._settled(known, info, max_age, attempt)
-            if settled is None:
-                known = self._known(code, attempt)
-                continue
-            if settled is not known:
-                known = settled
-                _, nothing, known = self._columns(known, wanted, attempt)
+            read = []
             for key in part[:count]:
                 found, place = _decoded(_found, data, place)
-                records.append(
-                    None if found is None else _decoded(_record, key[2:], data, *found, known.names, nothing)
-                )
+                read.append(None if found is None else _decoded(_record, key[2:], data, *found, known.names, nothing))
+            return read, _decoded(_Info.decoded, data)
+
+        reading = _Reading(self, code, max_age, attempt)
+        while len(records) < len(encoded):
+            records += reading.ask(ask)
         return records
 
     def count(
@@ -1585,24 +1657,28 @@ class Caller:
         `stop`, and for which `where` is true, a condition as in SQL: `"district = '220' AND capital > 0"`."""
         attempt = self._attempt(deadline)
         selection = _selection(prefix, start, stop, where)
-        number = self._known(dataset, attempt).dataset.number
-        token, total = b"", 0
-        while True:
-            body = _preamble(number, max_age, None, self._context) + selection + _bytes16(token)
-            try:
-                answer = _Body(self._ask(_COUNT, body, _COUNTED, attempt))
-            except Invalid as error:
-                if error.number != _INVALID_TOKEN or not token:
-                    raise
-                # What the caller may see has changed.
-                token, total = b"", 0
-                continue
-            answer.take(_Info.SIZE)
-            total += answer.number(8)
-            token = answer.bytes16()
-            if not token:
-                return total
-            attempt.succeeded(self._seconds(deadline))
+
+        def ask(known: _Known) -> tuple[int, _Info]:
+            head = _preamble(known.dataset.number, max_age, None, self._context) + selection
+            token, total = b"", 0
+            while True:
+                try:
+                    answer = _Body(self._ask(_COUNT, head + _bytes16(token), _COUNTED, attempt))
+                except Invalid as error:
+                    if error.number != _INVALID_TOKEN or not token:
+                        raise
+                    # What the caller may see has changed.
+                    token, total = b"", 0
+                    continue
+                info = _Info.decoded(answer.take(_Info.SIZE))
+                total += answer.number(8)
+                token = answer.bytes16()
+                if not token:
+                    return total, info
+                attempt.succeeded(self._seconds(deadline))
+
+        total: int = _decoded(_Reading(self, dataset, max_age, attempt).ask, ask)
+        return total
 
     def scan(
         self,
@@ -1618,7 +1694,7 @@ class Caller:
         deadline: float | None = None,
     ) -> Iterator[Record]:
         """The records that `count` counts, in the order of their keys, as they are asked for. Goes on at another node
-        when its own fails."""
+        when its own fails, and by the new names and rights when the catalogue changes."""
         if limit is not None and not 0 <= limit < 1 << 32:
             raise Invalid("a limit is a number from 0 to 4294967295")
         selection = functools.partial(_selection, prefix, start, stop, where)
@@ -1637,21 +1713,22 @@ class Caller:
     ) -> Iterator[Record]:
         attempt = self._attempt(deadline)
         left = limit
-        # Where to go on: by the token of the last batch, which belongs to a selection that begins behind `after`.
-        token, after, last = b"", None, None
-        known = self._known(code, attempt)
+        # Where to go on: by the token of the last batch, which belongs to a selection that begins at `at`. When names
+        # or rights have changed, a new selection begins at the last key that was returned.
+        token, at, last = b"", None, None
+        reading = _Reading(self, code, max_age, attempt)
         while left != 0:
-            numbers, nothing, known = self._columns(known, wanted, attempt)
             connection, handle, _ = self._bound(attempt)
-            body = (
-                handle
-                + _preamble(known.dataset.number, max_age, numbers, self._context)
-                + selection(after=after)
-                + struct.pack(">IHH", left or 0, 0, _SCAN_CREDIT_FIRST)
-                + _bytes16(token)
-            )
             request = None
             try:
+                numbers, nothing = reading.known.columns(wanted)
+                body = (
+                    handle
+                    + _preamble(reading.known.dataset.number, max_age, numbers, self._context)
+                    + selection(at=at)
+                    + struct.pack(">IHH", left or 0, 0, _SCAN_CREDIT_FIRST)
+                    + _bytes16(token)
+                )
                 request = connection.begin(_SCAN, body, attempt.until)
                 while True:
                     self._cluster.replace_outdated(attempt)
@@ -1660,16 +1737,15 @@ class Caller:
                         raise _decoded(_error, batch)
                     if opcode != _SCAN_BATCH:
                         raise KhoError("a node answered with another kind of frame", _BAD_BODY)
-                    settled = self._settled(known, batch.info, max_age, attempt)
-                    if settled is None:
-                        known = self._known(code, attempt)
+                    if not reading.holds_for(batch.info):
+                        token, at = b"", last
                         break
-                    if settled is not known:
-                        _, nothing, known = self._columns(settled, wanted, attempt)
                     if batch.progress == 0:
                         connection.grant(request, attempt.until)
                     for key, start, end in batch.rows if left is None else batch.rows[:left]:
-                        record = _decoded(_record, key, batch.data, start, end, known.names, nothing)
+                        if key == at:
+                            continue
+                        record = _decoded(_record, key, batch.data, start, end, reading.known.names, nothing)
                         if left is not None:
                             left -= 1
                         last = key
@@ -1680,13 +1756,11 @@ class Caller:
                         return
                     if batch.progress == 2 or left == 0:
                         break
-            except KhoError as error:
-                if error.number == _INVALID_TOKEN and token:
-                    # What the caller may see has changed: go on behind the last key instead.
-                    token, after = b"", last or after
-                else:
-                    self._recover(error, connection, attempt, False)
-            except (_Lost, _TimedOut) as error:
+            except (Denied, Invalid) as error:
+                if not (reading.has_changed() or error.number == _INVALID_TOKEN and token):
+                    raise
+                token, at = b"", last
+            except (KhoError, _Lost, _TimedOut) as error:
                 self._recover(error, connection, attempt, False)
             finally:
                 if request is not None:
@@ -1731,46 +1805,51 @@ class Caller:
         attempt = self._attempt(deadline)
         if not 0 < len(operations) <= 4096:
             raise Invalid("a batch has 1 to 4096 operations")
-        names: list[dict[int, str]] = []
-        body = len(operations).to_bytes(2, "big") + b"".join(
-            [self._operation(each, names, attempt) for each in operations]
-        )
-        head = _preamble(context=self._context)
-        session = self._cluster.session(self._bound(attempt)[2])
+        codes = dict.fromkeys(each.dataset for each in operations)
+        seen = {code: self._known(code, None, attempt) for code in codes}
         while True:
-            number, sequence = session.begin(self, attempt)
             try:
-                answer = self._ask(
-                    opcode, head + struct.pack(">QQ", number, sequence) + body, _WRITTEN, attempt, writes=True
-                )
-                return int.from_bytes(answer[32:40], "big")
+                return self._send(opcode, operations, seen, attempt)
             except KhoError as error:
-                if error.number not in (_SESSION_ENDED, _SEQUENCE_TOO_OLD):
-                    if isinstance(error.field, int):
-                        error.field = names[error.operation or 0].get(error.field, error.field)
-                    if len(operations) == 1:
-                        error.operation = None
+                is_outdated = error.number in (_CATALOGUE_CHANGED, _SESSION_ENDED, _SEQUENCE_TOO_OLD)
+                if is_outdated:
+                    again = Unavailable(error.args[0], error.number)
+                    again.vietnamese = error.vietnamese
+                    attempt.wait(again)
+                elif not isinstance(error, (Denied, Invalid)):
                     raise
-                # Said of the first attempt, it means that nothing was done; after a lost one it is `OutcomeUnknown`.
-                session.over(number)
-                attempt.wait(error)
-            finally:
-                session.end(number, sequence)
+                # Nothing was written: after a lost attempt only a final refusal is not `OutcomeUnknown`.
+                old, seen = seen, {code: self._newest(code, None, attempt) for code in codes}
+                if not is_outdated and all(seen[code].is_like(old[code]) for code in codes):
+                    raise
 
-    def _operation(self, operation: Put | Update | Delete, names: list[dict[int, str]], attempt: _Attempt) -> bytes:
-        known = self._known(operation.dataset, attempt)
-        kind, fields = 3, []
-        if not isinstance(operation, Delete):
-            kind = 1 if isinstance(operation, Put) else 2
-            known = self._having(known, operation.fields, attempt)
-            for name, value in operation.fields.items():
-                seen = known.fields[name]
-                try:
-                    fields.append((seen.number, *_content(value, seen.kind, seen.scale)))
-                except Invalid as error:
-                    raise Invalid(f"{name}: {error.args[0]}", error.number) from None
-        names.append(known.names)
-        return _operation(kind, known.dataset.number, operation.key, operation.condition, fields)
+    def _send(
+        self, opcode: int, operations: Sequence[Put | Update | Delete], seen: dict[str, _Known], attempt: _Attempt
+    ) -> int:
+        """Writes by these descriptions under a new number. The node refuses it if the catalogue has changed since."""
+        body = b"".join([seen[each.dataset].encoded(each) for each in operations])
+        described_at = min(known.policy for known in seen.values())
+        principal = self._bound(attempt)[2]
+        session = self._cluster.session(principal)
+        number, sequence = session.begin(self, attempt)
+        try:
+            head = _preamble(context=self._context) + struct.pack(">QQH", number, sequence, len(operations))
+            answer = self._ask(opcode, head + body + described_at.to_bytes(8, "big"), _WRITTEN, attempt, writes=True)
+        except KhoError as error:
+            if error.number in (_SESSION_ENDED, _SEQUENCE_TOO_OLD):
+                session.over(number)
+            if isinstance(error.field, int):
+                error.field = seen[operations[error.operation or 0].dataset].names.get(error.field, error.field)
+            if len(operations) == 1:
+                error.operation = None
+            raise
+        finally:
+            session.end(number, sequence)
+        # A cluster below level 3 refuses nothing: there the next write at least has the new names.
+        if int.from_bytes(answer[8:16], "big") > described_at:
+            for code in seen:
+                self._cluster.datasets.pop((principal, code), None)
+        return int.from_bytes(answer[32:40], "big")
 
     # Asking
 
@@ -1820,7 +1899,7 @@ class Caller:
                 error.args = (error.args[0] + cluster.fault,)
         if error._retry == _NEVER:
             if error.number in _FINAL:
-                raise error
+                attempt.uncertain = False
             attempt.fail(error)
         if error._retry == _SAME_SEQUENCE:
             attempt.uncertain |= writes
@@ -1851,11 +1930,11 @@ class Caller:
 
     # Datasets
 
-    def _describe(self, code: str, attempt: _Attempt) -> _Known | None:
+    def _describe(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known | None:
         name = _utf8(code, 200, "a dataset's code")
         if not name:
             raise Invalid("a dataset's code has at least one byte")
-        body = _preamble(context=self._context) + _bytes16(name) + bytes(4)
+        body = _preamble(0, max_age, None, self._context) + _bytes16(name) + bytes(4)
         info, datasets, _ = _decoded(_description, self._ask(_DESCRIBE, body, _DESCRIPTION, attempt))
         principal = self._bound(attempt)[2]
         if not datasets:
@@ -1865,41 +1944,15 @@ class Caller:
         self._cluster.remember(principal, code, known)
         return known
 
-    def _known(self, code: str, attempt: _Attempt) -> _Known:
-        known = self._cluster.datasets.get((self._bound(attempt)[2], code)) or self._describe(code, attempt)
+    def _known(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known:
+        """The dataset as it was described last."""
+        return self._cluster.datasets.get((self._bound(attempt)[2], code)) or self._newest(code, max_age, attempt)
+
+    def _newest(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known:
+        known = self._describe(code, max_age, attempt)
         if known is None:
             raise Denied("the caller has no right to do this")
         return known
-
-    def _having(self, known: _Known, names: Iterable[str], attempt: _Attempt) -> _Known:
-        """The dataset, looked up again if it was not known to have these fields."""
-        if all(name in known.fields for name in names):
-            return known
-        code = known.dataset.code
-        known = self._describe(code, attempt) or known
-        for name in names:
-            if name not in known.fields:
-                raise Invalid(f"{code} has no field {name!r} that the caller sees; it has {', '.join(known.fields)}")
-        return known
-
-    def _columns(
-        self, known: _Known, wanted: list[str] | None, attempt: _Attempt
-    ) -> tuple[list[int] | None, dict[str, None], _Known]:
-        """The numbers of the wanted fields, a record of them without values, and the dataset that has them."""
-        if wanted is None:
-            return None, dict.fromkeys(known.fields), known
-        known = self._having(known, wanted, attempt)
-        return [known.fields[name].number for name in wanted], dict.fromkeys(wanted), known
-
-    def _settled(self, known: _Known, info: _Info, max_age: float | None, attempt: _Attempt) -> _Known | None:
-        """The dataset as it was when the answer was made; None if it has changed since, and the answer must be asked
-        for again."""
-        if info.policy == known.policy or info.policy < known.policy and max_age is not None:
-            return known
-        now = self._describe(known.dataset.code, attempt)
-        if now is None:
-            raise Denied("the caller has no right to do this")
-        return now if now.policy == info.policy or now.dataset == known.dataset else None
 
 
 _SCAN_CREDIT_FIRST: Final = 2

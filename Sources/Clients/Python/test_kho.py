@@ -92,6 +92,7 @@ def write(value):
         preamble(value)
         + struct.pack(">QQH", value["session"], value["sequence"], len(operations))
         + b"".join(operations)
+        + (value["describedAt"].to_bytes(8, "big") if "describedAt" in value else b"")
     )
 
 

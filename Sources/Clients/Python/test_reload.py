@@ -18,7 +18,11 @@ def text(value):
     return kho._bytes16(value.encode())
 
 
-class Reload(unittest.TestCase):
+class AtANode(unittest.TestCase):
+    """A client, and a node that `answer` speaks for."""
+
+    settings = {}
+
     @classmethod
     def setUpClass(cls):
         cls.folder = pathlib.Path(cls.enterClassContext(tempfile.TemporaryDirectory()))
@@ -49,7 +53,8 @@ class Reload(unittest.TestCase):
         self.install("first")
         files = {"certificate": "own.crt", "key": "own.key", "authority": "own.ca"}
         address = f"127.0.0.1:{self.server.getsockname()[1]}"
-        self.client = self.enterContext(kho.Client(address, **{name: self.folder / f for name, f in files.items()}))
+        paths = {name: self.folder / f for name, f in files.items()}
+        self.client = self.enterContext(kho.Client(address, **paths, **self.settings))
 
     def accept(self):
         try:
@@ -66,11 +71,11 @@ class Reload(unittest.TestCase):
                 while data := tls.recv(1 << 16):
                     splitter.feed(data)
                     while frame := splitter.next():
-                        tls.sendall(self.answer(frame[0], frame[2], name))
+                        tls.sendall(self.answer(frame[0], frame[2], frame[3], name))
         except OSError:
             pass
 
-    def answer(self, opcode, stream, name):
+    def answer(self, opcode, stream, body, name):
         if opcode == kho._HELLO:
             limits = struct.pack(">BQIII", 1, 0, 1 << 20, 64, 64)
             return kho._frame(kho._WELCOME, 0, limits + text("n1") + text("1") + text("test") + bytes(26))
@@ -85,6 +90,8 @@ class Reload(unittest.TestCase):
         trusted = b"".join((self.folder / f"{name}.crt").read_bytes() for name in authorities)
         (self.folder / "own.ca").write_bytes(trusted[: len(trusted) - missing])
 
+
+class Reload(AtANode):
     def holder(self, reloads=False, seconds=30):
         """Whose certificate the node sees. `reloads`: it is time to read the files."""
         if reloads:

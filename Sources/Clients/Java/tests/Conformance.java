@@ -69,6 +69,8 @@ public final class Conformance {
     }
 
     private Map<String, Object> answer(Caller caller, Map<String, Object> step) {
+        if (step.get("deadline") instanceof Long seconds) caller = caller.deadline(Duration.ofSeconds(seconds));
+        if (step.get("maxAge") instanceof Long seconds) caller = caller.maxAge(Duration.ofSeconds(seconds));
         try {
             return perform(caller, step);
         } catch (KhoException e) {

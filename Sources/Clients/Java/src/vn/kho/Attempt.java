@@ -39,9 +39,15 @@ final class Attempt {
         isUncertain = true;
     }
 
+    /** A write was refused for good: none of its attempts took effect, and none will. */
+    void becomesCertain() {
+        isUncertain = false;
+    }
+
     /** What a call ends with: the failure, unless something may have been written. */
     KhoException verdict(KhoException failure) {
-        return isUncertain ? KhoException.outcomeUnknown(failure) : failure;
+        if (!isUncertain || failure instanceof KhoException.OutcomeUnknown) return failure;
+        return KhoException.outcomeUnknown(failure);
     }
 
     /** Waits before the next attempt, twice as long each time, with chance in it. Throws if that would be too late. */

@@ -3,7 +3,6 @@ package vn.kho;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -103,13 +102,13 @@ public class Caller {
     private Optional<KhoRecord> get(String dataset, String key, List<String> names) {
         byte[] bytes = Bytes.key(key);
         Attempt attempt = attempt();
-        return ask(dataset, attempt, seen -> {
+        return new Reading(this, dataset(dataset), attempt).ask(seen -> {
             int[] numbers = seen.numbers(names);
             Answers.Found found = Answers.Found.read(core.requester.call(Opcode.GET, Opcode.RECORD, token, attempt,
                     Requests.get(context, seen.number(), numbers, bytes)));
-            if (found.record() == null) return new Reply<>(Optional.empty(), found.info().policyIndex());
+            if (found.record() == null) return new Reading.Reply<>(Optional.empty(), found.info().policyIndex());
             KhoRecord record = new KhoRecord(bytes, found.record(), seen, numbers);
-            return new Reply<>(Optional.of(record), found.info().policyIndex());
+            return new Reading.Reply<>(Optional.of(record), found.info().policyIndex());
         });
     }
 
@@ -132,9 +131,10 @@ public class Caller {
         for (String key : left) bytes.add(Bytes.key(key));
         Map<String, KhoRecord> found = new LinkedHashMap<>();
         Attempt attempt = attempt();
+        Reading reading = new Reading(this, dataset(dataset), attempt);
         for (int done = 0; done < left.size();) {
             List<byte[]> part = bytes.subList(done, Math.min(left.size(), done + Limits.MULTIGET_KEYS));
-            List<KhoRecord> records = ask(dataset, attempt, seen -> getPart(seen, seen.numbers(names), part, attempt));
+            List<KhoRecord> records = reading.ask(seen -> getPart(seen, seen.numbers(names), part, attempt));
             for (KhoRecord record : records) {
                 if (record != null) found.put(left.get(done), record);
                 done++;
@@ -143,7 +143,7 @@ public class Caller {
         return found;
     }
 
-    private Reply<List<KhoRecord>> getPart(Dataset seen, int[] fields, List<byte[]> keys, Attempt attempt)
+    private Reading.Reply<List<KhoRecord>> getPart(Dataset seen, int[] fields, List<byte[]> keys, Attempt attempt)
             throws Malformed {
         Answers.AllFound answer = Answers.AllFound.read(core.requester.call(Opcode.MULTIGET, Opcode.RECORDS, token,
                 attempt, Requests.multiGet(context, seen.number(), fields, keys)));
@@ -154,7 +154,7 @@ public class Caller {
             byte[] record = answer.records().get(i);
             records.add(record == null ? null : new KhoRecord(keys.get(i), record, seen, fields));
         }
-        return new Reply<>(records, answer.info().policyIndex());
+        return new Reading.Reply<>(records, answer.info().policyIndex());
     }
 
     /**
@@ -172,56 +172,27 @@ public class Caller {
     public long count(String dataset, Query query) {
         Requests.Selection selection = query.selection();
         Attempt attempt = attempt();
-        return ask(dataset, attempt, seen -> {
+        return new Reading(this, dataset(dataset), attempt).ask(seen -> {
             long total = 0;
             byte[] next = Bytes.NONE;
             while (true) {
-                Answers.Counted part = Answers.Counted.read(core.requester.call(Opcode.COUNT, Opcode.COUNTED, token, attempt,
-                        Requests.count(context, seen.number(), selection, next)));
+                Answers.Counted part;
+                try {
+                    part = Answers.Counted.read(core.requester.call(Opcode.COUNT, Opcode.COUNTED, token, attempt,
+                            Requests.count(context, seen.number(), selection, next)));
+                } catch (KhoException.Invalid e) {
+                    if (e.number() != ErrorNumbers.INVALID_TOKEN || next.length == 0) throw e;
+                    // What the caller may see has changed.
+                    total = 0;
+                    next = Bytes.NONE;
+                    continue;
+                }
                 total += part.records();
                 next = part.token();
-                if (next.length == 0) return new Reply<>(total, part.info().policyIndex());
+                if (next.length == 0) return new Reading.Reply<>(total, part.info().policyIndex());
                 attempt.renew();
             }
         });
-    }
-
-    /** An answer, and the policy index as of which it was made. */
-    record Reply<A>(A value, long policy) {}
-
-    /** Asks for something of a dataset that looks so. */
-    interface Asking<A> {
-        Reply<A> ask(Dataset seen) throws Malformed;
-    }
-
-    /**
-     * Asks with the dataset's description that is at hand, and again if rights or fields have changed since: an answer is
-     * never read by another description than its own.
-     */
-    <A> A ask(String code, Attempt attempt, Asking<A> asking) {
-        Core.Known known = core.known(token, dataset(code), attempt);
-        boolean isNew = known == null;
-        if (isNew) known = core.describe(token, context, code, attempt);
-        while (true) {
-            KhoException refusal = null;
-            Reply<A> reply = null;
-            try {
-                reply = asking.ask(known.dataset());
-                if (reply.policy == known.policy()) return reply.value;
-            } catch (Malformed e) {
-                throw KhoException.broken(e.getMessage());
-            } catch (KhoException.Denied | KhoException.Invalid e) {
-                if (isNew) throw e;
-                refusal = e;
-            }
-            Core.Known newest = core.describe(token, context, code, attempt);
-            if (newest.dataset().isAlike(known.dataset())) {
-                if (refusal != null) throw refusal;
-                return reply.value;
-            }
-            known = newest;
-            isNew = true;
-        }
     }
 
     private static String dataset(String code) {
@@ -257,53 +228,7 @@ public class Caller {
         if (writes.isEmpty() || writes.size() > Limits.BATCH_OPERATIONS) {
             throw KhoException.invalid("a batch has 1 to 4,096 changes, not " + writes.size());
         }
-        Attempt attempt = attempt();
-        Map<String, Core.Known> seen = new HashMap<>();
-        for (Write write : writes) {
-            if (seen.containsKey(write.dataset)) continue;
-            Core.Known known = core.known(token, dataset(write.dataset), attempt);
-            seen.put(write.dataset, known == null ? core.describe(token, context, write.dataset, attempt) : known);
-        }
-        while (true) {
-            try {
-                return send(writes, seen, attempt);
-            } catch (KhoException.Denied | KhoException.Invalid e) {
-                // Nothing was done. What the datasets looked like may be out of date.
-                boolean hasChanged = false;
-                for (Map.Entry<String, Core.Known> entry : seen.entrySet()) {
-                    Core.Known newest = core.describe(token, context, entry.getKey(), attempt);
-                    hasChanged |= !newest.dataset().isAlike(entry.getValue().dataset());
-                    entry.setValue(newest);
-                }
-                if (hasChanged) continue;
-                Dataset last = seen.get(writes.get(Math.max(0, e.operation())).dataset).dataset();
-                for (Field field : last.fields()) if (field.number() == e.fieldNumber()) throw e.naming(field.name());
-                throw e;
-            }
-        }
-    }
-
-    private long send(List<Write> writes, Map<String, Core.Known> seen, Attempt attempt) {
-        List<Requests.Operation> operations = new ArrayList<>(writes.size());
-        for (Write write : writes) operations.add(write.operation(seen.get(write.dataset).dataset()));
-        Opcode opcode = writes.size() > 1 ? Opcode.BATCH : writes.get(0).opcode();
-        while (true) {
-            WriteSession session = core.session(token, attempt);
-            WriteSession.Ticket ticket = session.begin(token, attempt);
-            try {
-                Input answer = core.requester.call(opcode, Opcode.WRITTEN, token, attempt,
-                        Requests.write(context, ticket.session(), ticket.sequence(), operations));
-                return Answers.Written.read(answer).index();
-            } catch (Malformed e) {
-                throw KhoException.outcomeUnknown(KhoException.broken(e.getMessage()));
-            } catch (KhoException e) {
-                // Said of the first attempt it means that nothing was done; after a lost one it comes as OutcomeUnknown.
-                if (e.number() != ErrorNumbers.SESSION_ENDED) throw e;
-                session.hasEnded(ticket);
-                attempt.pauseOrThrow(e, 0);
-            } finally {
-                session.end(ticket);
-            }
-        }
+        for (Write write : writes) dataset(write.dataset);
+        return new Writing(this, writes).finish();
     }
 }

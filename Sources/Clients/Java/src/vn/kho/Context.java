@@ -12,6 +12,11 @@ record Context(long maxAgeMillis, String purpose, String caseNumber, String endU
         }
     }
 
+    /** The same without a max age. */
+    Context linearizable() {
+        return new Context(NONE.maxAgeMillis, purpose, caseNumber, endUser);
+    }
+
     /**
      * Writes the preamble.
      *

@@ -19,13 +19,19 @@ final class Core {
         requester = new Requester(connector);
     }
 
-    WriteSession session(String token, Attempt attempt) {
-        return sessions.get(requester.principal(token, attempt), () -> new WriteSession(requester));
+    WriteSession session(String principal) {
+        return sessions.get(principal, () -> new WriteSession(requester));
     }
 
-    /** The dataset as it was described last; null if it was not yet. */
-    Known known(String token, String code, Attempt attempt) {
-        return known.get(requester.principal(token, attempt) + "\n" + code);
+    /** The dataset as it was described last; described now if it was not yet. */
+    Known known(String token, Context context, String code, Attempt attempt) {
+        Known last = known.get(requester.principal(token, attempt) + "\n" + code);
+        return last != null ? last : describe(token, context, code, attempt);
+    }
+
+    /** The next call describes the dataset again. */
+    void forget(String principal, String code) {
+        known.remove(principal + "\n" + code);
     }
 
     Answers.Description describe(String token, Context context, String code, long after, Attempt attempt) {

@@ -20,6 +20,7 @@ final class ErrorNumbers {
     static final int INVALID_TOKEN = 3004;
     static final int INVALID_REQUEST = 3005;
     static final int TOO_LARGE = 3006;
+    static final int CATALOGUE_CHANGED = 3011;
     static final int THROTTLED = 4001;
     static final int UNAVAILABLE = 5001;
     static final int OUTCOME_UNKNOWN = 5005;
@@ -41,7 +42,8 @@ final class ErrorNumbers {
             entry(DENIED, "DENIED", 403), entry(NOT_FOUND, "NOT_FOUND", 404), entry(CONFLICT, "CONFLICT", 409),
             entry(SCHEMA_VIOLATION, "SCHEMA_VIOLATION", 400), entry(3003, "INVALID_CONDITION", 400),
             entry(INVALID_TOKEN, "INVALID_TOKEN", 400), entry(INVALID_REQUEST, "INVALID_REQUEST", 400),
-            entry(TOO_LARGE, "TOO_LARGE", 413), entry(3007, "REFUSED", 400), entry(THROTTLED, "THROTTLED", 429),
+            entry(TOO_LARGE, "TOO_LARGE", 413), entry(3007, "REFUSED", 400),
+            entry(CATALOGUE_CHANGED, "CATALOGUE_CHANGED", 409), entry(THROTTLED, "THROTTLED", 429),
             entry(UNAVAILABLE, "UNAVAILABLE", 503), entry(5002, "STALE", 503), entry(5003, "GOING_AWAY", 503),
             entry(5004, "SHUTTING_DOWN", 503), entry(OUTCOME_UNKNOWN, "OUTCOME_UNKNOWN", 503),
             entry(LOW_SPACE, "LOW_SPACE", 503), entry(SESSION_ENDED, "SESSION_ENDED", 410),

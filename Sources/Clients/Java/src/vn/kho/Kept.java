@@ -30,4 +30,8 @@ final class Kept<V> {
     synchronized void put(String name, V value) {
         values.put(name, value);
     }
+
+    synchronized void remove(String name) {
+        values.remove(name);
+    }
 }

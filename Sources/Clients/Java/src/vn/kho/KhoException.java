@@ -150,6 +150,8 @@ public class KhoException extends RuntimeException {
     }
 
     static KhoException of(NodeError error, String message) {
+        // It reaches a caller only at the deadline, and says nothing of the record or the call.
+        if (error.number == ErrorNumbers.CATALOGUE_CHANGED) return new Unavailable(error, message, null);
         return switch (error.errorClass) {
             case 2 -> new Unauthenticated(error, message, null);
             case 3 -> new Denied(error, message, null);

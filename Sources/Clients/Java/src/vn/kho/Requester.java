@@ -121,7 +121,10 @@ final class Requester {
             if (!error.detail.isEmpty()) failure = KhoException.of(error, error + connector.files.fault());
         }
         switch (error.retry) {
-            case NEVER -> throw isFinal(error) ? failure : attempt.verdict(failure);
+            case NEVER -> {
+                if (isFinal(error)) attempt.becomesCertain();
+                throw attempt.verdict(failure);
+            }
             case LATER -> {
                 // A throttling node is left in peace, and kept, as is one that says what any other would.
                 boolean isOfNode = error.errorClass != 8 && error.number != ErrorNumbers.LOW_SPACE;
@@ -139,7 +142,7 @@ final class Requester {
     private static boolean isFinal(NodeError error) {
         return switch (error.number) {
             case ErrorNumbers.CONFLICT, ErrorNumbers.NOT_FOUND, ErrorNumbers.SCHEMA_VIOLATION,
-                    ErrorNumbers.INVALID_REQUEST -> true;
+                    ErrorNumbers.INVALID_REQUEST, ErrorNumbers.CATALOGUE_CHANGED -> true;
             default -> false;
         };
     }

@@ -97,12 +97,14 @@ final class Requests {
         }
     }
 
-    static Body write(Context context, long session, long sequence, List<Operation> operations) {
+    /** {@code describedAt}: the policy index of the oldest description that gave the numbers; 0 for none. */
+    static Body write(Context context, long session, long sequence, List<Operation> operations, long describedAt) {
         return handle -> {
             Output out = new Output(256);
             context.write(out, handle, 0, null);
             out.u64(session).u64(sequence).u16(operations.size());
             for (Operation operation : operations) operation.write(out);
+            if (describedAt != 0) out.u64(describedAt);
             return out.toArray();
         };
     }

@@ -1,13 +1,15 @@
 package vn.kho;
 
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 
 /**
  * The records of a scan, in the order of their keys. The node sends as much as there is room for, and the scan goes on at
- * another node when the connection is lost. One pass, for one thread; close it if it is left early.
+ * another node when the connection is lost, and by the new names and rights when the catalogue changes. One pass,
+ * for one thread; close it if it is left early.
  */
 public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, AutoCloseable {
     /** Batches that wait in memory at most, each of about 1 MiB. */
@@ -15,16 +17,18 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
 
     private final Caller caller;
     private final Query query;
-    private final Requests.Selection selection;
     private final Attempt attempt;
+    private final Reading reading;
+    private Requests.Selection selection;
     private Dataset seen;
-    private long policy;
     private int[] fields;
 
     private Connection connection;
     /** The stream under way; null: the scan goes on behind {@link #token}, or is complete. */
     private Pending stream;
     private byte[] token = Bytes.NONE;
+    /** The key of the last record that was taken; null before the first. */
+    private byte[] last;
     private boolean isComplete;
     private long received;
     private List<KhoRecord> records = List.of();
@@ -35,17 +39,8 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
         this.query = query;
         selection = query.selection();
         attempt = caller.attempt();
-        caller.ask(dataset, attempt, looks -> {
-            // Asked for again where the dataset has changed: from the beginning.
-            close();
-            isComplete = false;
-            token = Bytes.NONE;
-            received = 0;
-            seen = looks;
-            fields = looks.numbers(query.fields);
-            policy = fetch();
-            return new Caller.Reply<>(null, policy);
-        });
+        reading = new Reading(caller, dataset, attempt);
+        advance();
     }
 
     @Override
@@ -59,13 +54,7 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
         while (position == records.size()) {
             if (isComplete) return false;
             attempt.renew();
-            try {
-                long newest = fetch();
-                if (newest != policy) compare(newest);
-            } catch (Malformed e) {
-                close();
-                throw KhoException.broken(e.getMessage());
-            }
+            advance();
         }
         return true;
     }
@@ -79,35 +68,59 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
     /** Ends the scan at the node. */
     @Override
     public void close() {
-        if (stream != null) connection.abandon(stream);
-        stream = null;
+        leaveStream();
         isComplete = true;
         records = List.of();
         position = 0;
     }
 
-    /** The catalogue has changed. Records that come from here are read as before only if the dataset looks as before. */
-    private void compare(long newest) {
-        Core.Known known = caller.core.describe(caller.token, caller.context, seen.code(), attempt);
-        if (!known.dataset().isAlike(seen)) {
-            close();
-            throw KhoException.of(new NodeError(ErrorNumbers.INVALID_TOKEN, 6, NodeError.Retry.NEVER,
-                    "the page token is not valid for this request", "mã trang không hợp lệ cho yêu cầu này"),
-                    "what the caller sees of dataset " + seen.code() + " has changed: begin the scan anew");
-        }
-        policy = newest;
+    private void leaveStream() {
+        if (stream != null) connection.abandon(stream);
+        stream = null;
     }
 
-    /** Takes the next batch, from wherever it can be had. Returns the policy index as of which it was made. */
-    private long fetch() throws Malformed {
+    /** Takes the next batch, once it is known that its description holds. */
+    private void advance() {
+        try {
+            take(reading.ask(looks -> {
+                if (seen == null || !looks.isAlike(seen)) {
+                    fields = looks.numbers(query.fields);
+                    seen = looks;
+                    selectRest();
+                }
+                Answers.Batch batch = fetch();
+                return new Reading.Reply<>(batch, batch.info().policyIndex());
+            }));
+        } catch (Malformed e) {
+            close();
+            throw KhoException.broken(e.getMessage());
+        } catch (KhoException e) {
+            // A batch may have come that was not taken.
+            leaveStream();
+            throw e;
+        }
+    }
+
+    /** Names or rights have changed, which ends a token: a new selection begins at the last key that was taken. */
+    private void selectRest() {
+        leaveStream();
+        token = Bytes.NONE;
+        if (last == null) return;
+        selection = new Requests.Selection(selection.prefix(), last, selection.to(), selection.filter());
+    }
+
+    /** The next batch, from wherever it can be had. */
+    private Answers.Batch fetch() throws Malformed {
         while (true) {
             if (stream == null && !open()) continue;
             try {
                 Frame frame = connection.next(stream, attempt.deadline());
-                if (frame.opcode == Opcode.SCAN_BATCH.number) return take(Answers.Batch.read(new Input(frame.body)));
+                if (frame.opcode == Opcode.SCAN_BATCH.number) return Answers.Batch.read(new Input(frame.body));
                 stream = null;
                 if (frame.opcode != Opcode.ERROR.number) throw Malformed.body("an answer of the kind " + frame.opcode);
-                caller.core.requester.recover(new NodeError(new Input(frame.body)), false, connection, attempt);
+                NodeError error = new NodeError(new Input(frame.body));
+                if (error.number == ErrorNumbers.INVALID_TOKEN && token.length > 0) selectRest();
+                else caller.core.requester.recover(error, false, connection, attempt);
             } catch (Stopped e) {
                 stream = null;
                 if (e.why != Stopped.Why.IDLE) caller.core.requester.recover(e, false, connection, attempt);
@@ -133,9 +146,13 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
         }
     }
 
-    private long take(Answers.Batch batch) throws Malformed {
+    private void take(Answers.Batch batch) throws Malformed {
         List<KhoRecord> taken = new ArrayList<>(batch.rows().size());
-        for (Answers.Row row : batch.rows()) taken.add(new KhoRecord(row.key(), row.record(), seen, fields));
+        for (Answers.Row row : batch.rows()) {
+            if (Arrays.equals(row.key(), last)) continue;
+            taken.add(new KhoRecord(row.key(), row.record(), seen, fields));
+            last = row.key();
+        }
         records = taken;
         position = 0;
         received += taken.size();
@@ -148,6 +165,5 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
             case PAUSED -> isComplete = hasAll;
         }
         if (batch.progress() != Answers.Progress.MORE) stream = null;
-        return batch.info().policyIndex();
     }
 }

@@ -397,6 +397,38 @@ public final class ClientTest {
         check(node.peers.size() == 1 && node.count("SCAN") == 100, "each stream is given back");
     }
 
+    @Case
+    void aScanGoesOnByTheNewNames() throws Exception {
+        for (boolean endsToken : List.of(false, true)) {
+            ScriptedNode node = node("node");
+            node.script = (peer, frame) -> {
+                if (frame.opcode != Opcode.SCAN.number) return false;
+                Input in = new Input(frame.body);
+                in.skip(11);
+                boolean isFirst = node.count("SCAN") == 1;
+                if (!isFirst) {
+                    node.fields = List.of("title", "name");
+                    node.policy = 11;
+                }
+                if (endsToken && node.count("SCAN") == 2) {
+                    peer.fail(frame.stream, ErrorNumbers.INVALID_TOKEN, 6, NodeError.Retry.NEVER);
+                    return true;
+                }
+                List<String> keys = in.string16().equals("k1") ? List.of("k1", "k2") : List.of(isFirst ? "k1" : "k2");
+                Output batch = peer.info().u32(keys.size());
+                for (String key : keys) {
+                    byte[] record = ScriptedNode.record(Bytes.utf8(key), "a", "b");
+                    batch.string16(key).u32(record.length).raw(record);
+                }
+                peer.send(Opcode.SCAN_BATCH, frame.stream, batch.u8(isFirst ? 2 : 1).string16(isFirst ? "t" : ""));
+                return true;
+            };
+            List<String> found = new ArrayList<>();
+            for (KhoRecord record : client(node).scan("d", Query.all())) found.add(record.key() + record.text("name"));
+            check(found.equals(List.of("k1a", "k2b")), found.toString());
+        }
+    }
+
     // Writing.
 
     private static final Map<String, String> FIELDS = Map.of("name", "a");
@@ -441,6 +473,45 @@ public final class ClientTest {
             };
             fails(answer.expected, () -> client(first, second).put("d", "k", FIELDS));
         }
+    }
+
+    /** Of a write of one field of the key "k": sequence number, field and the policy index that it was described at. */
+    private static List<Long> numbers(byte[] write) throws Malformed {
+        Input in = new Input(write);
+        in.skip(17);
+        long sequence = in.i64();
+        in.skip(13);
+        long field = in.u16();
+        in.skip(6);
+        return List.of(sequence, field, in.i64());
+    }
+
+    @Case
+    void aWriteByOldNamesIsMadeAgainAlsoAfterALostAttempt() throws Exception {
+        ScriptedNode node = node("node");
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.PUT.number || node.count("PUT") > 2) return false;
+            node.fields = List.of("title", "name");
+            node.policy = 11;
+            if (node.count("PUT") == 1) peer.socket.close();
+            else peer.fail(frame.stream, ErrorNumbers.CATALOGUE_CHANGED, 5, NodeError.Retry.NEVER);
+            return true;
+        };
+        check(client(node).put("d", "k", FIELDS) == 99 && node.count("PUT") == 3, "written");
+        check(numbers(node.writes.get(1)).equals(List.of(1L, 1L, 10L)), "the retry is the same write");
+        check(numbers(node.writes.get(2)).equals(List.of(2L, 2L, 11L)), "a new write by the new names");
+    }
+
+    @Case
+    void anOlderClusterGetsOneWriteByOldNamesAtMost() throws Exception {
+        ScriptedNode node = node("node");
+        Kho kho = client(node);
+        kho.put("d", "k", FIELDS);
+        node.fields = List.of("title", "name");
+        node.policy = 11;
+        for (int i = 0; i < 3; i++) kho.put("d", "k", FIELDS);
+        check(numbers(node.writes.get(2)).equals(List.of(3L, 2L, 11L)), "by the new names");
+        check(node.count("DESCRIBE") == 2, node.received.toString());
     }
 
     @Case

@@ -252,7 +252,8 @@ public final class VectorTest {
                     number(value, "batchRecords"), number(value, "credit"), token);
             case SCAN_CREDIT -> handle -> Requests.scanCredit(number(value, "batches"));
             default -> Requests.write(context, longNumber(value, "session"), longNumber(value, "sequence"),
-                    ((List<Map<String, Object>>) value.get("operations")).stream().map(VectorTest::operation).toList());
+                    ((List<Map<String, Object>>) value.get("operations")).stream().map(VectorTest::operation).toList(),
+                    value.get("describedAt") instanceof Long index ? index : 0);
         };
         if (body == null) return null;
         int handle = preamble.isEmpty() ? number(value, "handle") : number(preamble, "handle");

@@ -1,0 +1,121 @@
+"""What the client does when the catalogue changes or a node stalls at a moment that only a script can choose."""
+
+import struct
+import threading
+
+import kho
+from test_reload import AtANode, text
+
+
+def error(number, kind):
+    return kho._ERROR, struct.pack(">HBBIHHBI", number, kind, 0, 0, 0xFFFF, 0, 0, 0xFFFFFFFF) + bytes(8)
+
+
+class Scripted(AtANode):
+    """A node with one dataset of texts. Each write or scan is answered by the next function of `script`, if any."""
+
+    def setUp(self):
+        self.fields, self.policy = ["name", "owner"], 10
+        self.script, self.writes, self.described = [], [], 0
+        super().setUp()
+
+    def rename(self):
+        self.fields, self.policy = ["title", "name"], 11
+
+    def info(self):
+        return struct.pack(">QQIIQ", self.policy, self.policy, 0, 1, 0)
+
+    def answer(self, opcode, stream, body, name):
+        if opcode in (kho._HELLO, kho._BIND):
+            return super().answer(opcode, stream, body, name)
+        if opcode == kho._PUT:
+            # Sequence number, first field, and the policy index that it was described at.
+            self.writes.append(struct.unpack_from(">Q13xH", body, 17) + struct.unpack(">Q", body[-8:]))
+        if opcode in (kho._PUT, kho._SCAN) and self.script:
+            kind, answer = self.script.pop(0)(body)
+        elif opcode in (kho._PUT, kho._BATCH):
+            kind, answer = kho._WRITTEN, self.info() + struct.pack(">Q", 99)
+        elif opcode == kho._OPEN_SESSION:
+            kind, answer = kho._SESSION, struct.pack(">QIQ", 77, 1024, 3_600_000)
+        elif opcode == kho._DESCRIBE:
+            kind, answer = kho._DESCRIPTION, self.description()
+        else:
+            return b""
+        return kho._frame(kind, stream, answer)
+
+    def description(self):
+        self.described += 1
+        head = struct.pack(">HI", 1, 7) + text("d") * 4 + struct.pack(">BBIH", 1, 63, 1, len(self.fields))
+        fields = [
+            struct.pack(">H", place + 1) + text(name) * 2 + bytes((7, 0, 0, 1)) + bytes(8)
+            for place, name in enumerate(self.fields)
+        ]
+        return self.info() + head + b"".join(fields) + b"\0"
+
+    def put(self):
+        return self.client.put("d", "k", {"name": "a"})
+
+
+class Changes(Scripted):
+    def lose(self, _):
+        self.rename()
+        raise OSError("the connection ends")
+
+    def test_a_write_by_old_names_is_made_again_also_after_a_lost_attempt(self):
+        self.script = [self.lose, lambda _: error(3011, 5)]
+        self.assertEqual(self.put(), 99)
+        self.assertEqual(self.writes, [(1, 1, 10), (1, 1, 10), (2, 2, 11)])
+
+    def test_a_write_that_may_have_been_applied_is_not_made_again(self):
+        self.script = [self.lose, lambda _: error(2003, 3)]
+        self.assertRaises(kho.OutcomeUnknown, self.put)
+        self.assertEqual(self.writes, [(1, 1, 10), (1, 1, 10)])
+
+    def test_an_older_cluster_gets_one_write_by_old_names_at_most(self):
+        self.put()
+        self.rename()
+        for _ in range(3):
+            self.put()
+        self.assertEqual((self.writes[2:], self.described), ([(3, 2, 11), (4, 2, 11)], 2))
+
+    def batch(self, keys, progress):
+        table = struct.pack(">HBxiHBxi", 1, 7, 1, 2, 7, 1)
+        record = struct.pack(">BBHIQqII", 1, 0, 2, 1, 5, 0, 0, 2) + table + b"ab"
+        rows = b"".join(text(key) + struct.pack(">I", len(record)) + record for key in keys)
+        return kho._SCAN_BATCH, self.info() + struct.pack(">I", len(keys)) + rows + bytes((progress,)) + text("t")
+
+    def scan(self, second):
+        def rest(body):
+            self.assertIn(text("k1"), body)
+            return self.batch(["k1", "k2"], 1)
+
+        self.script = [lambda _: self.batch(["k1"], 2), lambda _: self.rename() or second(), rest]
+        found = [(each.key, dict(each)) for each in self.client.scan("d")]
+        self.assertEqual(found, [("k1", {"name": "a", "owner": "b"}), ("k2", {"title": "a", "name": "b"})])
+
+    def test_a_scan_goes_on_by_the_new_names(self):
+        self.scan(lambda: self.batch(["k2"], 1))
+
+    def test_a_scan_goes_on_when_its_token_has_ended(self):
+        self.scan(lambda: error(3004, 6))
+
+
+class Stall(Scripted):
+    settings = {"silence": 0.2, "deadline": 60}
+
+    def test_a_write_is_repeated_when_ping_cannot_pass_a_large_frame(self):
+        self.put()
+        writing, repeated = self.client._cluster._current._writing, threading.Event()
+
+        def stall(_):
+            # As another thread does while the node takes nothing of its frame.
+            with writing:
+                repeated.wait(60)
+            raise OSError("the connection has ended")
+
+        self.script = [stall]
+        try:
+            self.assertEqual(self.put(), 99)
+        finally:
+            repeated.set()
+        self.assertEqual(self.writes[1:], [(2, 1, 10), (2, 1, 10)])
