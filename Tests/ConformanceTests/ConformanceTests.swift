@@ -19,7 +19,7 @@ import Testing
     }
 
     /// The same steps for all at the same time, while one node after the other is killed. Each write is applied once: a second time, its condition
-    /// would not hold.
+    /// would not hold. Then catalogue, certificates and quorum change under the same clients.
     @Test func allClientsFindTheSameWhileNodesAreKilled() async throws {
         let repository = try await Repository()
         defer { repository.end() }
@@ -41,6 +41,7 @@ import Testing
             try await Self.go(programs, round: round)
         } while !repository.isQuiet
         try await killing.value
+        try await Self.followChanges(programs, repository)
         for program in programs { try await program.finish() }
     }
 
@@ -52,17 +53,37 @@ import Testing
 
     private static func go(_ program: StepProgram, _ round: Int) async throws {
         var saved: [String: Int64] = [:]
-        for step in try Step.all(for: "\(program.name)\(round)") {
+        for step in try Step.all(of: "steps.jsonl", for: "\(program.name)\(round)") {
             var line = step.line
             for (name, index) in saved { line = line.replacing("\"if\":\"$\(name)\"", with: "\"if\":\(index)") }
-            let answer = try JSONReader.document(try await program.answer(to: line), file: program.name)
+            let answer = try await check(program, step, line)
             if let name = step.name { saved[name] = answer["index"]?.int ?? 0 }
-            if let difference = step.difference(answer) {
-                let found = JSONWriter.compact(answer).prefix(600)
-                Issue.record(
-                    "\(program.name), round \(round): \(line)\nanswered \(found)\n\(difference)\n\(program.messages)")
-            }
         }
+    }
+
+    /// All programs do a step before any does the next, so that each meets a change with what it knew before.
+    private static func followChanges(_ programs: [StepProgram], _ repository: Repository) async throws {
+        let lists = try programs.map { try Step.all(of: "changes.jsonl", for: $0.name) }
+        for (place, step) in lists[0].enumerated() {
+            if let event = step.event {
+                try repository.perform(event)
+                continue
+            }
+            let running = zip(programs, lists).map { program, steps in
+                Task { @Processes in _ = try await check(program, steps[place], steps[place].line) }
+            }
+            for task in running { try await task.value }
+        }
+    }
+
+    /// The program's answer to a line; an issue is recorded unless it is what the step expects.
+    private static func check(_ program: StepProgram, _ step: Step, _ line: String) async throws -> Document {
+        let answer = try JSONReader.document(try await program.answer(to: line), file: program.name)
+        if let difference = step.difference(answer) {
+            let found = JSONWriter.compact(answer).prefix(600)
+            Issue.record("\(program.name): \(line)\nanswered \(found)\n\(difference)\n\(program.messages)")
+        }
+        return answer
     }
 
     /// The vectors of the protocol, and what the Python client refuses by itself.

@@ -105,6 +105,24 @@ struct ConformanceFailure: Error, CustomStringConvertible {
         try cluster.commandWhenReady(["cluster", "health"], withinMilliseconds: 60_000)
     }
 
+    /// Does a step of the runner.
+    func perform(_ event: Document) throws {
+        func words(_ name: String) -> [String] { (event[name]?.array ?? []).compactMap(\.string) }
+        if let object = event["apply"] {
+            let file = folder.path + "/change.json"
+            try Files.write(JSONWriter.compact(object), to: file)
+            try cluster.command(["apply", "-f", file])
+        } else if event["kho"] != nil {
+            try cluster.command(words("kho").map { $0.replacing("$certificates", with: cluster.certificates) })
+        } else if event["stop"] != nil {
+            for name in words("stop") { cluster.kill(name) }
+        } else if event["start"] != nil {
+            for name in words("start") { try cluster.start(name) }
+        } else {
+            throw ConformanceFailure("no step: \(JSONWriter.compact(event))")
+        }
+    }
+
     func end() {
         cluster.killAll()
         folder.remove()

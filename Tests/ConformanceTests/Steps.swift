@@ -2,7 +2,7 @@ import Core
 import Harness
 import JSON
 
-/// A line of `steps.jsonl`, to be done by one program.
+/// A line of `steps.jsonl` or `changes.jsonl`, to be done by one program or by the runner.
 struct Step {
     /// What the program is given.
     let line: String
@@ -10,14 +10,16 @@ struct Step {
     let expected: Document?
     /// The name under which the answer's index is kept.
     let name: String?
+    /// What the runner does to the cluster; nil in a step for a program.
+    let event: Document?
 
     /// The steps of the file for the program of this name, those with `times` as often. `$name` is replaced when a step is given.
-    static func all(for program: String) throws -> [Step] {
-        let path = Repository.checkout + "/Sources/Clients/Conformance/steps.jsonl"
+    static func all(of list: String, for program: String) throws -> [Step] {
+        let path = Repository.checkout + "/Sources/Clients/Conformance/" + list
         var steps: [Step] = []
         for (place, line) in try Files.text(path).split(separator: "\n").enumerated() {
             let text = line.replacing("$client", with: program)
-            let file = "steps.jsonl:\(place + 1)"
+            let file = "\(list):\(place + 1)"
             let times = try JSONReader.document(Array(text.utf8), file: file)["times"]?.int
             for number in 1...(times ?? 1) {
                 let own = times == nil ? text : text.replacing("$n", with: String(number))
@@ -33,6 +35,7 @@ struct Step {
         line = JSONWriter.compact(.object(passed))
         expected = document["expect"]
         name = document["save"]?.string
+        event = document["do"] == nil ? document : nil
     }
 
     /// What the answer has otherwise than expected; nil if all is well.
