@@ -23,8 +23,15 @@ extension KhoClient {
 
     /// The dataset of this code as this principal sees it; nil if there is none, or nothing of it is visible.
     public func describe(code: String, deadline: Duration? = nil) async throws(KhoError) -> DatasetDescription? {
+        try await describe(code: code, consistency: .linearizable, deadline: deadline)
+    }
+
+    /// The same from a state that may be older. With a max age an open dataset is described without a quorum too.
+    public func describe(
+        code: String, consistency: Consistency, deadline: Duration? = nil
+    ) async throws(KhoError) -> DatasetDescription? {
         guard !code.isEmpty, code.utf8.count <= Limits.nameBytes else { throw .invalid("a code has 1 to \(Limits.nameBytes) bytes") }
-        return try await describe(code, DatasetID(0), after: DatasetID(0), deadline).datasets.first
+        return try await describe(code, DatasetID(0), after: DatasetID(0), deadline, consistency).datasets.first
     }
 
     /// The same by the dataset's number.

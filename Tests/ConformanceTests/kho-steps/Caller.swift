@@ -5,10 +5,15 @@ import KhoClient
 /// Does steps for one caller.
 struct Caller: Sendable {
     let client: KhoClient
+    /// What the step in progress says with `maxAge` and `deadline`.
+    var limits = ReadOptions()
 
     /// The step's answer, or the error that it ends with.
     func attempt(_ step: Document) async -> Document {
-        do throws(StepFailure) { return try await answer(step) } catch {
+        var caller = self
+        if let age = step["maxAge"]?.int { caller.limits.consistency = .stale(maxAgeMilliseconds: UInt32(age * 1_000)) }
+        if let seconds = step["deadline"]?.int { caller.limits.deadline = .seconds(seconds) }
+        do throws(StepFailure) { return try await caller.answer(step) } catch {
             return .object(error.members)
         }
     }
@@ -65,17 +70,21 @@ struct Caller: Sendable {
     }
 
     private func dataset(_ code: String?) async throws(StepFailure) -> DatasetDescription {
-        let found = try await client.caught { client throws(KhoError) in try await client.describe(code: code ?? "") }
+        let found = try await client.caught { client throws(KhoError) in
+            try await client.describe(code: code ?? "", consistency: limits.consistency, deadline: limits.deadline)
+        }
         guard let found else { throw StepFailure(2003) }
         return found
     }
 
     private func reading(_ step: Document) async throws(StepFailure) -> (DatasetDescription, ReadOptions) {
         let dataset = try await dataset(step["dataset"]?.string)
-        guard let names = step["fields"]?.array else { return (dataset, ReadOptions()) }
+        guard let names = step["fields"]?.array else { return (dataset, limits) }
         var fields: [FieldID] = []
         for name in names { fields.append(try dataset.field(name.string ?? "").id) }
-        return (dataset, ReadOptions(fields: fields))
+        var options = limits
+        options.fields = fields
+        return (dataset, options)
     }
 
     private func scan(_ step: Document) async throws(StepFailure) -> Document {
@@ -115,7 +124,7 @@ struct Caller: Sendable {
 
     /// Turns the names into numbers again as long as the catalogue changes before the write takes effect.
     private func write(_ steps: [Document], _ step: Document) async throws(StepFailure) -> Document {
-        let attempts = client.writeAttempts()
+        let attempts = client.writeAttempts(limits.deadline)
         while true {
             var (operations, indexes): ([WriteOperation], [LogIndex]) = ([], [])
             for each in steps {
