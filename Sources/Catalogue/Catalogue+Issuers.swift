@@ -110,9 +110,39 @@ extension Catalogue {
         var requirements: [Issuer.Requirement] = []
         for member in members {
             try values.check(member.name, at: values.child(member.name))
-            requirements.append(.init(claim: member.name, value: try values.text(member.name)))
+            requirements += try alternatives(member, values).map { .init(claim: member.name, value: $0) }
         }
+        guard requirements.count <= Limits.issuerRequiredValues else {
+            throw CatalogueError(path: "require", message: "expected at most \(Limits.issuerRequiredValues) values")
+        }
+        // The sort is stable.
         return requirements.sorted { $0.claim.utf8.lexicographicallyPrecedes($1.claim.utf8) }
+    }
+
+    /// The values of which a claim must have one, sorted and each once.
+    private func alternatives(_ claim: Document.Member, _ reader: DocumentReader) throws(CatalogueError) -> [String] {
+        let path = reader.child(claim.name)
+        if level.knowsClaimForms, claim.value.members != nil {
+            throw CatalogueError(
+                path: path, message: "name a nested claim with dots, such as \"realm_access.roles: kho\"")
+        }
+        guard let list = claim.value.array else { return [try reader.text(claim.name)] }
+        guard level.knowsClaimForms else {
+            throw CatalogueError(
+                path: path,
+                message: "a claim can have several values from level \(Level.withdrawals) on; kho cluster upgrade")
+        }
+        guard (1...Limits.issuerRequiredValues).contains(list.count) else {
+            throw CatalogueError(path: path, message: "expected 1 to \(Limits.issuerRequiredValues) values")
+        }
+        var values: [String] = []
+        for element in list {
+            let one = try DocumentReader(
+                .object([.init(claim.name, element)]), level: level, path: reader.path, allowed: [claim.name])
+            let value = try one.text(claim.name)
+            if !values.contains(value) { values.append(value) }
+        }
+        return values.sorted { $0.utf8.lexicographicallyPrecedes($1.utf8) }
     }
 
     // MARK: Keys
@@ -241,7 +271,10 @@ extension Catalogue {
         case let .claim(name): members.append(.init("consumer", .string(name)))
         case let .principal(id): members.append(.init("principal", .string(path(of: id))))
         }
-        members.append(.init("require", .object(issuer.require.map { .init($0.claim, .string($0.value)) })))
+        let require = issuer.requiredClaims.map { claim, values in
+            Document.Member(claim, values.count == 1 ? .string(values[0]) : .array(values.map { .string($0) }))
+        }
+        members.append(.init("require", .object(require)))
         members.append(.init("maxLifetime", .int(Int64(issuer.maxLifetimeSeconds))))
         for (name, claim) in [
             ("endUser", issuer.endUserClaim), ("purpose", issuer.purposeClaim), ("case", issuer.caseClaim),

@@ -10,7 +10,8 @@ package struct Issuer: Equatable, Sendable {
     /// Who may present its tokens: principals of the role `gateway`.
     package var gateways: [PrincipalID]
     package var consumer: Consumer
-    /// Claims that must have these values, at least one: a token for another service is none for this one.
+    /// Claims that must have these values, at least one: a token for another service is none for this one. Sorted by
+    /// claim and value. A claim that is listed with several values must have one of them.
     package var require: [Requirement]
     /// The most seconds that a token is good for.
     package var maxLifetimeSeconds: UInt32
@@ -35,6 +36,28 @@ package struct Issuer: Equatable, Sendable {
         package var value: String
     }
 
+    /// `require` by claim, in its order.
+    package var requiredClaims: [(claim: String, values: [String])] {
+        var claims: [(claim: String, values: [String])] = []
+        for requirement in require {
+            if claims.last?.claim != requirement.claim { claims.append((requirement.claim, [])) }
+            claims[claims.count - 1].values.append(requirement.value)
+        }
+        return claims
+    }
+
+    /// Whether tokens of sandbox keys are accepted: `require` has to ask for them.
+    package var acceptsSandbox: Bool { require.contains { Self.marksSandbox($0.claim.utf8, $0.value.utf8) } }
+
+    /// Whether a claim with this value marks the token of a sandbox key. WSO2 API Manager names the claim `keytype`,
+    /// after a prefix that can be configured; nothing else tells such a token from that of the production key.
+    package static func marksSandbox(_ claim: some BidirectionalCollection<UInt8>, _ value: some Sequence<UInt8>)
+        -> Bool
+    {
+        value.elementsEqual("SANDBOX".utf8)
+            && (claim.elementsEqual("keytype".utf8) || claim.suffix(8).elementsEqual("/keytype".utf8))
+    }
+
     /// A public key of the issuer.
     package struct Key: Equatable, Sendable {
         package var algorithm: SignatureAlgorithm
@@ -56,6 +79,16 @@ package struct Issuer: Equatable, Sendable {
             return UInt64(truncatingIfNeeded: XXH3.hash(publicKey.span.bytes, none.span.bytes))
         }
     }
+}
+
+extension Level {
+    /// Whether `require` takes several values for a claim, names nested claims, and matches one word of `scope`.
+    package var knowsClaimForms: Bool { self >= .withdrawals }
+}
+
+extension Limits {
+    /// Values in an issuer's `require`, of all claims together. Their number is stored in one byte.
+    package static let issuerRequiredValues = 64
 }
 
 /// Algorithms of signatures (RFC 7518, 3.1). A key has one; what a token's header says does not choose.

@@ -1,3 +1,4 @@
+import Catalogue
 import Core
 
 /// The members of a JSON object as a token has them: its header or its claims. Texts are compared as bytes.
@@ -7,7 +8,9 @@ package struct ClaimSet: Equatable, Sendable {
         case scalar(Range<Int>)
         /// The scalars of a list, by their places in `elements`.
         case list(Range<Int>)
-        /// null, or an object.
+        /// An object, as the JSON that was written. It is read only if an issuer names a claim in it.
+        case object(Range<Int>)
+        /// null, or an object that is no claim itself.
         case other
     }
 
@@ -40,8 +43,63 @@ package struct ClaimSet: Equatable, Sendable {
         switch self[name] {
         case let .scalar(place)?: equals(place, value)
         case let .list(places)?: elements[places].contains { equals($0, value) }
-        case .other?, nil: false
+        case .object?, .other?, nil: false
         }
+    }
+
+    /// Whether the claim is a text of words between spaces, as `scope` is (RFC 8693, 4.2), and has this one.
+    func has(_ name: String, word: String) -> Bool {
+        guard case let .scalar(place)? = self[name] else { return false }
+        return texts[place].split(separator: UInt8(ascii: " ")).contains { $0.elementsEqual(word.utf8) }
+    }
+
+    /// The claim that marks the token as one of a sandbox key; nil if there is none.
+    var sandboxClaim: String? {
+        for member in members {
+            guard case let .scalar(place) = member.value, Issuer.marksSandbox(texts[member.name], texts[place]) else {
+                continue
+            }
+            return String(decoding: texts[member.name], as: UTF8.self)
+        }
+        return nil
+    }
+
+    /// Makes the nested claim at a path such as `realm_access.roles` a claim of that name, unless there is one.
+    mutating func lift(_ path: String) {
+        guard !has(path), let (set, value) = nested(Array(path.utf8)[...]) else { return }
+        let name = keep(path.utf8)
+        switch value {
+        case let .scalar(place):
+            let text = keep(set.texts[place])
+            members.append(Member(name: name, value: .scalar(text)))
+        case let .list(places):
+            let first = elements.count
+            for place in set.elements[places] {
+                let element = keep(set.texts[place])
+                elements.append(element)
+            }
+            members.append(Member(name: name, value: .list(first..<elements.count)))
+        case .object, .other: members.append(Member(name: name, value: .other))
+        }
+    }
+
+    /// The value at a path, with the object that has it. Names may have dots themselves: the longest that fits is taken.
+    private func nested(_ path: ArraySlice<UInt8>) -> (ClaimSet, Value)? {
+        let fitting = members.filter { member in
+            path.starts(with: texts[member.name])
+                && [nil, UInt8(ascii: ".")].contains(path.dropFirst(member.name.count).first)
+        }
+        guard let member = fitting.max(by: { $0.name.count < $1.name.count }) else { return nil }
+        guard member.name.count < path.count else { return (self, member.value) }
+        guard case let .object(place) = member.value else { return nil }
+        return (try? ClaimsReader.read(Array(texts[place])))?.nested(path.dropFirst(member.name.count + 1))
+    }
+
+    /// Appends to `texts`, and returns where.
+    mutating func keep(_ bytes: some Sequence<UInt8>) -> Range<Int> {
+        let start = texts.count
+        texts += bytes
+        return start..<texts.count
     }
 
     /// Whether the claim is this one value.

@@ -10,7 +10,7 @@ package struct ClaimsFault: Error, Equatable, Sendable {
 }
 
 /// Reads one JSON object (RFC 8259) and nothing around it: no name twice, at any level, and at most `Limits.tokenDepth` levels. Each byte is looked at
-/// once, and what is nested is checked but not kept, so that a stranger's token costs little.
+/// once, and what is nested is checked but not taken apart, so that a stranger's token costs little.
 struct ClaimsReader {
     private let bytes: [UInt8]
     private var position = 0
@@ -110,14 +110,15 @@ struct ClaimsReader {
         return .list(first..<set.elements.count)
     }
 
-    /// `isClaim`: it is a member of the outermost object, so a list's elements are kept.
+    /// `isClaim`: it is a member of the outermost object, so a list's elements and an object's text are kept.
     private mutating func value(depth: Int, isClaim: Bool) throws(ClaimsFault) -> ClaimSet.Value {
         skipSpace()
         switch current {
         case UInt8(ascii: "\"")?: return .scalar(try string())
         case UInt8(ascii: "{")?:
+            let start = position
             try object(depth: depth, isWhole: false)
-            return .other
+            return isClaim ? .object(set.keep(bytes[start..<position])) : .other
         case UInt8(ascii: "[")?: return try list(depth: depth, isClaim: isClaim)
         case UInt8(ascii: "t")?: return .scalar(try word("true"))
         case UInt8(ascii: "f")?: return .scalar(try word("false"))

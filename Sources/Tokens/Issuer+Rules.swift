@@ -32,8 +32,23 @@ extension Issuer {
         return .success(end)
     }
 
-    /// Rule 4: the first claim that is not as it must be.
-    func unmet(by claims: ClaimSet) -> Requirement? { require.first { !claims.holds($0.claim, $0.value) } }
+    /// A token's claims, with the nested ones that this issuer names.
+    func claims(of token: SignedToken, at level: Level) -> ClaimSet {
+        guard level.knowsClaimForms else { return token.claims }
+        var claims = token.claims
+        var names = requiredClaims.map(\.claim) + [endUserClaim, purposeClaim, caseClaim].compactMap { $0 }
+        if case let .claim(name) = consumer { names.append(name) }
+        for name in names { claims.lift(name) }
+        return claims
+    }
+
+    /// Rule 4: the claims that have none of their required values.
+    func unmet(by claims: ClaimSet, at level: Level) -> [(claim: String, values: [String])] {
+        requiredClaims.filter { claim, values in !values.contains { claims.meets(claim, $0, at: level) } }
+    }
+
+    /// Rule 4: the claim that marks a sandbox key's token, unless this issuer accepts those.
+    func refusedSandbox(_ claims: ClaimSet) -> String? { acceptsSandbox ? nil : claims.sandboxClaim }
 
     /// Rule 6: the number in a bearer of who is named; nil if no principal has this identity, letter for letter. The number alone would not do: a text with
     /// the same one is easily made.
@@ -47,6 +62,13 @@ extension Issuer {
     func said(_ claim: String?, _ claims: ClaimSet) -> String? {
         guard let claim, let text = claims.text(claim), !text.isEmpty else { return nil }
         return text.shortened(toBytes: Limits.disclosureTextBytes)
+    }
+}
+
+extension ClaimSet {
+    /// Whether a claim has a value that `require` lists for it.
+    func meets(_ claim: String, _ value: String, at level: Level) -> Bool {
+        holds(claim, value) || level.knowsClaimForms && claim == "scope" && has(claim, word: value)
     }
 }
 

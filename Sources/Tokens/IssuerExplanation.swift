@@ -80,14 +80,20 @@ struct IssuerExplanation {
     // MARK: 4
 
     var requirements: TokenCheck.Finding {
-        let unmet = issuer.require.filter { !claims.holds($0.claim, $0.value) }
-        guard !unmet.isEmpty else {
-            return .passed(
-                .require, issuer.require.map { "\($0.claim) has \(quoted($0.value))" }.joined(separator: "; "))
+        if let claim = issuer.refusedSandbox(claims) {
+            return .refused(
+                .require, "it is the token of a sandbox key: \(claim) is SANDBOX",
+                "use the application's production key; a cluster for trials may list SANDBOX in \"require\"")
         }
+        let unmet = issuer.unmet(by: claims, at: catalogue.level)
+        guard !unmet.isEmpty else {
+            let met = issuer.require.filter { claims.meets($0.claim, $0.value, at: catalogue.level) }
+            return .passed(.require, met.map { "\($0.claim) has \(quoted($0.value))" }.joined(separator: "; "))
+        }
+        func any(_ values: [String]) -> String { values.map(quoted).joined(separator: " / ") }
         return .refused(
             .require,
-            unmet.map { "\($0.claim) \(said($0.claim)), and must be or hold \(quoted($0.value))" }.joined(
+            unmet.map { "\($0.claim) \(said($0.claim)), and must be or hold \(any($0.values))" }.joined(
                 separator: "; "),
             "a token for another service is none for this one; if it is for this one, correct \"require\" of \(issuer.code)"
         )

@@ -45,7 +45,8 @@ package struct TokenCheck: Equatable, Sendable {
             return
         }
         let explanation = IssuerExplanation(
-            issuer: issuer, catalogue: catalogue, claims: parts.claims, milliseconds: milliseconds)
+            issuer: issuer, catalogue: catalogue, claims: issuer.claims(of: parts, at: catalogue.level),
+            milliseconds: milliseconds)
         var keys = IssuerKeys()
         let signer = keys.signer(
             of: parts.signature, digest: parts.digest(of: token, by: SHA256()), issuer: issuer, at: milliseconds)

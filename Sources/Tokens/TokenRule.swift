@@ -6,7 +6,7 @@ package enum TokenRule: UInt8, Sendable, CaseIterable {
     case issuer
     /// It is good now, and for no longer than the issuer allows.
     case time
-    /// It is meant for this service.
+    /// It is meant for this service, and not of a sandbox key.
     case require
     /// A key of the issuer signed it.
     case signature

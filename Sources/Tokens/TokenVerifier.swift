@@ -96,10 +96,12 @@ package struct TokenVerifier {
         _ catalogue: Catalogue, _ milliseconds: Int64
     ) throws(TokenRefusal) -> VerifiedToken {
         func refused(_ rule: TokenRule) -> TokenRefusal { TokenRefusal(issuer: issuer.id, rule: rule) }
-        let claims = parts.claims
+        let claims = issuer.claims(of: parts, at: catalogue.level)
         guard issuer.fault(ofGateway: gateway, in: catalogue) == nil else { throw refused(.issuer) }
         guard case let .success(end) = issuer.end(of: claims, at: milliseconds) else { throw refused(.time) }
-        guard issuer.unmet(by: claims) == nil else { throw refused(.require) }
+        guard issuer.unmet(by: claims, at: catalogue.level).isEmpty, issuer.refusedSandbox(claims) == nil else {
+            throw refused(.require)
+        }
         let signed = digest ?? parts.digest(of: token, by: hash)
         digest = signed
         guard let key = keys.signer(of: parts.signature, digest: signed, issuer: issuer, at: milliseconds) else {

@@ -99,6 +99,11 @@ struct World {
         _ = try catalogue.apply(CatalogueChange(verb: verb, kind: kind, document: document), at: LogIndex(index + 1))
     }
 
+    mutating func raise() {
+        index += 1
+        catalogue.raise(to: .newest, at: LogIndex(index + 1))
+    }
+
     func principal(_ path: String) throws -> PrincipalID { try #require(catalogue.principal(path: path), "\(path)").id }
 
     /// Judges a token as the vectors write a verdict.
