@@ -38,4 +38,25 @@ import Testing
         try write(.put, "c", time: 15_000)
         #expect(try changedAt() == nil)
     }
+
+    @Test(arguments: [Level.revocations, .withdrawals])
+    func aNewDescriptionIsAChangeFromLevel3On(_ level: Level) throws {
+        let world = try Fixture()
+        try world.makeWorld()
+        let units = try world.dataset("units")
+        try world.apply(.level(level, actor: Fixture.admin))
+        func describe(_ contact: String, time: Int64) throws -> Int64? {
+            let document: Document = ["code": "units", "about": ["contact": .string(contact)]]
+            let change = CatalogueChange(kind: .dataset, document: document)
+            try world.apply(.catalogueChanges([change], actor: Fixture.admin), time: time)
+            return try world.store.withReadView { view throws(StoreError) in
+                try view.figures(of: units).changedAt?.milliseconds
+            }
+        }
+        let times = [
+            try describe("a@example.vn", time: 10_000), try describe("a@example.vn", time: 11_000),
+            try describe("b@example.vn", time: 12_000),
+        ]
+        #expect(times == (level == .withdrawals ? [10_000, 10_000, 12_000] : [nil, nil, nil]))
+    }
 }

@@ -2,6 +2,7 @@ import Core
 import JSON
 import KhoClient
 import NIOCore
+import NIOHTTP1
 import TestSupport
 import Testing
 
@@ -9,7 +10,7 @@ import Testing
 
 /// What portals get that harvest a cluster without open data.
 @Suite struct HarvestTests {
-    private func service(_ datasets: [DatasetDescription]?) throws -> WebService {
+    private func service(_ datasets: [DatasetDescription]?, path: String = "") throws -> WebService {
         let files = try TestCertificates()
         try files.issue("web", "URI:kho://thu-nghiem/gateway/ops/web")
         let tls = KhoTLS(
@@ -17,7 +18,7 @@ import Testing
         // Nobody asks it.
         let client = try KhoClient(endpoints: ["127.0.0.1:1"], tls: tls)
         return WebService(
-            url: "https://data.example.vn", callers: Callers(client: client, header: nil), tokenHeader: nil,
+            url: "https://data.example.vn" + path, callers: Callers(client: client, header: nil), tokenHeader: nil,
             openData: OpenDataSource { datasets })
     }
 
@@ -34,12 +35,23 @@ import Testing
         let linked = try await ask(service, "/catalog.jsonld")
         #expect(linked.response.status == .ok)
         let things = try JSONReader.document(Array(linked.text.utf8), file: "catalogue")["@graph"]?.array ?? []
-        let catalogues = things.filter { $0["@type"] == ["dcat:Catalog"] }
+        let catalogues = things.filter { $0["@type"]?.array?.first == "dcat:Catalog" }
         #expect(catalogues.count == 1 && catalogues.first?["dcat:dataset"] == nil)
-        #expect(!things.contains { $0["@type"] == ["dcat:Dataset"] })
+        #expect(!things.contains { $0["@type"]?.array?.first == "dcat:Dataset" })
         let turtle = try await ask(service, "/catalog.ttl")
         #expect(turtle.response.status == .ok)
         #expect(turtle.text.contains("a dcat:Catalog") && !turtle.text.contains("dcat:Dataset"))
+    }
+
+    @Test(arguments: [
+        ("", 200), ("/", 200), ("/en/?q=a", 200), ("/style.css", 200), ("/catalog.ttl", 200), ("/errors/3001", 200),
+        ("/v1/batch", 405), ("/datasets/none", 404),
+    ])
+    func aProxyMayStripThePathOrNot(_ target: String, _ status: Int) async throws {
+        let service = try service([], path: "/mo/d%E1%BB%AF")
+        let kept = try await ask(service, "/mo/d%e1%bb%af" + target)
+        let stripped = try await ask(service, target.isEmpty ? "/" : target)
+        #expect(Int(kept.response.status.code) == status && kept.text == stripped.text)
     }
 
     /// Nobody knows then what is open.

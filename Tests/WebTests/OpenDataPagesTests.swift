@@ -6,7 +6,7 @@ import Testing
 @testable import Web
 
 @Suite struct OpenDataPagesTests {
-    private let pages = OpenDataPages(url: "https://data.example.vn", site: Site())
+    private let pages = OpenDataPages(url: "https://data.example.vn/du-lieu", site: Site())
     private let catalogue = OpenDataExamples.catalogue
 
     private var everyPage: [(name: String, text: String)] {
@@ -40,6 +40,30 @@ import Testing
         #expect(catalogue.matching(question).count == found)
     }
 
+    @Test func everyLinkStaysBelowThePathOfTheURL() {
+        let allowed = ["/du-lieu/", "https://data.example.vn/du-lieu/", "#", "mailto:", "https://creativecommons.org/"]
+        for (name, text) in everyPage {
+            let links = [" href=\"", " action=\""].flatMap { text.components(separatedBy: $0).dropFirst() }
+            #expect(links.count > 5, "\(name)")
+            for link in links { #expect(allowed.contains { link.hasPrefix($0) }, "\(name): \(link.prefix(40))") }
+        }
+    }
+
+    @Test func aBaseThatIsOneOfTheServicesOwnPathsIsLeftToTheProxy() throws {
+        let target = try RequestTarget("/v1/datasets")
+        #expect(BasePath(of: "https://example.vn/v1").local(target) == target)
+    }
+
+    @Test func aPageWithoutFiguresHasTheCount() {
+        let page = pages.dataset(OpenDataExamples.hostile, first: [], count: 1_737, of: catalogue, in: .vietnamese)
+        #expect(page.text.contains("<dt>Số bản ghi</dt><dd>1.737</dd>"))
+    }
+
+    @Test func aDoubleHasTheDecimalSeparatorOfTheLanguage() {
+        #expect(Readable.value(.double(21.275), in: .vietnamese) == "21,275")
+        #expect(Readable.value(.double(21.275), in: .english) == "21.275")
+    }
+
     @Test func figuresAreWrittenAsPeopleWriteThem() {
         let vietnamese = pages.dataset(OpenDataExamples.units, first: [], of: catalogue, in: .vietnamese).text
         #expect(vietnamese.contains("28.444"))
@@ -57,7 +81,7 @@ import Testing
         let text = JSONLD.write(triples)
         let json = try #require(try JSONSerialization.jsonObject(with: Data(text.utf8)) as? [String: Any])
         let graph = try #require(json["@graph"] as? [[String: Any]])
-        let datasets = graph.filter { ($0["@type"] as? [String]) == ["dcat:Dataset"] }
+        let datasets = graph.filter { ($0["@type"] as? [String])?.first == "dcat:Dataset" }
         #expect(datasets.count == 2)
         for dataset in datasets {
             for member in ["dct:title", "dct:description", "dct:publisher", "dct:identifier", "dcat:distribution"] {
@@ -67,6 +91,19 @@ import Testing
         }
         let catalogue = try #require(graph.first)
         #expect((catalogue["dcat:dataset"] as? [Any])?.count == 2)
+    }
+
+    @Test(arguments: [
+        ("dct:license", "dct:LicenseDocument"), ("dcat:landingPage", "foaf:Document"),
+        ("dcat:contactPoint", "vcard:Kind"), ("dct:format", "dct:MediaTypeOrExtent"),
+        ("dcat:mediaType", "dct:MediaType"),
+    ])
+    func aValueIsSaidOnceToBeOfItsClass(_ property: String, _ range: String) {
+        let values = triples.filter { $0.predicate == property }.map(\.object)
+        #expect(!values.isEmpty)
+        for value in values {
+            #expect(triples.count { .resource($0.subject) == value && $0.object == .term(range) } == 1)
+        }
     }
 
     @Test func turtleKeepsUsersTextAsText() {

@@ -44,7 +44,26 @@ struct DCAT {
             say(Self.fileTypes + format.fileType, "rdf:type", .term("dct:IMT"))
             say(Self.fileTypes + format.fileType, "rdfs:label", .text(format.fileType, nil))
         }
-        return out
+        return out + Self.classes(ofObjectsIn: out)
+    }
+
+    /// The classes that DCAT-AP's shapes demand of the values of properties. Validators infer none.
+    private static let ranges = [
+        "foaf:homepage": "foaf:Document", "dcat:landingPage": "foaf:Document", "dcat:contactPoint": "vcard:Kind",
+        "dct:language": "dct:LinguisticSystem", "dct:accrualPeriodicity": "dct:Frequency",
+        "dct:license": "dct:LicenseDocument", "dct:format": "dct:MediaTypeOrExtent", "dcat:mediaType": "dct:MediaType",
+        "dcat:accessURL": "rdfs:Resource", "dcat:downloadURL": "rdfs:Resource",
+    ]
+
+    /// States each of these classes once. They come after a thing's own class, since CKAN reads only the first.
+    private static func classes(ofObjectsIn triples: [Triple]) -> [Triple] {
+        var said: Set<[String]> = []
+        return triples.compactMap { triple in
+            guard case let .resource(name) = triple.object, let range = ranges[triple.predicate],
+                said.insert([name, range]).inserted
+            else { return nil }
+            return Triple(subject: name, predicate: "rdf:type", object: .term(range))
+        }
     }
 
     private func address(_ dataset: PublishedDataset) -> String { url + "/datasets/" + dataset.code }

@@ -2,10 +2,11 @@ import Core
 import Records
 
 extension OpenDataPages {
-    /// Everything about one dataset, with its first records and its downloads. `named`: other datasets, for the names of
-    /// code lists.
+    /// Everything about one dataset, with its first records and its downloads. `count`: the number of its records,
+    /// where its figures are not told. `catalogue`: other datasets, for the names of code lists.
     package func dataset(
-        _ dataset: PublishedDataset, first records: [Record], of catalogue: OpenCatalogue, in language: Language
+        _ dataset: PublishedDataset, first records: [Record], count: UInt64? = nil, of catalogue: OpenCatalogue,
+        in language: Language
     ) -> HTML {
         let words = Words.of(language)
         let about: HTML =
@@ -18,7 +19,7 @@ extension OpenDataPages {
             """
             <h1>\(isolated: dataset.name(in: language))</h1>
             \(about)
-            \(facts(dataset, in: language))
+            \(facts(dataset, count: dataset.figures?.records ?? count, in: language))
             <section><h2 id="download">\(words.download)</h2>
             <p>\(words.downloadHint)</p>
             \(downloads(dataset, in: language))</section>
@@ -29,14 +30,14 @@ extension OpenDataPages {
             """)
     }
 
-    private func facts(_ dataset: PublishedDataset, in language: Language) -> HTML {
+    private func facts(_ dataset: PublishedDataset, count: UInt64?, in language: Language) -> HTML {
         let words = Words.of(language)
         var facts: [(String, HTML)] = []
-        let agency = "\(language.path)/agencies/\(dataset.publisher.code)"
+        let agency = "\(root(language))/agencies/\(dataset.publisher.code)"
         facts.append((words.publisher, "<a href=\"\(agency)\">\(isolated: dataset.publisher.name)</a>"))
-        if let figures = dataset.figures {
-            facts.append((words.records, "\(Readable.number(figures.records, in: language))"))
-            if let time = figures.changedAt { facts.append((words.changed, "\(Readable.time(time, in: language))")) }
+        if let count { facts.append((words.records, "\(Readable.number(count, in: language))")) }
+        if let time = dataset.figures?.changedAt {
+            facts.append((words.changed, "\(Readable.time(time, in: language))"))
         }
         if let frequency = dataset.about.frequency {
             facts.append((words.frequency, "\(Words.frequency(frequency, in: language))"))
@@ -52,7 +53,7 @@ extension OpenDataPages {
         }
         if !dataset.about.keywords.isEmpty {
             let links: [HTML] = dataset.about.keywords.map {
-                "<a href=\"\(language.path)/?q=\($0.percentEncoded)\">\(isolated: $0)</a>"
+                "<a href=\"\(root(language))/?q=\($0.percentEncoded)\">\(isolated: $0)</a>"
             }
             facts.append((words.keywords, links.joined(by: ", ")))
         }
@@ -69,7 +70,7 @@ extension OpenDataPages {
                 case .csv: words.csvHint
                 case .ndjson: words.jsonHint
                 }
-            let address = format.path(of: dataset.code)
+            let address = base.text + format.path(of: dataset.code)
             return
                 "<li><a class=\"button\" href=\"\(address)\" download>\(format.title)</a> <span>\(hint)</span></li>\n"
         }
@@ -105,7 +106,7 @@ extension OpenDataPages {
         let rows: [HTML] = dataset.schema.fields.map { field in
             var kind: HTML = "\(Words.kind(field.kind, in: language))"
             if let list = field.codeList.flatMap({ id in catalogue.datasets.first { $0.id == id } }) {
-                let address = "\(language.path)/datasets/\(list.code)"
+                let address = "\(root(language))/datasets/\(list.code)"
                 kind = "\(kind), \(words.codeList) <a href=\"\(address)\">\(isolated: list.name(in: language))</a>"
             }
             return """

@@ -6,11 +6,16 @@ package struct OpenDataPages: Sendable {
     /// Where the pages are, without a slash at the end.
     package let url: String
     package let site: Site
+    let base: BasePath
 
     package init(url: String, site: Site) {
         self.url = url
         self.site = site
+        base = BasePath(of: url)
     }
+
+    /// What links to pages in the language begin with.
+    func root(_ language: Language) -> String { base.text + language.path }
 
     /// The list of datasets by publisher; `question`: what somebody searches for.
     package func list(_ catalogue: OpenCatalogue, question: String = "", in language: Language) -> HTML {
@@ -19,7 +24,7 @@ package struct OpenDataPages: Sendable {
         let empty: HTML =
             catalogue.datasets.isEmpty
             ? "<p>\(words.noneYet)</p>"
-            : "<p>\(words.noneFound) \u{201C}\(isolated: question)\u{201D}. <a href=\"\(language.path)/\">\(words.showAll)</a></p>"
+            : "<p>\(words.noneFound) \u{201C}\(isolated: question)\u{201D}. <a href=\"\(root(language))/\">\(words.showAll)</a></p>"
         return page(
             title: site.name(in: language), path: "/", question: question, in: language,
             """
@@ -47,7 +52,7 @@ package struct OpenDataPages: Sendable {
     private func search(_ question: String, in language: Language) -> HTML {
         let words = Words.of(language)
         return """
-            <form role="search" action="\(language.path)/" method="get">
+            <form role="search" action="\(root(language))/" method="get">
             <label for="q">\(words.search)</label>
             <div><input type="search" id="q" name="q" value="\(question)" maxlength="200" aria-describedby="hint">
             <button>\(words.searchButton)</button></div>
@@ -60,7 +65,7 @@ package struct OpenDataPages: Sendable {
         var publishers: [Publisher] = []
         for dataset in datasets where publishers.last != dataset.publisher { publishers.append(dataset.publisher) }
         let groups: [HTML] = publishers.map { publisher in
-            let address = "\(language.path)/agencies/\(publisher.code)"
+            let address = "\(root(language))/agencies/\(publisher.code)"
             return """
                 <section><h3><a href="\(address)">\(isolated: publisher.name)</a></h3>
                 \(items(datasets.filter { $0.publisher == publisher }, in: language))</section>
@@ -82,7 +87,7 @@ package struct OpenDataPages: Sendable {
             }
             let about: HTML = dataset.description(in: language).map { "<p>\(isolated: $0.firstSentence)</p>" } ?? ""
             let line: HTML = facts.isEmpty ? "" : "<p class=\"facts\">\(facts.joined(by: " · "))</p>"
-            let address = "\(language.path)/datasets/\(dataset.code)"
+            let address = "\(root(language))/datasets/\(dataset.code)"
             return "<li><a href=\"\(address)\">\(isolated: dataset.name(in: language))</a>\(about)\(line)</li>\n"
         }
         return "<ul class=\"datasets\">\(items)</ul>"
@@ -103,7 +108,7 @@ package struct OpenDataPages: Sendable {
     private func message(_ title: String, _ text: String, in language: Language) -> HTML {
         page(
             title: title, path: "/", in: language,
-            "<h1>\(title)</h1><p>\(text)</p><p><a href=\"\(language.path)/\">\(Words.of(language).home)</a></p>")
+            "<h1>\(title)</h1><p>\(text)</p><p><a href=\"\(root(language))/\">\(Words.of(language).home)</a></p>")
     }
 
     /// The frame that all pages share. `path`: the page's address without its language.
@@ -120,20 +125,21 @@ package struct OpenDataPages: Sendable {
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
             <title>\(fullTitle)</title>
-            <link rel="stylesheet" href="/style.css">
+            <link rel="stylesheet" href="\(base.text)/style.css">
             <link rel="alternate" hreflang="\(other.rawValue)" href="\(url)\(other.path)\(path)">
-            <link rel="alternate" type="application/ld+json" href="/catalog.jsonld">
+            <link rel="alternate" type="application/ld+json" href="\(base.text)/catalog.jsonld">
             </head>
             <body>
             <a class="skip" href="#main">\(words.skip)</a>
-            <header><a class="home" href="\(language.path)/">\(name)</a>
-            <a href="\(other.path)\(path)\(query)" hreflang="\(other.rawValue)" lang="\(other.rawValue)">\(words.otherLanguage)</a></header>
+            <header><a class="home" href="\(root(language))/">\(name)</a>
+            <a href="\(root(other))\(path)\(query)" hreflang="\(other.rawValue)" lang="\(other.rawValue)">\(words.otherLanguage)</a></header>
             <main id="main">
             \(content)
             </main>
             <footer><p>\(isolated: site.publisher)</p>
-            <p>\(words.machines): <a href="/catalog.jsonld">JSON-LD</a>, <a href="/catalog.ttl">Turtle</a>, \
-            <a href="/v1/datasets/">JSON</a></p></footer>
+            <p>\(words.machines): <a href="\(base.text)/catalog.jsonld">JSON-LD</a>, \
+            <a href="\(base.text)/catalog.ttl">Turtle</a>, \
+            <a href="\(base.text)/v1/datasets/">JSON</a></p></footer>
             </body>
             </html>
 

@@ -70,8 +70,10 @@ enum Turtle {
             out += "\n\(resource(subject.name))"
             for (place, statement) in subject.statements.enumerated() {
                 out += place == 0 ? " " : " ;\n    "
-                out += statement.predicate == "rdf:type" ? "a" : statement.predicate
-                out += " " + statement.objects.map(object).joined(separator: ", ")
+                // Each class has a line of its own.
+                let isType = statement.predicate == "rdf:type"
+                out += isType ? "a" : statement.predicate
+                out += " " + statement.objects.map(object).joined(separator: isType ? " ;\n    a " : ", ")
             }
             out += " .\n"
         }

@@ -54,7 +54,8 @@ extension WebService {
             guard let dataset = copy.catalogue.dataset(code: path[1]) else { break }
             let page = try await copy.page(name) { () throws(Problem) in
                 let records = try await callers.anonymous.firstRecords(of: dataset)
-                return pages.dataset(dataset, first: records, of: copy.catalogue, in: language).bytes
+                let count = dataset.figures == nil ? await callers.anonymous.recordCount(of: dataset) : nil
+                return pages.dataset(dataset, first: records, count: count, of: copy.catalogue, in: language).bytes
             }
             return Self.document(Self.html, page)
         default: break
@@ -100,6 +101,20 @@ extension WebService {
 }
 
 extension Caller {
+    /// What `/count` tells this caller; nil if that takes too long, since a page is of use without it.
+    fileprivate func recordCount(of dataset: PublishedDataset) async -> UInt64? {
+        let deadline = Duration.milliseconds(Limits.webCopyQuestionMilliseconds)
+        let end = MonotonicTime.now().adding(milliseconds: UInt64(Limits.webCopyQuestionMilliseconds))
+        let options = ReadOptions(consistency: consistency, deadline: deadline)
+        var (total, token): (UInt64, [UInt8]) = (0, [])
+        while MonotonicTime.now() < end, let step = try? await client.countStep(dataset.id, Selection(), token, options)
+        {
+            (total, token) = (total + step.records, step.token)
+            if token.isEmpty { return total }
+        }
+        return nil
+    }
+
     /// Some records, to show what a dataset is like.
     fileprivate func firstRecords(of dataset: PublishedDataset) async throws(Problem) -> [Record] {
         var records: [Record] = []

@@ -132,6 +132,7 @@ enum Readable {
         case let .timestamp(time)?: return self.time(time, in: language)
         case let .list(elements)?: return elements.joined(separator: ", ")
         case let .decimal(number)?: return decimal(number.text, in: language)
+        case let .double(number)?: return decimal("\(number)", in: language)
         case let value?: return value.text ?? ""
         }
     }
