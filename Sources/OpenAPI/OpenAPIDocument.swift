@@ -58,15 +58,26 @@ package struct OpenAPIDocument: Sendable {
 
     /// The whole document.
     package func document(_ edition: Edition) -> Document {
+        let common = [Self.problem] + (actions.write ? Self.uploadSchemas : [])
+        return Self.document(
+            edition, title: name.isEmpty ? code : name, url: url, tokenHeader: tokenHeader, paths: paths,
+            schemas: schemas(edition) + common)
+    }
+
+    /// What is around the paths and schemas of any document.
+    static func document(
+        _ edition: Edition, title: String, url: String, tokenHeader: String?, paths: [Document.Member],
+        schemas: [Document.Member]
+    ) -> Document {
         var members: [Document.Member] = [
             .init("openapi", .string(edition.version)),
-            .init("info", ["title": .string(name.isEmpty ? code : name), "version": "1"]),
+            .init("info", ["title": .string(title), "version": "1"]),
             .init("servers", [["url": .string(url + "/v1")]]),
         ]
         if tokenHeader != nil { members.append(.init("security", [["token": .array([])]])) }
         members.append(.init("paths", .object(paths)))
         var components: [Document.Member] = [
-            .init("schemas", .object(schemas(edition))),
+            .init("schemas", .object(schemas)),
             .init("responses", ["Problem": problemResponse]),
         ]
         if let tokenHeader { components.append(.init("securitySchemes", ["token": Self.scheme(tokenHeader)])) }
@@ -85,15 +96,19 @@ package struct OpenAPIDocument: Sendable {
     /// The fields that answers may have.
     var readable: [FieldDefinition] { fields.filter { !writeOnly.contains($0.id) } }
 
-    private func schemas(_ edition: Edition) -> [Document.Member] {
+    /// The code of a document that stands for every dataset, and so allows any field.
+    static let anyCode = "{dataset}"
+
+    /// The schemas that are the dataset's own.
+    func schemas(_ edition: Edition) -> [Document.Member] {
         let values = OpenAPIValues(edition: edition, codeLists: codeLists)
+        let allowsOthers = Document.bool(code == Self.anyCode)
+        let shown: Document = [
+            "type": "object", "description": "A field that is withheld is missing here.",
+            "properties": .object(readable.map { .init($0.name, values.schema($0, mayBeNull: !$0.required)) }),
+        ]
         var schemas: [Document.Member] = [
-            .init(
-                "Fields",
-                [
-                    "type": "object", "description": "A field that is withheld is missing here.",
-                    "properties": .object(readable.map { .init($0.name, values.schema($0, mayBeNull: !$0.required)) }),
-                ]),
+            .init("Fields", code == Self.anyCode ? ["type": "object", "additionalProperties": true] : shown),
             .init(
                 "Record",
                 [
@@ -122,11 +137,10 @@ package struct OpenAPIDocument: Sendable {
                         ],
                     ],
                 ]),
-            .init("Problem", Self.problem), .init("FieldName", fieldName),
+            .init("FieldName", fieldName),
         ]
-        schemas += questions
+        schemas += questions + postedQuestions
         if actions.write {
-            schemas += Self.uploadSchemas
             schemas.append(
                 .init(
                     "Change",
@@ -134,7 +148,7 @@ package struct OpenAPIDocument: Sendable {
                         "type": "object", "required": ["fields"], "additionalProperties": false,
                         "properties": [
                             "fields": [
-                                "type": "object", "additionalProperties": false,
+                                "type": "object", "additionalProperties": allowsOthers,
                                 "properties": .object(
                                     fields.map { .init($0.name, values.schema($0, mayBeNull: !$0.required)) }),
                             ]
@@ -142,7 +156,7 @@ package struct OpenAPIDocument: Sendable {
                     ]))
             let required = fields.filter(\.required).map { Document.string($0.name) }
             var whole: [Document.Member] = [
-                .init("type", "object"), .init("additionalProperties", false),
+                .init("type", "object"), .init("additionalProperties", allowsOthers),
                 .init("properties", .object(fields.map { .init($0.name, values.schema($0, mayBeNull: !$0.required)) })),
             ]
             // An empty list is not allowed in 3.0.
@@ -160,7 +174,9 @@ package struct OpenAPIDocument: Sendable {
 
     static func reference(_ name: String) -> Document { ["$ref": .string("#/components/schemas/\(name)")] }
 
-    private static let problem: Document = [
+    static let problem = Document.Member("Problem", problemSchema)
+
+    private static let problemSchema: Document = [
         "type": "object", "description": "RFC 9457", "required": ["type", "status", "code", "title", "titleVi"],
         "properties": [
             "type": ["type": "string", "format": "uri"], "status": ["type": "integer"],
@@ -178,7 +194,7 @@ package struct OpenAPIDocument: Sendable {
         ],
     ]
 
-    private var problemResponse: Document {
+    private static var problemResponse: Document {
         [
             "description": .string(
                 "400 wrong request, 401 no token or a refused one, 403 no right, 404 nothing there or not shown, "

@@ -13,13 +13,16 @@ extension OpenAPIDocument {
         if actions.scan {
             paths.append(.init("\(base)/records", ["get": records]))
             for (end, type, words) in Self.files {
-                let response = Self.answer("All records", type, ["type": "string"])
-                let operation = Self.operation("getRecords\(end.uppercased())", words, Self.selection, response)
-                paths.append(.init("\(base)/records.\(end)", ["get": operation]))
+                // Generated clients decode a plain string, and only that of a type that they know as text.
+                let schema: Document = end == "csv" ? ["type": "string"] : ["type": "string", "format": "binary"]
+                let response = Self.answer("All records", type, schema)
+                let get = Self.operation("getRecords\(end.uppercased())", words, Self.selection, response)
+                let post = Self.posted("queryRecords\(end.uppercased())", "FileQuestion", response)
+                paths.append(.init("\(base)/records.\(end)", ["get": get, "post": post]))
             }
         }
         if actions.scan || actions.get { paths.append(.init("\(base)/query", ["post": query])) }
-        if actions.count { paths.append(.init("\(base)/count", ["get": count])) }
+        if actions.count { paths.append(.init("\(base)/count", count)) }
         if actions.write { paths.append(.init("\(base)/files", ["post": Self.upload])) }
         return paths
     }
@@ -47,9 +50,31 @@ extension OpenAPIDocument {
         let answer: Document = [
             "type": "object", "required": ["count"], "properties": ["count": ["type": "integer", "format": "int64"]],
         ]
-        return Self.operation(
-            "countRecords", "The number of records", [Self.condition, Self.prefix],
-            Self.answer("The number", "application/json", answer))
+        let response = Self.answer("The number", "application/json", answer)
+        return [
+            "get": Self.operation("countRecords", "The number of records", [Self.condition, Self.prefix], response),
+            "post": Self.posted("queryCount", "CountQuestion", response),
+        ]
+    }
+
+    /// The POST beside a GET.
+    private static func posted(_ id: String, _ question: String, _ answers: Document) -> Document {
+        operation(
+            id, "The same with the question in the body, which proxies do not log", [], answers,
+            body: ["application/json": ["schema": reference(question)]])
+    }
+
+    /// The bodies of those.
+    var postedQuestions: [Document.Member] {
+        func question(_ name: String, _ properties: Document) -> Document.Member {
+            .init(name, ["type": "object", "additionalProperties": false, "properties": properties])
+        }
+        let text: Document = ["type": "string"]
+        let file: Document = [
+            "where": text, "prefix": Self.partOfKey, "after": Self.partOfKey, "fields": Self.fieldNames,
+        ]
+        return (actions.scan ? [question("FileQuestion", file)] : [])
+            + (actions.count ? [question("CountQuestion", ["where": text, "prefix": Self.partOfKey])] : [])
     }
 
     private var query: Document {
@@ -144,14 +169,14 @@ extension OpenAPIDocument {
         return ["200": .object(answer)]
     }
 
-    private static func parameter(_ name: String, _ words: String, _ schema: Document, place: String = "query")
+    static func parameter(_ name: String, _ words: String, _ schema: Document, place: String = "query")
         -> Document
     {
         ["name": .string(name), "in": .string(place), "description": .string(words), "schema": schema]
     }
 
     private static let partOfKey: Document = ["type": "string", "maxLength": .int(Int64(Limits.recordKeyBytes))]
-    private static let wholeKey: Document = [
+    static let wholeKey: Document = [
         "type": "string", "minLength": 1, "maxLength": .int(Int64(Limits.recordKeyBytes)),
     ]
     private static let key: Document = ["name": "key", "in": "path", "required": true, "schema": wholeKey]

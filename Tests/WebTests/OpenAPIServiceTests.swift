@@ -1,0 +1,57 @@
+import Core
+import OpenAPI
+import Records
+import Testing
+
+/// One document for the whole service.
+@Suite struct OpenAPIServiceTests {
+    private static let url = "https://example.vn/kho"
+
+    private static func service(write: Bool) -> OpenAPIService {
+        let datasets = ["a", "b"].map { code in
+            OpenAPIDocument(
+                code: code, name: "", keyName: "key",
+                fields: [FieldDefinition(id: FieldID(1), name: "of_" + code, title: "", kind: .string)],
+                actions: .init(write: write && code == "a"), url: url)
+        }
+        return OpenAPIService(datasets: datasets, url: url, tokenHeader: "X-JWT-Assertion")
+    }
+
+    /// The texts of all members of this name.
+    private func all(_ name: String, in document: Document) -> [String] {
+        let inner = document.array ?? document.members?.map(\.value) ?? []
+        return [document[name]?.string].compactMap { $0 } + inner.flatMap { all(name, in: $0) }
+    }
+
+    @Test(arguments: [service(write: true), service(write: false), .init(url: url, tokenHeader: "Authorization")])
+    func namesAreUniqueAndReferencesResolve(_ service: OpenAPIService) {
+        let document = service.document(.three0)
+        let ids = all("operationId", in: document)
+        #expect(ids.count > 10 && Set(ids).count == ids.count)
+        for reference in all("$ref", in: document) {
+            let parts = reference.split(separator: "/").dropFirst()
+            #expect(parts.reduce(Optional(document)) { $0?[String($1)] } != nil, "\(reference)")
+        }
+        for path in document["paths"]?.members ?? [] {
+            let declared = all("name", in: path.value["parameters"] ?? []).map { "{\($0)}" }
+            #expect(path.name.split(separator: "/").filter { $0.hasPrefix("{") }.map { String($0) } == declared)
+        }
+        #expect(document["security"] == [["token": []]] && document["components"]?["securitySchemes"]?["token"] != nil)
+    }
+
+    @Test func aCallerGetsItsOwnFieldsAndActions() {
+        let writer = Self.service(write: true).document(.three1), paths = writer["paths"]
+        #expect(paths?["/batch"] != nil && paths?["/datasets/a/files"] != nil && paths?["/datasets/b/files"] == nil)
+        let schemas = writer["components"]?["schemas"]
+        #expect(all("$ref", in: schemas?["Record_b"] ?? []) == ["#/components/schemas/Fields_b"])
+        #expect(schemas?["Fields_b"]?["properties"]?.members?.map(\.name) == ["of_b"])
+        #expect(Self.service(write: false).document(.three1)["paths"]?["/batch"] == nil)
+    }
+
+    @Test(arguments: OpenAPIDocument.Edition.allCases)
+    func aWorkbookIsBinary(_ edition: OpenAPIDocument.Edition) {
+        let paths = OpenAPIService(url: Self.url, tokenHeader: nil).document(edition)["paths"]
+        let formats = all("format", in: paths?["/datasets/{dataset}/records.xlsx"] ?? [])
+        #expect(formats == ["binary", "binary"], "by GET and by POST")
+    }
+}
