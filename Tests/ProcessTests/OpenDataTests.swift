@@ -25,7 +25,7 @@ extension ProcessTests {
             let answer = try http.ask("/catalog.jsonld")
             #expect(answer.status == 200 && answer["Content-Length"] == "\(answer.body.count)")
             let things = try #require(try answer.json["@graph"]?.array)
-            let datasets = things.filter { $0["@type"] == ["dcat:Dataset"] }.map { $0["@id"]?.string }
+            let datasets = things.filter { $0["@type"]?.array?.first == "dcat:Dataset" }.map { $0["@id"]?.string }
             #expect(
                 datasets.contains(HTTPWorld.url + "/datasets/mo") && !datasets.contains(HTTPWorld.url + "/datasets/kin")
             )
