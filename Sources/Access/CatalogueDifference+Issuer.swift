@@ -16,8 +16,7 @@ extension CatalogueDifference {
                 switch member {
                 case "active": isOpened
                 case "gateways": after.gateways.contains { !before.gateways.contains($0) }
-                // More that is required lets nobody in.
-                case "require": before.require.contains { !after.require.contains($0) }
+                case "require": Self.requiresLess(after, than: before)
                 case "maxLifetime": after.maxLifetimeSeconds > before.maxLifetimeSeconds
                 case "issuer", "consumer", "principal": true
                 default: false
@@ -39,6 +38,15 @@ extension CatalogueDifference {
             let isLonger = after.active && key.until > old.until
             let until = TimestampText.write(old.until.milliseconds)
             lines.append(Line("~ key \(Self.text(key)), was \(until)", isLonger ? .showsMore : .none))
+        }
+    }
+
+    /// One more claim lets nobody in, unless it asks for sandbox keys. One more value of a claim does.
+    private static func requiresLess(_ after: Issuer, than before: Issuer) -> Bool {
+        if after.acceptsSandbox, !before.acceptsSandbox { return true }
+        return before.requiredClaims.contains { claim, values in
+            let now = after.require.filter { $0.claim == claim }
+            return now.isEmpty || now.contains { !values.contains($0.value) }
         }
     }
 

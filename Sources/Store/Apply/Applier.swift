@@ -181,6 +181,7 @@ final class Applier {
         }
         try put(&transaction, databases.catalogue, Catalogue.metaKey, changed.metaBytes)
         catalogue = changed
+        try noteChangedDatasets(results, transaction)
         return .catalogueChanged(answer(results.map(\.summary)))
     }
 

@@ -4,7 +4,7 @@ import Core
 /// resolved. Nothing is normalised, so that a key with a slash or two dots in it is that key.
 package struct RequestTarget: Equatable, Sendable {
     /// Without the slashes between them. `/` is one empty part.
-    package let path: [String]
+    package var path: [String]
     /// In their order.
     package let query: [Parameter]
 

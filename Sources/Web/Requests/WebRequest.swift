@@ -6,7 +6,7 @@ import Wire
 /// A request that has come whole, or whose body is still coming.
 package struct WebRequest: Sendable {
     package let method: HTTPMethod
-    package let target: RequestTarget
+    package var target: RequestTarget
     package let headers: HTTPHeaders
     package let body: ByteBuffer
     /// The body, if it is taken while it comes; `body` is empty then.

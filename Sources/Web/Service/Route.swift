@@ -11,6 +11,7 @@ package enum Route: Equatable, Sendable {
     case count(String)
     case query(String)
     case batch
+    case serviceOpenAPI
     /// Files whose records are to be written.
     case files(String)
 
@@ -24,6 +25,7 @@ package enum Route: Equatable, Sendable {
         let parts = Array(path)
         switch parts.count {
         case 1 where parts[0] == "batch": self = .batch
+        case 1 where parts[0] == "openapi.json": self = .serviceOpenAPI
         case 1 where parts[0] == "datasets": self = .datasets
         case 2 where parts[0] == "datasets": self = parts[1].isEmpty ? .datasets : .dataset(parts[1])
         case 3 where parts[0] == "datasets":
@@ -50,7 +52,7 @@ package enum Route: Equatable, Sendable {
     /// What may be done with it, beside HEAD and OPTIONS.
     var methods: [HTTPMethod] {
         switch self {
-        case .datasets, .dataset, .openAPI, .records, .file, .count: [.GET]
+        case .datasets, .dataset, .openAPI, .serviceOpenAPI, .records, .file, .count: [.GET]
         case .record: [.GET, .PUT, .PATCH, .DELETE]
         case .query, .batch, .files: [.POST]
         }
@@ -64,7 +66,7 @@ package enum Route: Equatable, Sendable {
     /// The dataset's code; empty for what is about several.
     var dataset: String {
         switch self {
-        case .datasets, .batch: ""
+        case .datasets, .batch, .serviceOpenAPI: ""
         case let .dataset(code), let .openAPI(code), let .records(code), let .file(code, _), let .record(code, _),
             let .count(code), let .query(code), let .files(code):
             code

@@ -9,6 +9,7 @@ import NIOHTTP1
 package final class WebService: Responder {
     /// What links and errors begin with, without a slash at the end.
     let url: String
+    let base: BasePath
     let callers: Callers
     let site: Site
     /// What everybody may see.
@@ -31,6 +32,7 @@ package final class WebService: Responder {
         self.site = site
         self.openData = openData ?? OpenDataSource(caller: callers.anonymous)
         self.url = url
+        base = BasePath(of: url)
         self.callers = callers
         self.tokenHeader = tokenHeader
         self.patience = patience
@@ -39,6 +41,8 @@ package final class WebService: Responder {
     }
 
     package func respond(to request: WebRequest) async -> WebResponse {
+        var request = request
+        request.target = base.local(request.target)
         do throws(Problem) {
             let path = request.target.path
             guard path[0] == "v1" else { return try await page(request) }
@@ -100,6 +104,7 @@ package final class WebService: Responder {
         case let .count(code): try await count(code, request, caller)
         case let .query(code): try await query(code, request, caller)
         case let .record(code, key): try await write(code, key, method, request, caller)
+        case .serviceOpenAPI: try await openAPI(request, caller)
         case .batch: try await batch(request, caller)
         case let .openAPI(code): try await openAPI(code, request, caller)
         case let .files(code): try await upload(code, request, caller)

@@ -7,23 +7,37 @@ import OpenAPI
 
 extension OpenAPIDocument.Edition: ExpressibleByArgument {}
 
-/// `kho dataset openapi CODE`
+/// `kho dataset openapi [CODE]`
 struct DatasetOpenAPI: AsyncParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "openapi", abstract: "Describe a dataset's HTTP interface, to register it with a bus.",
+        commandName: "openapi", abstract: "Describe the HTTP interface, to register it with a bus.",
         discussion: """
-            Prints an OpenAPI document with all fields of the dataset. What each system may see of them is up to its agreements: kho-http gives each \
-            its own document at /v1/datasets/CODE/openapi.json.
+            Prints an OpenAPI document. Without a code it serves for all datasets, present and future, and names none. \
+            With a code it has all fields of that dataset. kho-http gives each system a document of what it may see, \
+            at /v1/openapi.json.
             """)
 
-    @Argument(help: "Dataset code.") var code: String
+    @Argument(help: "Dataset code.") var code: String?
     @Option(help: ArgumentHelp("Where kho-http is reached, as `url` in its configuration.", valueName: "url"))
     var url = "https://localhost"
     @Option(name: .customLong("openapi-version"), help: "Version of OpenAPI; WSO2 API Manager before 4.3 needs 3.0.")
     var edition = OpenAPIDocument.Edition.three1
+    @Option(
+        help: ArgumentHelp(
+            "Header that carries the caller's token. Default without a code: Authorization.", valueName: "name"))
+    var tokenHeader: String?
     @OptionGroup var cluster: ClusterOptions
 
     func run() async throws {
+        let url = url.hasSuffix("/") ? String(url.dropLast()) : url
+        let document =
+            if let code { try await dataset(code, url: url).document(edition) } else {
+                OpenAPIService(url: url, tokenHeader: tokenHeader ?? "Authorization").document(edition)
+            }
+        StandardStreams.write(JSONWriter.indented(document) + "\n")
+    }
+
+    private func dataset(_ code: String, url: String) async throws -> OpenAPIDocument {
         let administration = try cluster.administration()
         let object = try await administration.call(
             .catalogueShow, ShowRequest(kind: "dataset", code: code), target: "dataset \(code)")
@@ -43,9 +57,8 @@ struct DatasetOpenAPI: AsyncParsableCommand {
                     scale: UInt8(clamping: member["scale"]?.int ?? 0), required: member["required"]?.bool ?? false,
                     sensitivity: .public, codeList: list, maxBytes: member["maxBytes"]?.int.map { Int($0) }))
         }
-        let document = OpenAPIDocument(
+        return OpenAPIDocument(
             code: code, name: object["name"]?.string ?? "", keyName: object["key"]?.string ?? "key", fields: fields,
-            codeLists: codes, url: url.hasSuffix("/") ? String(url.dropLast()) : url)
-        StandardStreams.write(JSONWriter.indented(document.document(edition)) + "\n")
+            codeLists: codes, url: url, tokenHeader: tokenHeader)
     }
 }
