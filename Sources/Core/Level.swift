@@ -72,6 +72,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// Whether a write can say by which catalogue its names became numbers, and is refused if that has changed since.
     package var checksDescriptions: Bool { self >= .withdrawals }
 
+    /// Whether `require` takes several values for a claim, names nested claims, and matches one word of `scope`.
+    package var knowsClaimForms: Bool { self >= .withdrawals }
+
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }
 

@@ -37,7 +37,8 @@ extension Applier {
             target = nil
             guard catalogue.principal(principal)?.active == true else { return .rejected(Rejection(.unauthenticated)) }
         }
-        guard write.describedAt == LogIndex(0) || write.describedAt >= catalogue.policyIndex else {
+        // A higher one is from the cluster that this one was restored from.
+        guard write.describedAt == LogIndex(0) || write.describedAt == catalogue.policyIndex else {
             return .rejected(Rejection(.catalogueChanged))
         }
         guard !write.operations.isEmpty, write.operations.count <= Limits.batchOperations else {
