@@ -74,6 +74,11 @@ extension ProcessTests {
             #expect(
                 try ask(#"{"where": "text = '1'", "fields": [], "limit": 2, "after": "p/3"}"#)
                     == #"{"records":[{"key":"p/5","fields":{},"withheld":[]}]}"#)
+            for (end, answer) in [("count", #"{"count":3}"#), ("records.csv", "p/3,1")] {
+                let body = #"{"where": "text = '1'", "prefix": null}"#
+                let found = try http.ask("/v1/datasets/doi-b/" + end, as: http.reader, method: "POST", body: body)
+                #expect(found.text.contains(answer) && !found.text.contains("p/2"), "\(found.text)")
+            }
             // In their order, without those that are not there or not shown.
             #expect(
                 try ask(#"{"keys": ["p/4", "none", "p/2x", "p/1", "p/4"], "fields": ["text"]}"#)
@@ -170,6 +175,9 @@ extension ProcessTests {
             #expect(
                 open["Access-Control-Allow-Origin"] == "*" && open["Access-Control-Allow-Headers"] == "Content-Type")
             #expect(try http.ask("/v1/datasets/mo/records", method: "OPTIONS")["Allow"] == "GET, HEAD, OPTIONS")
+            let file = "/v1/datasets/mo/records.csv"
+            #expect(try http.ask(file, method: "OPTIONS")["Access-Control-Allow-Headers"]?.contains("If-None") == true)
+            #expect(try http.ask(file + "?fbclid=a")["Access-Control-Expose-Headers"]?.contains("ETag") == true)
             // A system's token belongs in no browser.
             let bus = try http.ask("/v1/datasets/mo/query", method: "OPTIONS", at: http.bus)
             #expect(bus.status == 204 && bus["Access-Control-Allow-Origin"] == nil)

@@ -87,6 +87,13 @@ import Testing
 
     private static let last = "GET /x HTTP/1.1\r\nHost: a\r\nConnection: close\r\nContent-Length: 3\r\n\r\nend"
 
+    @Test(arguments: ["/x?a=Việt", "/Việt", "/x?a=b c"]) func aURLThatIsNotEscapedIsNamed(_ url: String) async throws {
+        let (port, number) = try await start()
+        let text = await exchange(number, "GET \(url) HTTP/1.1\r\nHost: a\r\n\r\n").text
+        #expect(text.hasPrefix("HTTP/1.1 400 ") && text.contains("URL") && text.contains("escape"), "\(text)")
+        await port.stop()
+    }
+
     /// What comes behind an answer without a body would be taken for the next answer.
     @Test func theHeadOfAStreamIsAHeadAlone() async throws {
         let (port, number) = try await start()

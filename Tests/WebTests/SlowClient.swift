@@ -39,6 +39,7 @@ final class SlowClient: Sendable {
     init(port: Int, tls: NIOSSLContext?) async throws {
         channel = try await ClientBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .channelOption(.socketOption(.so_rcvbuf), value: 1 << 16)
+            .channelOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: 1 << 14))
             .channelInitializer { [inbox] channel in
                 channel.eventLoop.makeCompletedFuture {
                     let pipeline = channel.pipeline.syncOperations
@@ -60,6 +61,9 @@ final class SlowClient: Sendable {
             return inbox.bytes.withLock { !$0.isEmpty }
         }
     }
+
+    /// Takes what one look at the socket gives.
+    func takeSome() { channel.read() }
 
     /// Takes everything until the connection ends.
     func rest() async throws -> [UInt8] {

@@ -92,6 +92,22 @@ import Transport
         await port.stop()
     }
 
+    /// Over two times of patience, it takes too little for Linux to ask for more.
+    @Test func aReaderThatTakesLittleButSteadilyIsNotCutOff() async throws {
+        var patience = Patience()
+        patience.stallMilliseconds = 1_500
+        let (port, connect) = try await start(false, patience)
+        let slow = try await connect()
+        slow.send(get(20_000_000, "Connection: close\r\n"))
+        try await slow.begin()
+        for _ in 0..<30 {
+            slow.takeSome()
+            try await Task.sleep(for: .milliseconds(100))
+        }
+        #expect(try await slow.rest().count > 20_000_000)
+        await port.stop()
+    }
+
     /// The time for a caller to end its connection begins when the last answer has gone out, however small that is.
     @Test(arguments: [false, true]) func aSlowReaderGetsAllOfTheLastAnswer(_ isSecure: Bool) async throws {
         var patience = Patience()

@@ -5,7 +5,7 @@ import NIOHTTP1
 import Wire
 
 /// Why a request is not answered with what it asks for, as RFC 9457 writes it. Has the numbers and texts of KHO/1, and
-/// never a key, a value or the name of what the caller does not see.
+/// never a stored key or value. It names what the caller does not see only if the caller has sent that name.
 package struct Problem: Error, Equatable, Sendable {
     /// An error's number in KHO/1.
     package var number: UInt16
@@ -73,6 +73,11 @@ package struct Problem: Error, Equatable, Sendable {
         problem.headers = [Header(name: "Allow", value: list)]
         return problem
     }
+}
+
+extension String {
+    /// A name that the caller has sent, for a `detail`.
+    var cited: String { "\"\(shortened(toBytes: 2 * Limits.nameBytes))\"" }
 }
 
 extension ErrorCode {

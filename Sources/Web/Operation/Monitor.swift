@@ -11,8 +11,10 @@ package final class Monitor: Responder {
     private let probe: ClusterProbe
     private let figures: WebFigures
     private let certificates: WebCertificates
+    private let log: RequestLog?
 
-    init(probe: ClusterProbe, figures: WebFigures, certificates: WebCertificates) {
+    init(probe: ClusterProbe, figures: WebFigures, certificates: WebCertificates, log: RequestLog?) {
+        self.log = log
         self.probe = probe
         self.figures = figures
         self.certificates = certificates
@@ -30,7 +32,9 @@ package final class Monitor: Responder {
             case .success(let node): return Self.text("ok: connected to \(node)\n")
             case .failure(let error): return Self.text(probe.explanation(error) + "\n", status: .serviceUnavailable)
             }
-        case ["metrics"]: return Self.text(figures.text() + certificates.metrics, type: MetricsText.contentType)
+        case ["metrics"]:
+            return Self.text(
+                figures.text() + certificates.metrics + (log?.metrics ?? ""), type: MetricsText.contentType)
         default: return refuse(.nothingHere)
         }
     }

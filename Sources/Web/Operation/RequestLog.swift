@@ -1,21 +1,15 @@
 import Core
-import Glibc
-import NIOPosix
+import Prometheus
 import Records
-import Synchronization
 
 /// A line for each answer: time, status, dataset, principal, bytes and milliseconds. No key, no query, no token.
 ///
 ///     2026-12-24T08:00:00.123Z 200 ho-kinh-doanh consumer/so-y-te/benh-vien 412 1.3
-///
-/// Lines gather for at most a second, so that an answer seldom costs a call of the system.
 package final class RequestLog: Sendable {
-    private static let bytesMax = 32 << 10
-    private let lines = Mutex<[UInt8]>([])
-    private let descriptor: Int32
+    private let lines: LineWriter
 
     /// To the standard output, if nothing else is said.
-    package init(descriptor: Int32 = 1) { self.descriptor = descriptor }
+    package init(descriptor: Int32 = 1) { lines = LineWriter(descriptor: descriptor) }
 
     func write(_ answer: EndedAnswer) {
         let now = WallClock.now()
@@ -23,36 +17,18 @@ package final class RequestLog: Sendable {
         func word(_ text: String) -> String { text.isEmpty ? "-" : text }
         let line =
             "\(TimestampText.write(now, alwaysInMilliseconds: true)) \(answer.status) \(word(answer.note.dataset)) \(word(answer.note.principal)) \(answer.bytes) \(tenths / 10).\(tenths % 10)\(answer.isWhole ? "" : " cut")\n"
-        let count = lines.withLock { lines in
-            lines += Array(line.utf8)
-            return lines.count
-        }
-        if count >= Self.bytesMax {
-            flush()
-        } else if count == line.utf8.count {
-            MultiThreadedEventLoopGroup.singleton.next().scheduleTask(in: .seconds(1)) { self.flush() }
-        }
+        lines.add(line)
     }
 
-    /// Writes what has gathered.
-    package func flush() {
-        put(
-            lines.withLock { lines in
-                defer { lines.removeAll() }
-                return lines
-            })
-    }
+    /// Writes what has gathered, unless the log's reader hangs.
+    package func flush() { lines.flush() }
 
-    private func put(_ bytes: [UInt8]) {
-        var done = 0
-        while done < bytes.count {
-            let count = bytes.withUnsafeBytes {
-                Glibc.write(descriptor, $0.baseAddress.map { $0 + done }, bytes.count - done)
-            }
-            if count < 0 && errno == EINTR { continue }
-            // A log that cannot be written must not keep anybody from being answered.
-            guard count > 0 else { return }
-            done += count
-        }
+    /// In the text format of Prometheus.
+    var metrics: String {
+        var page = MetricsText()
+        page.add(
+            "kho_http_log_dropped_lines_total", .counter, "Lines of the request log that its reader did not take.",
+            lines.droppedLines)
+        return page.text
     }
 }

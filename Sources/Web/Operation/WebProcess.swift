@@ -82,10 +82,12 @@ package enum WebProcess {
         return 78
     }
 
-    /// A line on the standard error.
+    private static let standardError = LineWriter(descriptor: 2)
+
+    /// A line on the standard error. It is written before this returns, unless the reader hangs.
     package static func say(_ text: String) {
-        let line = Array("kho-http: \(text)\n".utf8)
-        _ = line.withUnsafeBytes { Glibc.write(2, $0.baseAddress, $0.count) }
+        standardError.add("kho-http: \(text)\n")
+        standardError.flush()
     }
 
     /// Each connection is a descriptor.
@@ -139,7 +141,7 @@ package final class RunningService: Sendable {
         port = HTTPPort(tls: listen?.context, patience: patience, responder: service)
         monitor = HTTPPort(
             tls: nil, patience: patience,
-            responder: Monitor(probe: probe, figures: service.figures, certificates: certificates))
+            responder: Monitor(probe: probe, figures: service.figures, certificates: certificates, log: log))
     }
 
     /// Reads the certificate files; `isAsked` by SIGHUP. Blocks on the disk.

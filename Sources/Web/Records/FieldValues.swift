@@ -11,7 +11,7 @@ enum FieldValues {
         var fields: [WriteOperation.Field] = []
         for member in members {
             guard let field = view.description.schema.field(named: member.name) else {
-                var problem = Problem(.schemaViolation, detail: "see GET /v1/datasets/{dataset} for the fields")
+                var problem = Problem(.schemaViolation, detail: view.unknown(field: member.name))
                 problem.rule = SchemaRule.unknownField.text
                 throw problem
             }
@@ -47,7 +47,7 @@ enum FieldValues {
 
     /// A time as RFC 3339 has it: `2026-12-31T08:00:00Z`, or the same moment as `2026-12-31T15:00:00.000000+07:00`. What is
     /// finer than a millisecond is left out: .NET and Python write it unasked.
-    private static func time(_ text: String) -> Int64? {
+    static func time(_ text: String) -> Int64? {
         if let time = TimestampText.parse(text) { return time }
         let bytes = Array(text.utf8)
         let places = bytes.dropFirst(20).prefix { (0x30...0x39).contains($0) }.count

@@ -17,8 +17,15 @@ struct PageQuery: Sendable, Equatable {
 
     init() {}
 
-    init(_ request: WebRequest) throws(Problem) {
-        let given = try request.parameters(Self.parameters)
+    /// From the body of a POST, otherwise from the URL. Throws for a name that is not among `known`.
+    init(_ request: WebRequest, known: [String] = parameters) throws(Problem) {
+        guard request.method != .POST else {
+            _ = try request.parameters([])
+            try self.init(JSONBody(request, known: known))
+            return
+        }
+        self.init()
+        let given = try request.parameters(known)
         condition = given["where"] ?? ""
         prefix = given["prefix"] ?? ""
         fields = given["fields"].map(Self.names)

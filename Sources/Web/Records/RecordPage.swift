@@ -25,7 +25,7 @@ extension Caller {
             let text = RecordText(view, fields: fields)
             // One more than asked for tells whether there is a next page.
             let scan = self.client.scan(
-                view.description.id, query.selection, limit: UInt32(query.limit + 1),
+                view.description.id, view.forNode(query.selection), limit: UInt32(query.limit + 1),
                 batchRecords: UInt16(query.limit + 1), options)
             var batches = scan.batches.makeAsyncIterator()
             var page = RecordPage()
@@ -33,7 +33,9 @@ extension Caller {
             page.records.beginArray()
             search: while true {
                 let rows: [ScanBatch.Row]?
-                do throws(KhoError) { rows = try await batches.next() } catch { throw self.problem(error, view) }
+                do throws(KhoError) { rows = try await batches.next() } catch {
+                    throw view.explained(self.problem(error, view), filter: query.condition)
+                }
                 guard let rows else { break }
                 let policy = batches.info?.policyIndex ?? view.policy
                 if policy != view.policy { return (policy, page) }

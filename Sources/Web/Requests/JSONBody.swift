@@ -8,9 +8,12 @@ extension Document {
         guard case let .double(value) = self else { return int }
         return value.magnitude <= 9_007_199_254_740_992 ? Int64(exactly: value) : nil
     }
+
+    /// An object without its own members that are null: Jackson, .NET and Python write that for what has no value.
+    var withoutNulls: Document { members.map { .object($0.filter { $0.value != .null }) } ?? self }
 }
 
-/// A request's body, which must be a JSON object.
+/// A request's body, which must be a JSON object. A member that is null counts as left out.
 struct JSONBody {
     private let members: [Document.Member]
 
@@ -27,8 +30,8 @@ struct JSONBody {
         }
         let document = try Self.document(Array(request.body.readableBytesView))
         guard let members = document.members else { throw .invalid("the body must be a JSON object") }
-        self.members = members
         try Self.check(members, known, "the body")
+        self.members = document.withoutNulls.members ?? []
     }
 
     private static func document(_ bytes: [UInt8]) throws(Problem) -> Document {
@@ -45,7 +48,8 @@ struct JSONBody {
     /// A wrong name must not turn a request into another one.
     static func check(_ members: [Document.Member], _ known: [String], _ place: String) throws(Problem) {
         for member in members where !known.contains(where: { $0.utf8.elementsEqual(member.name.utf8) }) {
-            throw .invalid("\(place) has an unknown member; known here: \(known.joined(separator: ", "))")
+            let list = known.joined(separator: ", ")
+            throw .invalid("\(place) has the unknown member \(member.name.cited); known here: \(list)")
         }
     }
 

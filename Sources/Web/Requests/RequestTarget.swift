@@ -12,6 +12,8 @@ package struct RequestTarget: Equatable, Sendable {
     package struct Parameter: Equatable, Sendable {
         package let name: String
         package let value: String
+        /// The name stands alone, without `=`.
+        package let isBare: Bool
     }
 
     /// Throws if it does not begin with a slash (or with a scheme and a host), if an escape is none, or if what the
@@ -38,7 +40,7 @@ package struct RequestTarget: Equatable, Sendable {
                 let middle = part.firstIndex(of: UInt8(ascii: "=")) ?? part.endIndex
                 let name = try Self.decoded(part[..<middle], plusIsSpace: true)
                 let value = try Self.decoded(part[middle...].dropFirst(), plusIsSpace: true)
-                query.append(Parameter(name: name, value: value))
+                query.append(Parameter(name: name, value: value, isBare: middle == part.endIndex))
             }
         }
         self.query = query

@@ -35,13 +35,21 @@ package struct WebRequest: Sendable {
         return found
     }
 
-    /// Whether the caller says with `If-None-Match` that it has what this entity tag is of. Proxies add a `W/` when they compress.
-    package func knows(_ tag: String) throws(Problem) -> Bool {
-        guard let tags = try header("If-None-Match") else { return false }
-        return tags.utf8.split(separator: UInt8(ascii: ",")).contains { part in
-            let trimmed = part.drop { $0 == 0x20 }
-            return (trimmed.starts(with: "W/".utf8) ? trimmed.dropFirst(2) : trimmed).elementsEqual(tag.utf8)
-        }
+    /// Whether the caller says with `If-None-Match` that it has what this entity tag, in quotation marks, is of.
+    package func knows(_ tag: String) -> Bool {
+        headers["If-None-Match"].flatMap(EntityTag.values).contains { $0.map { "\"\($0)\"" } == tag }
+    }
+
+    /// What social networks, newsletters and advertisers add to a link, beside `utm_…`.
+    private static let tracking: Set<String> = [
+        "fbclid", "mibextid", "igshid", "igsh", "zarsrc", "gidzl", "gclid", "gclsrc", "dclid", "gbraid", "wbraid",
+        "gad_source", "gad_campaignid", "srsltid", "_ga", "_gl", "msclkid", "ttclid", "twclid", "yclid", "li_fat_id",
+        "mc_cid", "mc_eid", "_hsenc", "_hsmi", "mkt_tok",
+    ]
+
+    /// The query without tracking parameters.
+    var query: [RequestTarget.Parameter] {
+        target.query.filter { !$0.name.lowercasedHasPrefix("utm_") && !Self.tracking.contains($0.name) }
     }
 
     /// The parameters of the query by their names. Throws for one that is not among `known`, or there twice: a wrong
@@ -49,10 +57,10 @@ package struct WebRequest: Sendable {
     /// `fields=a&fields=b`.
     package func parameters(_ known: [String]) throws(Problem) -> [String: String] {
         var all: [String: String] = [:]
-        for parameter in target.query {
+        for parameter in query {
             guard known.contains(where: { $0.utf8.elementsEqual(parameter.name.utf8) }) else {
                 let list = known.isEmpty ? "none" : known.joined(separator: ", ")
-                throw .invalid("the URL has an unknown parameter; known here: \(list)")
+                throw .invalid("the URL has the unknown parameter \(parameter.name.cited); known here: \(list)")
             }
             let before = all.updateValue(parameter.value, forKey: parameter.name)
             guard let before else { continue }

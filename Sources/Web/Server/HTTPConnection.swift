@@ -57,7 +57,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// Everything of it was written, and the reader has still to take much of it.
     private var endsWhenWritable = false
     private var tick: Scheduled<Void>?
-    private var waitingBytes = 0
+    private var progress = ReaderProgress()
 
     init(responder: any Responder, settings: PortSettings) {
         self.responder = responder
@@ -96,7 +96,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
         // What follows cannot be told from the next request any more.
         head = nil
-        refuse(error == .headerOverflow ? .headersTooLarge : .notHTTP)
+        refuse(Problem(error))
     }
 
     func channelWritabilityChanged(context: ChannelHandlerContext) {
@@ -115,6 +115,8 @@ final class HTTPConnection: ChannelDuplexHandler {
             }
             guard body.readableBytes + part.readableBytes <= Limits.webBodyBytes else { return refuse(.bodyTooLarge) }
             guard settings.bodies.add(part.readableBytes) else { return refuse(.noRoom) }
+            // A sender that makes progress has the whole time for each step.
+            if counted % Limits.webStepBytes + part.readableBytes >= Limits.webStepBytes { since = .now() }
             counted += part.readableBytes
             if body.readableBytes == 0 { body = part } else { body.writeBuffer(&part) }
         case .end:
@@ -352,7 +354,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func enter(_ phase: Phase) {
         self.phase = phase
         since = .now()
-        waitingBytes = 0
+        progress = ReaderProgress()
         if isReadHeld, let context { read(context: context) }
     }
 
@@ -368,15 +370,15 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func look() {
         guard let context else { return }
         let silent = MonotonicTime.now().milliseconds(since: since)
-        let waiting = (try? context.channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0
-        if waiting > 0 {
+        let latest = ReaderProgress(of: context.channel)
+        if latest.waitingBytes > 0 {
             // The reader has time as long as it takes something.
-            if waiting != waitingBytes {
+            if latest != progress {
                 since = .now()
             } else if silent > Double(settings.patience.stallMilliseconds) {
                 return abandon()
             }
-            waitingBytes = waiting
+            progress = latest
             return arm()
         }
         switch phase {

@@ -1,7 +1,23 @@
 import Core
+import NIOHTTP1
 
 // What is wrong with a request before anybody looks at what it asks for. Each ends its connection.
 extension Problem {
+    init(_ error: HTTPParserError) {
+        switch error {
+        case .headerOverflow: self = .headersTooLarge
+        case .invalidURL: self = .unescapedURL
+        // What follows a space in the URL is read as the protocol's name.
+        case .invalidConstant: self = .firstLine
+        default: self = .notHTTP
+        }
+    }
+
+    static let unescapedURL = Problem.invalid(
+        "the URL may have only ASCII: escape other characters, Vi%E1%BB%87t for Việt; curl does with -G --data-urlencode"
+    )
+    static let firstLine = Problem.invalid(
+        "the first line must be a method, a URL and HTTP/1.1: escape each space in the URL as %20")
     static let notHTTP = Problem(
         .invalidRequest,
         detail: "the request is not HTTP/1.1 as RFC 9112 has it: lines end with CR and LF, and a body has one length")

@@ -36,10 +36,17 @@ package final class DatasetView: Sendable {
         var all: [FieldID] = []
         for name in list {
             guard let field = description.schema.field(named: name) else {
-                throw .invalid("fields: the dataset has no such field; see GET /v1/datasets/{dataset}")
+                throw .invalid("fields: \(unknown(field: name))")
             }
             all.append(field.id)
         }
         return all
+    }
+
+    /// What is wrong with a name that is no field's. The same for a hidden field.
+    func unknown(field name: String) -> String {
+        name.utf8.elementsEqual(description.keyName.utf8)
+            ? "\(name.cited) is the key, not a field"
+            : "unknown field \(name.cited); see GET /v1/datasets/{dataset} for the fields"
     }
 }

@@ -19,9 +19,10 @@ package enum Route: Equatable, Sendable {
         case csv, ndjson, xlsx
     }
 
-    /// Of the parts behind `/v1/`; nil where there is nothing.
-    init?(_ path: some Collection<String>) {
-        let parts = Array(path)
+    /// Nil where there is nothing.
+    init?(_ target: RequestTarget) {
+        guard target.path[0] == "v1" else { return nil }
+        let parts = Array(target.path[1...])
         switch parts.count {
         case 1 where parts[0] == "batch": self = .batch
         case 1 where parts[0] == "datasets": self = .datasets
@@ -31,6 +32,8 @@ package enum Route: Equatable, Sendable {
             switch parts[2] {
             case "openapi.json": self = .openAPI(dataset)
             case "records": self = .records(dataset)
+            // Java resolves a page's `next` by RFC 2396, which drops the last part of the path before a query alone.
+            case "" where target.query.contains(where: { $0.name == "after" }): self = .records(dataset)
             case "count": self = .count(dataset)
             case "query": self = .query(dataset)
             case "files": self = .files(dataset)
@@ -41,8 +44,11 @@ package enum Route: Equatable, Sendable {
                 }
                 self = .file(dataset, kind)
             }
-        case 4 where parts[0] == "datasets" && parts[2] == "records" && !parts[3].isEmpty:
-            self = .record(parts[1], key: parts[3])
+        case 4... where parts[0] == "datasets" && parts[2] == "records":
+            // Proxies decode the %2F of a key.
+            let key = parts[3...].joined(separator: "/")
+            guard !key.isEmpty else { return nil }
+            self = .record(parts[1], key: key)
         default: return nil
         }
     }
@@ -50,7 +56,8 @@ package enum Route: Equatable, Sendable {
     /// What may be done with it, beside HEAD and OPTIONS.
     var methods: [HTTPMethod] {
         switch self {
-        case .datasets, .dataset, .openAPI, .records, .file, .count: [.GET]
+        case .datasets, .dataset, .openAPI, .records: [.GET]
+        case .file, .count: [.GET, .POST]
         case .record: [.GET, .PUT, .PATCH, .DELETE]
         case .query, .batch, .files: [.POST]
         }

@@ -4,15 +4,15 @@ import KhoClient
 import NIOHTTP1
 
 extension WebService {
-    /// `GET /v1/datasets/D/records.csv`, `.ndjson`, `.xlsx`: all records that the caller sees, streamed.
+    /// `GET` and `POST /v1/datasets/D/records.csv`, `.ndjson`, `.xlsx`: all records that the caller sees, streamed.
     func file(
         _ code: String, _ kind: Route.FileKind, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse {
-        _ = try request.parameters(["where", "prefix", "fields", "after"])
-        let query = try PageQuery(request)
+        let query = try PageQuery(request, known: ["where", "prefix", "fields", "after"])
         let context = try request.context()
         let now = WallClock.now()
-        if let tag = try await caller.tagNow(of: code, kind, query, now, patience), try request.knows(tag.text) {
+        let current = try await caller.tagNow(of: code, kind, query, now, patience)
+        if let tag = current, request.method != .POST, request.knows(tag.text) {
             var response = WebResponse(status: .notModified)
             response.headers.add(name: "ETag", value: tag.text)
             return response
@@ -91,12 +91,14 @@ private struct FileDownload: Sendable {
             fields += dataset.schema.fields.filter { $0.id == id }
         }
         let options = ReadOptions(fields: asked, consistency: caller.consistency, context: context)
-        let scan = caller.client.scan(
-            dataset.id, query.selection, batchRecords: batchRecords, options)
-        var batches = caller.client.scan(dataset.id, query.selection, limit: 100, options).steadyBatches()
+        let selection = view.forNode(query.selection)
+        let scan = caller.client.scan(dataset.id, selection, batchRecords: batchRecords, options)
+        var batches = caller.client.scan(dataset.id, selection, limit: 100, options).steadyBatches()
             .makeAsyncIterator()
         let first: [ScanBatch.Row]
-        do throws(KhoError) { first = try await batches.next() ?? [] } catch { throw caller.problem(error, view) }
+        do throws(KhoError) { first = try await batches.next() ?? [] } catch {
+            throw view.explained(caller.problem(error, view), filter: query.condition)
+        }
         let download = FileDownload(
             view: view, columns: RecordColumns(keyName: dataset.keyName, fields: fields), scan: scan,
             first: first, token: batches.token)

@@ -27,8 +27,8 @@ extension WebService {
             try RecordText(view, fields: found.fields).write(key: bytes.span.bytes, record: record, into: &json)
         } catch { throw Problem(.unavailable, detail: "the record was damaged on its way") }
         var response = WebResponse(type: "application/json", bytes: json.bytes)
-        if caller.kind == .token, let version = RecordVersion(record) {
-            if try request.knows(version.tag) { response = WebResponse(status: .notModified) }
+        if caller.kind == .token, let version = RecordVersion(record, shownAs: view.description.schema) {
+            if request.knows(version.tag) { response = WebResponse(status: .notModified) }
             response.headers.add(name: "ETag", value: version.tag)
         }
         return response
@@ -50,19 +50,15 @@ extension WebService {
 
     /// The same question for the next page. It is relative, since proxies have other paths.
     private static func next(_ request: WebRequest, after key: String) -> String {
-        let kept = request.target.query.filter { $0.name != "after" }.map {
+        let kept = request.query.filter { $0.name != "after" }.map {
             "\($0.name)=\(PercentEncoding.encoded($0.value))"
         }
         return "?" + (kept + ["after=\(PercentEncoding.encoded(key))"]).joined(separator: "&")
     }
 
-    /// `GET /v1/datasets/D/count`
+    /// `GET` and `POST /v1/datasets/D/count`
     func count(_ code: String, _ request: WebRequest, _ caller: Caller) async throws(Problem) -> WebResponse {
-        let given = try request.parameters(["where", "prefix"])
-        var query = PageQuery()
-        query.condition = given["where"] ?? ""
-        query.prefix = given["prefix"] ?? ""
-        try query.check()
+        let query = try PageQuery(request, known: ["where", "prefix"])
         let count = try await caller.count(
             code, query.selection, context: try request.context(),
             until: request.began.adding(milliseconds: UInt64(patience.pageMilliseconds)))
@@ -89,33 +85,20 @@ extension Caller {
         _ view: DatasetView, _ selection: Selection, context: RequestContext, until end: MonotonicTime
     ) async throws(Problem) -> UInt64 {
         let options = ReadOptions(consistency: consistency, context: context)
+        let sent = view.forNode(selection)
         var total: UInt64 = 0
         var token: [UInt8] = []
         while true {
             do throws(KhoError) {
-                let step = try await client.countStep(view.description.id, selection, token, options)
+                let step = try await client.countStep(view.description.id, sent, token, options)
                 total += step.records
                 token = step.token
-            } catch { throw problem(error, view) }
+            } catch { throw view.explained(problem(error, view), filter: selection.filter) }
             if token.isEmpty { return total }
             guard MonotonicTime.now() < end else {
                 throw Problem(
                     .unavailable, detail: "not all was counted within the time; narrow the condition or use a prefix")
             }
         }
-    }
-}
-
-/// The version of a record that its reader sees whole: the log index of its last change, as an entity tag.
-struct RecordVersion: Equatable, Sendable {
-    let index: LogIndex
-    var tag: String { "\"\(index.rawValue)\"" }
-
-    init(_ index: LogIndex) { self.index = index }
-
-    /// Nil where something of the record is hidden: it would tell that the hidden part was changed.
-    init?(_ record: RawSpan) {
-        guard let view = try? RecordView(record), view.flags & RecordLayout.flagFiltered == 0 else { return nil }
-        index = view.modifiedAt
     }
 }

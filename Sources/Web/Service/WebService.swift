@@ -40,9 +40,8 @@ package final class WebService: Responder {
 
     package func respond(to request: WebRequest) async -> WebResponse {
         do throws(Problem) {
-            let path = request.target.path
-            guard path[0] == "v1" else { return try await page(request) }
-            guard let route = Route(path[1...]) else { throw .nothingHere }
+            guard request.target.path[0] == "v1" else { return try await page(request) }
+            guard let route = Route(request.target) else { throw .nothingHere }
             if request.method == .OPTIONS { return options(route) }
             let method = request.method == .HEAD ? .GET : request.method
             guard route.methods.contains(method) else { throw .method(allowed: route.allowed) }
@@ -116,10 +115,12 @@ package final class WebService: Responder {
 
     /// Any web page may read what everybody may.
     private func letPagesRead(_ response: inout WebResponse) {
-        if tokenHeader == nil { response.headers.add(name: "Access-Control-Allow-Origin", value: "*") }
+        guard tokenHeader == nil else { return }
+        response.headers.add(name: "Access-Control-Allow-Origin", value: "*")
+        response.headers.add(name: "Access-Control-Expose-Headers", value: "ETag, Content-Disposition, Retry-After")
     }
 
-    /// What a browser asks before it lets another site's page send JSON.
+    /// What a browser asks before it lets another site's page send JSON or a tag.
     private func options(_ route: Route) -> WebResponse {
         let methods = route.allowed.map(\.rawValue).joined(separator: ", ")
         var response = WebResponse(status: .noContent)
@@ -127,7 +128,8 @@ package final class WebService: Responder {
         letPagesRead(&response)
         if tokenHeader == nil {
             response.headers.add(name: "Access-Control-Allow-Methods", value: methods)
-            response.headers.add(name: "Access-Control-Allow-Headers", value: "Content-Type")
+            let fields = route.methods.contains(.GET) ? "Content-Type, If-None-Match" : "Content-Type"
+            response.headers.add(name: "Access-Control-Allow-Headers", value: fields)
             response.headers.add(name: "Access-Control-Max-Age", value: "86400")
         }
         return response

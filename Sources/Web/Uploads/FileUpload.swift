@@ -77,6 +77,10 @@ struct FileUpload: Sendable {
             problem.written = written
             if problem.status != .unauthorized {
                 problem.detail = "not all of the file is written; the same file may be sent again"
+            } else {
+                problem.detail =
+                    "invalid_token: the token has expired or was withdrawn since the upload began; "
+                    + "send the file again with a token that lasts long enough, or divide it"
             }
             return problem
         }

@@ -20,7 +20,7 @@ struct UploadReader {
     /// Reads the request's head alone.
     init(_ request: WebRequest, in room: UploadRoom) throws(Problem) {
         self.room = room
-        for option in request.target.query { try set(option.name, option.value) }
+        for option in request.query { try set(option.name, option.value, isBare: option.isBare) }
         let field = try request.header("Content-Type") ?? ""
         let type = try Problem.parsing { () throws(RequestFault) in try HeaderParameters(field.utf8) }
         switch type.value {
@@ -82,10 +82,17 @@ struct UploadReader {
         }
     }
 
-    private mutating func set(_ name: String, _ text: String) throws(Problem) {
+    /// An option that is left empty says nothing: browsers send what nobody has filled in, and scripts their unset variables.
+    /// Only a name alone in the URL, `?whole`, says yes.
+    private mutating func set(_ name: String, _ text: String, isBare: Bool = false) throws(Problem) {
         guard ImportArguments.names.contains(where: { $0.utf8.elementsEqual(name.utf8) }) else {
             let list = ImportArguments.names.joined(separator: ", ")
-            throw .invalid("an option is not known; known here: \(list), and the part file")
+            throw .invalid("the option \(name.cited) is not known; known here: \(list), and the part file")
+        }
+        if text.isEmpty, !isBare {
+            // Its sender may mean yes, and then nothing must be written.
+            guard name != "dry-run" else { throw .invalid("dry-run is empty: send true or false, or leave it out") }
+            return
         }
         do throws(ImportArguments.Fault) { try arguments.set(name, text) } catch {
             throw .invalid("\(error.name) \(error.message)")

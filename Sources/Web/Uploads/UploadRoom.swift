@@ -71,6 +71,6 @@ extension Limits {
     package static let webFileBytes = 256 << 20
     /// Files that are read and sent on at a time. Each can take 100 MB of memory.
     package static let webUploadsInWork = 4
-    /// Bytes of a body that is taken while it comes, for which its sender has `webRequestSeconds`.
+    /// Bytes of a body for which its sender has `webRequestSeconds`.
     package static let webStepBytes = 256 << 10
 }

@@ -5,8 +5,8 @@ import NIOHTTP1
 extension WebService {
     /// A file is too large to be held, and nothing of it is taken from who may not write.
     package func readsBody(of head: HTTPRequestHead) -> Bool {
-        guard head.method == .POST, let path = try? RequestTarget(head.uri).path, path[0] == "v1" else { return false }
-        if case .files? = Route(path[1...]) { return true }
+        guard head.method == .POST, let target = try? RequestTarget(head.uri) else { return false }
+        if case .files? = Route(target) { return true }
         return false
     }
 
