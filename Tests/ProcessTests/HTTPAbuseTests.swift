@@ -180,11 +180,12 @@ extension ProcessTests {
                 #expect(batches[0].status == 404 && batches[0].bytes == batches[1].bytes)
             }
             for question in [
-                "records?fields=FIELD", "records?where=FIELD%20=%20'kín'", "records/p%2F1?fields=FIELD",
+                "records?fields=FIELD", "records?where=FIELD%20=%20'a'", "records/p%2F1?fields=FIELD",
                 "count?where=FIELD%20IS%20NULL",
             ] {
-                let answers = try ["hidden", "absent"].map {
-                    try http.ask("/v1/datasets/doi-b/" + question.replacing("FIELD", with: $0), as: http.reader)
+                // The answer cites the name, so it is the same one: hidden in one dataset, unknown in the other.
+                let answers = try ["doi-a", "doi-b"].map {
+                    try http.ask("/v1/datasets/\($0)/" + question.replacing("FIELD", with: "hidden"), as: http.reader)
                 }
                 #expect(answers[0].status == 400 && answers[0].bytes == answers[1].bytes, "\(question)")
             }
