@@ -15,11 +15,14 @@ extension OpenAPIDocument {
             for (end, type, words) in Self.files {
                 let response = Self.answer("All records", type, ["type": "string"])
                 let operation = Self.operation("getRecords\(end.uppercased())", words, Self.selection, response)
-                paths.append(.init("\(base)/records.\(end)", ["get": operation]))
+                let posted = Self.operation(
+                    "queryRecords\(end.uppercased())", "The same with the question in the body", [], response,
+                    body: Self.question(["after": Self.partOfKey, "fields": Self.fieldNames]))
+                paths.append(.init("\(base)/records.\(end)", ["get": operation, "post": posted]))
             }
         }
         if actions.scan || actions.get { paths.append(.init("\(base)/query", ["post": query])) }
-        if actions.count { paths.append(.init("\(base)/count", ["get": count])) }
+        if actions.count { paths.append(.init("\(base)/count", count)) }
         if actions.write { paths.append(.init("\(base)/files", ["post": Self.upload])) }
         return paths
     }
@@ -47,9 +50,21 @@ extension OpenAPIDocument {
         let answer: Document = [
             "type": "object", "required": ["count"], "properties": ["count": ["type": "integer", "format": "int64"]],
         ]
-        return Self.operation(
-            "countRecords", "The number of records", [Self.condition, Self.prefix],
-            Self.answer("The number", "application/json", answer))
+        let number = Self.answer("The number", "application/json", answer)
+        return [
+            "get": Self.operation("countRecords", "The number of records", [Self.condition, Self.prefix], number),
+            "post": Self.operation(
+                "queryCount", "The same with the question in the body", [], number, body: Self.question([:])),
+        ]
+    }
+
+    /// A body with `where`, `prefix` and these members.
+    private static func question(_ more: Document) -> Document {
+        let common: Document = ["where": ["type": "string"], "prefix": partOfKey]
+        let properties = Document.object((common.members ?? []) + (more.members ?? []))
+        return [
+            "application/json": ["schema": ["type": "object", "additionalProperties": false, "properties": properties]]
+        ]
     }
 
     private var query: Document {

@@ -67,11 +67,15 @@ extension WebService {
         var views: [String: DatasetView] = [:]
         var operations: [WriteOperation] = []
         operations.reserveCapacity(given.count)
+        var places: [[UInt8]: Int] = [:]
         for (place, document) in given.enumerated() {
             do throws(Problem) {
                 let step = try BatchStep(document)
                 if views[step.dataset] == nil { views[step.dataset] = try await caller.freshView(step.dataset) }
                 guard let view = views[step.dataset] else { throw .noDataset }
+                if let first = places.updateValue(place, forKey: Array("\(step.dataset)/\(step.key)".utf8)) {
+                    throw .invalid("operations \(first) and \(place) name the same record: make one operation of them")
+                }
                 operations.append(try step.operation(view))
             } catch {
                 var problem = error
@@ -114,6 +118,7 @@ private struct BatchStep {
         guard let members = document.members else { throw .invalid("an operation must be an object") }
         try JSONBody.check(
             members, ["put", "patch", "delete", "dataset", "fields", "ifMatch", "ifNoneMatch"], "the operation")
+        let document = document.withoutNulls
         let given = Self.kinds.filter { document[$0.0] != nil }
         guard given.count == 1, let (name, kind) = given.first, let key = document[name]?.string else {
             throw .invalid("an operation has one of put, patch and delete, with the record's key")
@@ -130,13 +135,13 @@ private struct BatchStep {
 
     private static func condition(_ document: Document) throws(Problem) -> WriteCondition {
         if let version = document["ifMatch"]?.whole, version > 0, document["ifNoneMatch"] == nil {
-            return .modifiedAt(LogIndex(UInt64(version)))
+            return try RecordVersion.condition(number: UInt64(version))
         }
         switch (document["ifMatch"], document["ifNoneMatch"]) {
         case (nil, nil): return .none
         case (nil, .string("*")?): return .absent
         case (.string("*")?, nil): return .present
-        case let (.string(tag)?, nil): return try WriteCondition(ifMatch: tag)
+        case let (.string(tag)?, nil): return try RecordVersion.condition(ifMatch: tag)
         default:
             throw .invalid(
                 #"ifMatch must be a version, such as 82, or "*"; ifNoneMatch must be "*"; one of them at most"#)
@@ -155,32 +160,11 @@ extension WriteCondition {
     init(_ request: WebRequest) throws(Problem) {
         switch (try request.header("If-Match"), try request.header("If-None-Match")) {
         case (nil, nil): self = .none
-        case let (match?, nil): self = try WriteCondition(ifMatch: match)
+        case let (match?, nil): self = try RecordVersion.condition(ifMatch: match)
         case (nil, "*"?): self = .absent
         // No record is there and is not.
         case (_?, "*"?): throw Problem(.conflict)
         default: throw .invalid("a write has If-Match with one ETag or *, or If-None-Match: *")
         }
-    }
-
-    /// `"82"`, with or without the `W/` that proxies add when they compress, or `*`.
-    init(ifMatch tag: String) throws(Problem) {
-        var rest = tag.utf8.drop { $0 == 0x20 }
-        if rest.elementsEqual("*".utf8) {
-            self = .present
-            return
-        }
-        if rest.starts(with: "W/".utf8) { rest = rest.dropFirst(2) }
-        guard rest.count >= 2, rest.first == UInt8(ascii: "\""), rest.last == UInt8(ascii: "\"") else {
-            throw .invalid("If-Match must be one ETag, such as \"82\", or *")
-        }
-        let digits = rest.dropFirst().dropLast()
-        // No record has any other.
-        guard digits.allSatisfy({ (0x30...0x39).contains($0) }), let version = String(digits).flatMap(UInt64.init),
-            version > 0
-        else {
-            throw Problem(.conflict)
-        }
-        self = .modifiedAt(LogIndex(version))
     }
 }
