@@ -35,12 +35,15 @@ extension ProcessTests {
             func ask(_ file: String, _ fields: [String: String] = [:], method: String = "GET") throws -> HTTPAnswer {
                 try http.ask("/v1/datasets/nhan/records." + file, fields, method: method, at: hasty)
             }
-            /// The answer with its tag, as soon as there is one for this text.
-            func tagged(_ text: String) async throws -> (answer: HTTPAnswer, tag: String) {
+            /// The answer with its tag, as soon as there is a new one for this text. The tag is made before the records
+            /// are read, so for a moment an earlier tag may come with the new text.
+            func tagged(_ text: String, after old: String...) async throws -> (answer: HTTPAnswer, tag: String) {
                 var found: (HTTPAnswer, String)?
                 try await wait(for: "a tag", seconds: 30) {
                     let answer = try ask("csv")
-                    if answer.text.contains(text), let tag = answer["ETag"] { found = (answer, tag) }
+                    if answer.text.contains(text), let tag = answer["ETag"], !old.contains(tag) {
+                        found = (answer, tag)
+                    }
                     return found != nil
                 }
                 return try #require(found)
@@ -62,13 +65,11 @@ extension ProcessTests {
             #expect(try ask("xlsx")["ETag"] == nil)
 
             try put("hai", http)
-            let (_, newer) = try await tagged("hai")
-            #expect(newer != tag)
+            let (_, newer) = try await tagged("hai", after: tag)
             #expect(try ask("csv", ["If-None-Match": tag]).status == 200)
             // The same text, and another change.
             try put("một", http)
-            let (_, newest) = try await tagged("một")
-            #expect(![tag, newer].contains(newest))
+            let (_, newest) = try await tagged("một", after: tag, newer)
 
             // A change of what is hidden must not show.
             try await apply(more: "internal", http)
