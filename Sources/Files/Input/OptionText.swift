@@ -18,6 +18,9 @@ package struct OptionText: Equatable, Sendable, ExpressibleByStringInterpolation
         package init(literalCapacity: Int, interpolationCount: Int) {}
         package mutating func appendLiteral(_ text: String) { parts.append(.text(text)) }
         package mutating func appendInterpolation(_ text: String) { parts.append(.text(text)) }
+        package mutating func appendInterpolation(options: [OptionText]) {
+            parts += options.map(\.parts).joined(separator: [.text(" ")])
+        }
         package mutating func appendInterpolation(option name: String, _ value: String? = nil) {
             parts.append(.option(name, value))
         }
@@ -28,9 +31,23 @@ package struct OptionText: Equatable, Sendable, ExpressibleByStringInterpolation
         parts.reduce(into: "") { text, part in
             switch part {
             case let .text(words): text += words
-            case let .option(name, value): text += "--" + name + (value.map { " " + $0 } ?? "")
+            case let .option(name, value): text += "--" + name + (value.map(Self.argument) ?? "")
             }
         }
+    }
+
+    /// What follows an option's name, quoted where a shell needs that. A value in single quotation marks is left as it is.
+    private static func argument(_ value: String) -> String {
+        let (bytes, mark) = (value.utf8, UInt8(ascii: "'"))
+        let lead = bytes.first == UInt8(ascii: "-") ? "=" : " "
+        let isPlain = bytes.allSatisfy {
+            $0 >= 0x80 || ($0 | 0x20) &- 0x61 < 26 || "0123456789-_./:=@+,%".utf8.contains($0)
+        }
+        if isPlain && !bytes.isEmpty || bytes.count > 2 && bytes.first == mark && bytes.last == mark {
+            return lead + value
+        }
+        let parts = bytes.split(separator: mark, omittingEmptySubsequences: false)
+        return lead + "'" + parts.map { String(Substring($0)) }.joined(separator: #"'\''"#) + "'"
     }
 
     /// For somebody who sends a form.

@@ -91,7 +91,7 @@ struct JSONObjectCells {
     }
 
     /// What the characters between a string's quotation marks stand for.
-    private static func unescaped(_ text: UnsafeRawBufferPointer) -> [UInt8]? {
+    static func unescaped(_ text: UnsafeRawBufferPointer) -> [UInt8]? {
         let quoted = [0x22] + Array(text) + [0x22]
         return (try? JSONReader.document(quoted, file: ""))?.string.map { Array($0.utf8) }
     }
@@ -141,33 +141,6 @@ extension TextCursor {
             if depth == 0 { return true }
         }
         return false
-    }
-
-    /// Takes members of an object up to one that is a list of objects, and gives where the first of these stands. Nil if
-    /// there is none, or none before the member of this name.
-    mutating func listOfObjects(before name: String? = nil) -> Int? {
-        repeat {
-            skipSpace()
-            guard let member = jsonString(), !(name.map { member.inner.elementsEqual($0.utf8) } ?? false) else {
-                return nil
-            }
-            skipSpace()
-            guard take(UInt8(ascii: ":")) else { return nil }
-            skipSpace()
-            switch next {
-            case 0x22: guard jsonString() != nil else { return nil }
-            case UInt8(ascii: "["), UInt8(ascii: "{"):
-                var list = self
-                if list.take(UInt8(ascii: "[")) {
-                    list.skipSpace()
-                    if list.next == UInt8(ascii: "{") { return list.position }
-                }
-                guard skipNested() else { return nil }
-            default: while !isAtEnd, next != UInt8(ascii: ","), next != UInt8(ascii: "}") { position += 1 }
-            }
-            skipSpace()
-        } while take(UInt8(ascii: ","))
-        return nil
     }
 
     mutating func skipJSONNumber() -> Bool {

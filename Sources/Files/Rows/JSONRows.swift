@@ -8,9 +8,23 @@ package final class JSONRows: RowReader {
         case lines
         /// With or without commas and line ends between them; the text before the first one is so many bytes long.
         case sequence(start: Int)
+        /// The same between brackets, all of which must be closed.
+        case list(List)
+    }
+
+    package struct List: Equatable, Sendable {
+        /// Bytes up to and with the bracket that opens it.
+        var start: Int
+        /// Objects around it.
+        var depth: Int
+        /// It is an object, which has each record under a name.
+        var isKeyed = false
+        /// The member of each object that is the record; nil if the object is.
+        var member: String?
     }
 
     private let layout: Layout
+    private let dataset: ColumnNames?
     private var source: TextBlocks
     private var buffer: [UInt8] = []
     private var position = 0
@@ -22,7 +36,9 @@ package final class JSONRows: RowReader {
 
     package var names: [String] { cells.names }
 
-    package init(_ source: consuming TextBlocks, _ layout: Layout) {
+    /// - Parameter dataset: tells further records behind a list from other objects, such as links.
+    package init(_ source: consuming TextBlocks, _ layout: Layout, dataset: ColumnNames? = nil) {
+        self.dataset = dataset
         self.source = source
         self.layout = layout
     }
@@ -30,7 +46,8 @@ package final class JSONRows: RowReader {
     package func next(_ row: inout FileRow) throws(FileRefusal) -> Bool {
         switch layout {
         case .lines: return try nextLine(&row)
-        case let .sequence(start): return try nextObject(&row, start)
+        case let .sequence(start): return try nextObject(&row, start, in: nil)
+        case let .list(list): return try nextObject(&row, list.start, in: list)
         }
     }
 
@@ -69,7 +86,7 @@ package final class JSONRows: RowReader {
 
     // MARK: Objects
 
-    private func nextObject(_ row: inout FileRow, _ start: Int) throws(FileRefusal) -> Bool {
+    private func nextObject(_ row: inout FileRow, _ start: Int, in list: List?) throws(FileRefusal) -> Bool {
         if line == 1, position == 0, buffer.isEmpty { try skip(start) }
         while true {
             while position < buffer.count, [0x20, 0x0A, 0x0D, 0x09, UInt8(ascii: ",")].contains(buffer[position]) {
@@ -77,24 +94,22 @@ package final class JSONRows: RowReader {
                 position += 1
             }
             if position == buffer.count {
-                if isEnded { return false }
-                try fill()
-                continue
-            }
-            if buffer[position] == UInt8(ascii: "]") {
-                try checkEnd()
+                guard isEnded else {
+                    try fill()
+                    continue
+                }
+                guard list == nil else { throw cutOff }
                 return false
             }
-            guard buffer[position] == UInt8(ascii: "{") else {
+            let isKeyed = list?.isKeyed == true
+            if let list, buffer[position] == (isKeyed ? UInt8(ascii: "}") : UInt8(ascii: "]")) {
+                try checkEnd(depth: list.depth)
+                return false
+            }
+            guard buffer[position] == (isKeyed ? 0x22 : UInt8(ascii: "{")) else {
                 throw FileRefusal("expected an object with members", line: line)
             }
-            let start = position
-            let end = buffer.withUnsafeBytes { bytes -> Int? in
-                var cursor = TextCursor(bytes)
-                cursor.position = start
-                return cursor.skipNested() ? cursor.position : nil
-            }
-            guard let end else {
+            guard let object = try nextRange(isKeyed: isKeyed) else {
                 guard !isEnded else { throw FileRefusal("the object is not closed, or a string in it", line: line) }
                 try fill()
                 continue
@@ -102,25 +117,71 @@ package final class JSONRows: RowReader {
             // A whole list may stand in one line. Each object has a number of its own, by which an import knows how far it is.
             number = max(line, number + 1)
             row.reset(line: number)
-            let fault = buffer.withUnsafeBytes {
-                cells.read(UnsafeRawBufferPointer(rebasing: $0[start..<end]), into: &row)
-            }
-            if let fault { throw FileRefusal(fault, line: line) }
-            line += buffer[start..<end].reduce(0) { $1 == 0x0A ? $0 + 1 : $0 }
-            position = end
+            try read(object, member: list?.member, into: &row)
+            line += buffer[position..<object.upperBound].reduce(0) { $1 == 0x0A ? $0 + 1 : $0 }
+            position = object.upperBound
             return true
         }
     }
 
-    /// Behind the list may stand other members of the object around it, but no more records: nobody would read them.
-    private func checkEnd() throws(FileRefusal) {
+    /// Where the next object stands in the buffer; nil if it does not end there.
+    private func nextRange(isKeyed: Bool) throws(FileRefusal) -> Range<Int>? {
+        let (range, isObject) = buffer.withUnsafeBytes { bytes -> (Range<Int>?, Bool) in
+            var cursor = TextCursor(bytes)
+            cursor.position = position
+            if isKeyed, cursor.memberName() == nil || cursor.isAtEnd { return (nil, true) }
+            let start = cursor.position
+            guard cursor.next == UInt8(ascii: "{") else { return (nil, false) }
+            return (cursor.skipNested() ? start..<cursor.position : nil, true)
+        }
+        guard isObject else { throw FileRefusal("expected an object with members", line: line) }
+        return range
+    }
+
+    private func read(_ object: Range<Int>, member: String?, into row: inout FileRow) throws(FileRefusal) {
+        let fault = buffer.withUnsafeBytes { bytes -> String? in
+            let text = UnsafeRawBufferPointer(rebasing: bytes[object])
+            guard let member else { return cells.read(text, into: &row) }
+            guard var value = TextCursor(text).members().first(where: { $0.name == member })?.value,
+                value.next == UInt8(ascii: "{"), case let start = value.position, value.skipNested()
+            else {
+                row.fault = "expected an object with members"
+                return nil
+            }
+            return cells.read(UnsafeRawBufferPointer(rebasing: text[start..<value.position]), into: &row)
+        }
+        if let fault { throw FileRefusal(fault, line: line) }
+    }
+
+    private var cutOff: FileRefusal {
+        FileRefusal(
+            "the file is cut off: it ends before its brackets are closed", line: line,
+            remedy: "save or download the whole file again")
+    }
+
+    /// Behind the list may stand other members of the objects around it, but no more records: nobody would read them.
+    private func checkEnd(depth: Int) throws(FileRefusal) {
         while !isEnded { try fill() }
+        // The brackets that are open.
+        var open = [UInt8](repeating: UInt8(ascii: "{"), count: depth)
         let isEnd = buffer.withUnsafeBytes { bytes in
             var cursor = TextCursor(bytes)
             cursor.position = position + 1
-            cursor.skipSpace()
-            if cursor.take(UInt8(ascii: ",")), cursor.listOfObjects() != nil { return false }
-            _ = cursor.take(UInt8(ascii: "}"))
+            var lists = 0
+            while !open.isEmpty, !cursor.isAtEnd {
+                var member = cursor
+                switch cursor.next {
+                case 0x22:
+                    if let name = member.memberName(), isOfARecord(name, isListed: lists > 0) { return false }
+                    if cursor.jsonString() != nil { continue }
+                case UInt8(ascii: "["), UInt8(ascii: "{"):
+                    open.append(cursor.next)
+                    if cursor.next == UInt8(ascii: "[") { lists += 1 }
+                case UInt8(ascii: "]"), UInt8(ascii: "}"): if open.removeLast() == UInt8(ascii: "[") { lists -= 1 }
+                default: break
+                }
+                cursor.position += 1
+            }
             cursor.skipSpace()
             return cursor.isAtEnd
         }
@@ -129,6 +190,14 @@ package final class JSONRows: RowReader {
                 "behind the list of records stands more than its end", line: line,
                 remedy: "put all records into one list, or one object a line")
         }
+        guard open.isEmpty else { throw cutOff }
+    }
+
+    /// Whether a member behind the list shows further records: in another list, or under their names as the first ones.
+    private func isOfARecord(_ name: String, isListed: Bool) -> Bool {
+        guard let target = dataset?.target(of: name) else { return isListed }
+        if case let .list(list) = layout, list.isKeyed, target == .key { return true }
+        return isListed && target.isNamed
     }
 
     private func skip(_ start: Int) throws(FileRefusal) {

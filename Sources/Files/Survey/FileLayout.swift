@@ -5,7 +5,7 @@ import Records
 package struct FileLayout {
     enum Rows {
         case csv(TextForm, separator: UInt8)
-        case json(TextForm, JSONRows.Layout)
+        case json(TextForm, JSONRows.Layout, ColumnNames)
         case sheet(Workbook, Int)
     }
 
@@ -16,13 +16,21 @@ package struct FileLayout {
     /// The line of the first record, or one behind the header.
     var firstLine = 1
     package var columns: [Reading.Column] = []
+    /// What the row that numbers the columns has in the key's column; nil without such a row.
+    var numberingKey: String?
+    /// The header has two rows, of which the upper one names only some columns.
+    var hasSplitHeader = false
+    /// What a person is told of the parts of the file that are not read.
+    var notes: [OptionText] = []
+    /// Why the rows may not be all of the file's records, and what settles it.
+    var omission: FileRefusal?
 
     /// The records' rows, from the first on.
     func open() throws(FileRefusal) -> any RowReader {
         let reader: any RowReader
         switch rows {
         case let .csv(form, separator): reader = CSVRows(TextBlocks(file, form), separator: separator)
-        case let .json(form, layout): reader = JSONRows(TextBlocks(file, form), layout)
+        case let .json(form, layout, names): reader = JSONRows(TextBlocks(file, form), layout, dataset: names)
         case let .sheet(workbook, sheet): reader = try workbook.rows(of: sheet)
         }
         var row = FileRow()
@@ -34,6 +42,7 @@ package struct FileLayout {
         skippedRows = header.rows
         firstLine = header.rows < rows.count ? rows[header.rows].line : (rows.last?.line ?? 0) + 1
         columns = header.columns
+        (numberingKey, hasSplitHeader) = (header.numberingKey, header.isSplit)
     }
 
     var isJSON: Bool { if case .json = rows { true } else { false } }
@@ -44,7 +53,7 @@ package struct FileLayout {
     /// Nil for a workbook, whose XML says it.
     var encoding: TextEncoding? {
         switch rows {
-        case let .csv(form, _), let .json(form, _): form.encoding
+        case let .csv(form, _), let .json(form, _, _): form.encoding
         case .sheet: nil
         }
     }
@@ -70,7 +79,12 @@ struct LayoutSearch {
             var text: [UInt8] = []
             var blocks = TextBlocks(file, form, blockBytes: Self.startBytes)
             _ = try blocks.append(to: &text)
-            return FileLayout(file: file, rows: .json(form, JSONRecognition.layout(of: text, keyName: names.keyName)))
+            let objects = JSONRecognition.layout(of: text, names: names)
+            var layout = FileLayout(file: file, rows: .json(form, objects, names))
+            if case let .list(list) = objects, let member = list.member {
+                layout.notes.append("only the member \"\(member)\" of each object")
+            }
+            return layout
         }
         return try table(form)
     }
@@ -99,7 +113,7 @@ struct LayoutSearch {
                 continue
             }
             guard let header = header(in: rows), header.named > best?.header.named ?? 0 else { continue }
-            layout.take(header, rows)
+            take(header, rows, into: &layout)
             best = (layout, header)
         }
         // With the wrong separator a row is one cell, which may still look like the key's name.
@@ -144,25 +158,43 @@ struct LayoutSearch {
 
     private func firstRows(_ reader: any RowReader) throws(FileRefusal) -> [FileRow] {
         var rows: [FileRow] = []
-        while rows.count < max(HeaderSearch.rowsMax, (options.header ?? 0) + 2) {
+        try readFirstRows(reader, into: &rows)
+        return rows
+    }
+
+    func readFirstRows(_ reader: any RowReader, into rows: inout [FileRow]) throws(FileRefusal) {
+        while rows.count < max(HeaderSearch.rowsMax, (options.header ?? 0) + 4) {
             var row = FileRow()
             guard try reader.next(&row) else { break }
             rows.append(row)
         }
-        return rows
     }
 
-    private func header(in rows: [FileRow]) -> HeaderSearch.Header? {
+    /// Takes the header, and notes what it leaves out that may be records.
+    func take(_ header: HeaderSearch.Header, _ rows: [FileRow], into layout: inout FileLayout) {
+        layout.take(header, rows)
+        guard options.header == nil else {
+            if header.numberingKey != nil { layout.notes.append("without the row of column numbers") }
+            return
+        }
+        guard let line = HeaderSearch.lineLikeARecord(above: header, rows) else { return }
+        layout.notes.append("without what looks like records above the header, from line \(String(line))")
+        layout.omission = FileRefusal(
+            "this row above the header looks like a record, and is not read", line: line,
+            remedy: "move it below the header, or \(option: "header", String(header.line)) if it is no record")
+    }
+
+    func header(in rows: [FileRow]) -> HeaderSearch.Header? {
         let search = HeaderSearch(names: names)
         guard let line = options.header else { return search.header(in: rows) }
         guard let place = rows.firstIndex(where: { $0.line == line }),
             let header = search.header(in: rows, at: place), header.columns.contains(where: { $0.target == .key })
         else { return nil }
-        return search.withNumbering(header, rows)
+        return search.extended(header, rows)
     }
 
     /// The columns that somebody has named, in place of the header or without one.
-    private func given(_ layout: FileLayout, _ rows: [FileRow]) throws(FileRefusal) -> FileLayout {
+    func given(_ layout: FileLayout, _ rows: [FileRow]) throws(FileRefusal) -> FileLayout {
         var layout = layout
         for name in options.columns ?? [] {
             let target = name.isEmpty ? .none : names.target(of: name)
@@ -176,6 +208,9 @@ struct LayoutSearch {
         if let line = options.header {
             layout.skippedRows = rows.prefix { $0.line <= line }.count
             layout.firstLine = line + 1
+            let named = HeaderSearch.Header(columns: layout.columns, rows: layout.skippedRows, named: 0, line: line)
+            let header = HeaderSearch(names: names).extended(named, rows)
+            if header.rows > named.rows { take(header, rows, into: &layout) }
         } else if let first = rows.first(where: \.hasContent),
             zip(HeaderSearch.texts(first), layout.columns).contains(where: {
                 $1.target.isNamed && names.target(of: $0) == $1.target
@@ -188,7 +223,7 @@ struct LayoutSearch {
         return layout
     }
 
-    private var noHeader: FileRefusal {
+    var noHeader: FileRefusal {
         let name = names.keyName
         guard options.header == nil else {
             return FileRefusal("this row does not name the key \(name)", line: options.header ?? 0)
@@ -199,40 +234,5 @@ struct LayoutSearch {
             remedy:
                 "\(option: "columns", example) gives the columns' names in their order, an empty one for a column to be left out; \(option: "header", "1") as well, if line 1 has other names"
         )
-    }
-
-    // MARK: Workbooks
-
-    private func sheet() throws(FileRefusal) -> FileLayout {
-        let workbook = try Workbook(file)
-        var found: [(name: String, layout: FileLayout)] = []
-        for (place, sheet) in workbook.sheets.enumerated() {
-            if let wanted = options.sheet, !wanted.utf8.elementsEqual(sheet.name.utf8) { continue }
-            var layout = FileLayout(file: file, rows: .sheet(workbook, place))
-            let rows = try firstRows(try workbook.rows(of: place))
-            if options.columns != nil {
-                layout = try given(layout, rows)
-            } else {
-                guard let header = header(in: rows) else { continue }
-                layout.take(header, rows)
-            }
-            found.append((sheet.name, layout))
-        }
-        // A sheet that names the key and nothing else, as a workbook's description may, has no records if another one does.
-        func fields(_ layout: FileLayout) -> Int { layout.columns.count { $0.target.field != nil } }
-        if found.contains(where: { fields($0.layout) > 0 }) { found.removeAll { fields($0.layout) == 0 } }
-        guard let first = found.first else {
-            guard let wanted = options.sheet,
-                !workbook.sheets.contains(where: { $0.name.utf8.elementsEqual(wanted.utf8) })
-            else { throw noHeader }
-            throw FileRefusal(
-                "the workbook has no sheet of this name; it has \(workbook.sheets.map(\.name).joined(separator: ", "))")
-        }
-        guard found.count == 1 else {
-            throw FileRefusal(
-                "\(found.count) sheets name the key: \(found.map(\.name).joined(separator: ", "))",
-                remedy: "\(option: "sheet", first.name)")
-        }
-        return first.layout
     }
 }

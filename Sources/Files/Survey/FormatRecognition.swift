@@ -14,7 +14,9 @@ enum FormatRecognition {
                 "\(name) is a web page or XML, whatever it is called",
                 remedy: "open it in Excel or LibreOffice, and save it as .xlsx")
         }
-        return text.first == UInt8(ascii: "{") || text.first == UInt8(ascii: "[") ? .json : .csv
+        guard text.first == UInt8(ascii: "[") else { return text.first == UInt8(ascii: "{") ? .json : .csv }
+        // A title may begin with a bracket too: `[Mẫu 01]`.
+        return text.dropFirst().first { $0 > 0x20 }.map { "{[]\"".utf8.contains($0) } ?? true ? .json : .csv
     }
 
     /// A ZIP container: workbooks of Excel and of others are some.
@@ -45,32 +47,4 @@ enum FormatRecognition {
         (Array("{\\rtf".utf8), "a document in RTF", "copy its table to a workbook, and save that as .xlsx"),
         (Array("SQLite format 3".utf8), "a database of SQLite", "export its table as CSV"),
     ]
-}
-
-/// Where the objects of a JSON file stand.
-enum JSONRecognition {
-    /// - Parameter text: the beginning of the file, in UTF-8.
-    static func layout(of text: [UInt8], keyName: String) -> JSONRows.Layout {
-        text.withUnsafeBytes { bytes in
-            var cursor = TextCursor(bytes)
-            _ = cursor.take("\u{FEFF}")
-            cursor.skipSpace()
-            let start = cursor.position
-            if cursor.take(UInt8(ascii: "[")) { return .sequence(start: cursor.position) }
-            // `{"total": 2, "items": [{`
-            if cursor.take(UInt8(ascii: "{")), let list = cursor.listOfObjects(before: keyName) {
-                return .sequence(start: list)
-            }
-            // An object that ends with its line: the others do too.
-            let lines = bytes[start...].split(separator: 0x0A, maxSplits: 8, omittingEmptySubsequences: true).prefix(8)
-            for line in lines {
-                var line = TextCursor(UnsafeRawBufferPointer(rebasing: line))
-                line.skipSpace()
-                guard line.next == UInt8(ascii: "{"), line.skipNested() else { continue }
-                line.skipSpace()
-                if line.isAtEnd { return .lines }
-            }
-            return .sequence(start: start)
-        }
-    }
 }

@@ -1,7 +1,7 @@
 import Records
 
 /// Finds the header of a table: the row that names the key and the most fields. Above it may stand titles, below it the
-/// columns' numbers.
+/// columns' numbers and their names once more.
 struct HeaderSearch {
     /// What was found.
     struct Header {
@@ -11,6 +11,12 @@ struct HeaderSearch {
         /// Columns that name something which the dataset has.
         var named: Int
         var line: Int
+        /// It has two rows, of which the upper one has groups.
+        var isSplit = false
+        /// What the row that numbers the columns has in the key's column; nil without such a row.
+        var numberingKey: String?
+
+        var keyColumn: Int? { columns.firstIndex { $0.target == .key } }
     }
 
     /// So many rows are looked at.
@@ -24,16 +30,51 @@ struct HeaderSearch {
         for place in rows.indices {
             guard let header = header(in: rows, at: place), header.columns.contains(where: { $0.target == .key })
             else { continue }
+            // A table above this one is no title. The first pass refuses a second table with other columns.
+            if let upper = best, upper.named > 1, hasRecords(extended(upper, rows), rows[..<place]) { break }
             if header.named > best?.named ?? 0 { best = header }
         }
-        return best.map { withNumbering($0, rows) }
+        return best.map { extended($0, rows) }
     }
 
-    /// The header with the row below it, if that only numbers the columns.
-    func withNumbering(_ header: Header, _ rows: [FileRow]) -> Header {
+    private func hasRecords(_ header: Header, _ rows: ArraySlice<FileRow>) -> Bool {
+        rows.dropFirst(header.rows).contains { !Self.key(of: $0, header).isEmpty }
+    }
+
+    /// The first row above the header that has a code in the key's column, and more beside it.
+    static func lineLikeARecord(above header: Header, _ rows: [FileRow]) -> Int? {
+        rows.prefix { $0.line < header.line }.first { row in
+            let code = key(of: row, header).utf8
+            return code.contains { $0 &- 0x30 < 10 } && !code.contains(0x20)
+                && texts(row).count { !$0.isEmpty } >= min(2, header.named)
+        }?.line
+    }
+
+    private static func key(of row: FileRow, _ header: Header) -> String {
+        header.keyColumn.flatMap { texts(row).dropFirst($0).first } ?? ""
+    }
+
+    /// The header with the rows below it that only number the columns or name them again.
+    func extended(_ header: Header, _ rows: [FileRow]) -> Header {
         var header = header
-        if header.rows < rows.count, isNumbering(rows[header.rows], below: header) { header.rows += 1 }
+        while header.rows < rows.count {
+            let row = rows[header.rows]
+            if header.numberingKey == nil, isNumbering(row, below: header, next: rows.dropFirst(header.rows + 1).first)
+            {
+                header.numberingKey = Self.key(of: row, header)
+            } else if !isRepeating(row, header) {
+                break
+            }
+            header.rows += 1
+        }
         return header
+    }
+
+    /// Whether the row names the key and fields in the header's columns, as names below titles do.
+    private func isRepeating(_ row: FileRow, _ header: Header) -> Bool {
+        let named = zip(columns(Self.texts(row)), header.columns).filter { $0.0.target.isNamed }
+        return named.contains { $0.0.target == .key } && named.allSatisfy { $0.0.target == $0.1.target }
+            && named.count >= min(2, header.columns.count { $0.target.isNamed })
     }
 
     /// What the row gives as a header, with the one below it if the first one's cells are only groups.
@@ -54,7 +95,8 @@ struct HeaderSearch {
         }
         // Columns without a name at the end are those of the sheet's edge.
         return Header(
-            columns: columns, rows: place + used, named: columns.count { $0.target.isNamed }, line: rows[place].line)
+            columns: columns, rows: place + used, named: columns.count { $0.target.isNamed }, line: rows[place].line,
+            isSplit: used == 2)
     }
 
     private func columns(_ texts: [String]) -> [Reading.Column] {
@@ -71,20 +113,38 @@ struct HeaderSearch {
         }
     }
 
-    /// `(1), (2), (3)` or `A, B, 1, 2` below a header: numbers that only count the columns.
-    private func isNumbering(_ row: FileRow, below header: Header) -> Bool {
-        let texts = Self.texts(row)
-        let cells = texts.filter { !$0.isEmpty }.map { text in
-            String(String.UnicodeScalarView(text.unicodeScalars.filter { !"()[]. ".unicodeScalars.contains($0) }))
-        }
-        let hasSigns = texts.contains { $0.utf8.first == UInt8(ascii: "(") }
+    /// Whether the row below a header only counts the columns. A short one may be a record as well, so the key of the
+    /// next row has to be of another sort.
+    private func isNumbering(_ row: FileRow, below header: Header, next: FileRow?) -> Bool {
+        guard let numbering = ColumnNumbering(Self.texts(row)) else { return false }
+        if numbering.hasSigns || numbering.letters >= 2 && numbering.count >= 3 { return true }
         // Below names as a program writes them stand records, and one of these may be 1, 2, 3, 4.
         let isForPeople = header.columns.contains { $0.target.isNamed && names.exactTarget(of: $0.name) == .unknown }
-        guard hasSigns ? cells.count >= 2 : cells.count >= 4 && isForPeople else { return false }
-        let numbers = cells.compactMap { Int($0) }
-        let letters = cells.count - numbers.count
-        return numbers == Array(1...max(1, numbers.count)) && letters <= 3 && numbers.count >= 2
-            && cells.prefix(letters).allSatisfy { $0.utf8.count == 1 && ("A"..."Z").contains($0) }
+        if isForPeople, numbering.count >= 4 { return true }
+        let key = next.map { Self.key(of: $0, header) } ?? ""
+        return key.utf8.count > 3 && (isForPeople || numbering.letters > 0 || Int(key) == nil)
+    }
+}
+
+/// Cells that count columns: `(1), (2), (3)=(1)+(2)`, `A, B, 1, 2`, or `-1, -2`, as Excel keeps numbers in brackets.
+struct ColumnNumbering {
+    let count: Int
+    let letters: Int
+    /// They are not written as the values of a record would be.
+    let hasSigns: Bool
+
+    init?(_ texts: [String]) {
+        let filled = texts.filter { !$0.isEmpty }.map(\.utf8)
+        let cells = filled.map { $0.prefix { $0 != UInt8(ascii: "=") }.filter { !"()[].- ".utf8.contains($0) } }
+        let letters = zip(cells, UInt8(ascii: "a")...UInt8(ascii: "z")).prefix { cell, letter in
+            cell.count == 1 && cell[0] | 0x20 == letter
+        }.count
+        let numbers = cells.dropFirst(letters).map { Int(String(decoding: $0, as: UTF8.self)) }
+        guard cells.count >= 2, numbers.enumerated().allSatisfy({ $0.element == $0.offset + 1 }) else { return nil }
+        count = cells.count
+        self.letters = letters
+        hasSigns =
+            filled.contains { $0.first == UInt8(ascii: "(") } || filled.count { $0.first == UInt8(ascii: "-") } >= 2
     }
 }
 

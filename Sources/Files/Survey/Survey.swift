@@ -27,6 +27,10 @@ struct Survey {
     private(set) var isCut = false
     /// Rows of a sheet that nobody sees, and that are taken all the same.
     private(set) var hiddenRows = 0
+    /// Rows that are no records, in their order. They count for nothing else.
+    private(set) var asides: [(line: Int, kind: RowSorter.Aside)] = []
+    /// The fewest cells of a row that has all of the header's.
+    private var fullWidth: Int?
     private var keyColumn: Int?
     private var keyText = KeyText(reading: Reading(columns: []), digits: 0)
 
@@ -43,18 +47,26 @@ struct Survey {
     mutating func run() throws(FileRefusal) {
         let reader = try layout.open()
         var row = FileRow()
+        var sorter = RowSorter(layout, names: names, options: options)
         while try reader.next(&row) {
             lastLine = row.line
             guard row.fault == nil else { continue }
             if row.cells.count > columns.count, layout.isJSON { addColumns(reader.names) }
-            add(row)
+            guard row.hasContent else { continue }
+            if let aside = try sorter?.sort(row) { asides.append((row.line, aside)) } else { add(row) }
         }
+        // That the row only numbers the columns is a guess, for which no record may be removed.
+        if rows > 0, let key = layout.numberingKey, !key.isEmpty { keys.insert(Array(key.utf8)) }
         keys.sort()
         if let csv = reader as? CSVRows { isCut = rows > 1 && shortRows == 1 && endsShort && csv.endsWithoutLineEnd }
         guard let sheet = reader as? WorkbookRows else { return }
         hiddenRows = sheet.hiddenRows
-        try check(sheet)
+        try check(sheet, lastRecordLine: sorter?.lastRecordLine ?? lastLine)
     }
+
+    /// The most cells that a record may have. Some programs end every line with a separator; a line that is longer than
+    /// the others has one in a value, even if its last cell is empty.
+    var widthMax: Int { layout.separator == nil ? .max : fullWidth ?? .max }
 
     private mutating func addColumns(_ names: [String]) {
         for name in names[columns.count...] { add(Reading.Column(name, self.names.target(of: name))) }
@@ -84,10 +96,9 @@ struct Survey {
     }
 
     private mutating func add(_ row: FileRow) {
-        guard row.hasContent else { return }
         rows += 1
         endsShort = row.cells.count < columns.count
-        if endsShort { shortRows += 1 }
+        if endsShort { shortRows += 1 } else { fullWidth = min(fullWidth ?? .max, row.cells.count) }
         row.bytes.withUnsafeBytes { bytes in
             totalLine = isTotal(row, bytes) ? row.line : 0
             for (place, cell) in row.cells.enumerated() {
@@ -104,7 +115,7 @@ struct Survey {
         }
     }
 
-    /// Whether the row has the word for a total instead of a key, and besides only numbers.
+    /// Whether the row has the word for a total instead of a key, and besides only numbers or counts: `3 cơ sở`.
     private func isTotal(_ row: FileRow, _ bytes: UnsafeRawBufferPointer) -> Bool {
         func text(_ cell: FileCell) -> UnsafeRawBufferPointer {
             UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end]).trimmed
@@ -115,7 +126,7 @@ struct Survey {
             guard let kind = column.column.target.field?.kind, ![.int64, .double, .decimal].contains(kind) else {
                 return false
             }
-            return !text(cell).isEmpty
+            return text(cell).first.map { kind != .string || $0 &- 0x30 >= 10 || !text(cell).contains(0x20) } ?? false
         }
     }
 
@@ -134,8 +145,11 @@ struct Survey {
     }
 
     /// What a sheet says behind its rows.
-    private func check(_ sheet: WorkbookRows) throws(FileRefusal) {
+    private func check(_ sheet: WorkbookRows, lastRecordLine: Int) throws(FileRefusal) {
+        let rejected = Set(asides.map(\.line) + [totalLine])
         for cells in sheet.mergedCells {
+            if cells.firstRow > lastRecordLine, lastRecordLine > 0 { continue }
+            if cells.firstRow == cells.lastRow, rejected.contains(cells.firstRow) { continue }
             let named = columns.indices.clamped(to: cells.firstColumn..<cells.lastColumn + 1)
                 .filter { columns[$0].column.target.isNamed }
             let first = layout.firstLine
@@ -179,6 +193,13 @@ package struct CodeDigits: Equatable, Sendable {
     }
 }
 
+extension ColumnSurvey {
+    /// Whether it only counts the rows, under no name or a usual one.
+    var numbersRows: Bool {
+        countsRows && (column.name.isEmpty || ["stt", "tt", "no", "so tt", "so thu tu"].contains(column.name.folded))
+    }
+}
+
 extension FileRow {
     /// Whether a cell of it says anything.
     var hasContent: Bool {
@@ -191,6 +212,19 @@ extension FileRow {
 
 extension Survey {
     var keyName: String { names.keyName }
+
+    /// The refusal of all columns that have values and name no field, so that one more run is enough; nil for fewer
+    /// than two.
+    var unknownColumns: FileRefusal? {
+        let unknown = columns.filter { $0.column.target == .unknown && $0.firstLine > 0 && !$0.numbersRows }
+            .map(\.column.name).filter { !$0.isEmpty && !names.isAmbiguous($0) }
+        guard unknown.count > 1 else { return nil }
+        let listed = unknown.map { "\"\($0)\"" }.joined(separator: ", ")
+        let meant = unknown.lazy.map(hint).first { !$0.isEmpty } ?? ""
+        return FileRefusal(
+            "the dataset has none of the fields \(listed)\(meant)",
+            remedy: "\(options: unknown.map { "\(option: "ignore", $0)" }) leaves the columns out")
+    }
 
     func hint(_ name: String) -> String { names.hint(name) }
 

@@ -16,6 +16,8 @@ package struct SurveyedFile {
     /// Of a text file that may be an own export: the first line that only an exact import leaves unchanged.
     package let shortenedLine: Int?
     private let names: ColumnNames
+    private let asides: [(line: Int, kind: RowSorter.Aside)]
+    private let widthMax: Int
 
     /// Reads the whole file once.
     ///
@@ -29,7 +31,8 @@ package struct SurveyedFile {
         try survey.run()
         var decision = ReadingDecision(survey, options)
         reading = try decision.reading()
-        assumptions = decision.assumptions
+        assumptions = layout.notes + decision.assumptions
+        (asides, widthMax) = (survey.asides, survey.widthMax)
         let columns = reading.columns
         missing = names.schema.fields.filter { field in !columns.contains { $0.target.field?.id == field.id } }
         let mayBeOwn = layout.encoding == .utf8 && columns.allSatisfy { names.exactTarget(of: $0.name) != .unknown }
@@ -44,7 +47,9 @@ package struct SurveyedFile {
     /// - Parameter requiresAll: a record without a value for a required field is rejected.
     package func records(requiresAll: Bool) throws(FileRefusal) -> FileRecords {
         let mapping = RecordMapping(reading, names: names, requiresAll: requiresAll, repeated: keys.repeated)
-        return FileRecords(try layout.open(), mapping)
+        let records = FileRecords(try layout.open(), mapping)
+        (records.asides, records.widthMax, records.omission) = (asides[...], widthMax, layout.omission)
+        return records
     }
 }
 
@@ -53,6 +58,12 @@ package final class FileRecords {
     private let reader: any RowReader
     private var mapping: RecordMapping
     private var row = FileRow()
+    /// The rows ahead that the first pass has found to be no records.
+    fileprivate var asides: ArraySlice<(line: Int, kind: RowSorter.Aside)> = []
+    fileprivate var widthMax = Int.max
+    /// Why these may not be all of the file's records: a part of it was left out by a guess. Nothing may be removed for
+    /// not being among them.
+    package fileprivate(set) var omission: FileRefusal?
 
     package init(_ reader: any RowReader, _ mapping: RecordMapping) {
         self.reader = reader
@@ -66,7 +77,17 @@ package final class FileRecords {
                 return (row.line, .rejected([Reject(line: row.line, rule: .notJSON, message: fault)]))
             }
             guard mapping.reading.isExact || row.hasContent else { continue }
+            if let aside = asides.first, aside.line == row.line {
+                asides.removeFirst()
+                let column = mapping.names.keyName
+                let reject = Reject(line: row.line, column: column, rule: .missingKey, message: aside.kind.rawValue)
+                return (row.line, .rejected([reject]))
+            }
             let known = mapping.reading.columns.count
+            if row.cells.count > widthMax {
+                let message = "the line has \(row.cells.count) cells, but the header has \(known)"
+                return (row.line, .rejected([Reject(line: row.line, rule: .cells, message: message)]))
+            }
             if reader.names.count > known { mapping.add(columns: columns(reader.names[known...])) }
             return (row.line, mapping.map(row))
         }

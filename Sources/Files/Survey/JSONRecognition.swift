@@ -1,0 +1,114 @@
+/// Finds where the objects of a JSON file stand, by the names of their members.
+struct JSONRecognition {
+    private let names: ColumnNames
+
+    /// Objects around the list of records, at most.
+    private static let depthMax = 8
+    /// Members in which GeoJSON, ArcGIS and JSON:API keep the values of a record.
+    private static let wrappers = ["properties", "attributes"]
+
+    /// - Parameter text: the beginning of the file, in UTF-8.
+    static func layout(of text: [UInt8], names: ColumnNames) -> JSONRows.Layout {
+        let recognition = JSONRecognition(names: names)
+        return text.withUnsafeBytes { bytes in
+            var cursor = TextCursor(bytes)
+            _ = cursor.take("\u{FEFF}")
+            cursor.skipSpace()
+            let start = cursor.position
+            if cursor.next == UInt8(ascii: "[") {
+                return .list(recognition.records(inList: cursor, depth: 0) ?? .init(start: start + 1, depth: 0))
+            }
+            if let list = recognition.records(inObject: cursor, depth: 0) { return .list(list) }
+            // An object that ends with its line: the others do too.
+            let lines = bytes[start...].split(separator: 0x0A, maxSplits: 8, omittingEmptySubsequences: true).prefix(8)
+            for line in lines {
+                var line = TextCursor(UnsafeRawBufferPointer(rebasing: line))
+                line.skipSpace()
+                guard line.next == UInt8(ascii: "{"), line.skipNested() else { continue }
+                line.skipSpace()
+                if line.isAtEnd { return .lines }
+            }
+            return .sequence(start: start)
+        }
+    }
+
+    /// The list, if its first object names the key or a field.
+    private func records(inList list: TextCursor, depth: Int) -> JSONRows.List? {
+        guard let first = list.firstObject else { return nil }
+        let members = first.members()
+        var found = JSONRows.List(start: list.position + 1, depth: depth)
+        if !namesKey(members) {
+            found.member = members.first { Self.wrappers.contains($0.name) && namesKey($0.value.members()) }?.name
+        }
+        return found.member != nil || members.contains { names.target(of: $0.name).isNamed } ? found : nil
+    }
+
+    /// The records somewhere in an object: `{"data": {"items": [{`, or `{"CS-1": {`. Nil if it is a record itself.
+    private func records(inObject object: TextCursor, depth: Int) -> JSONRows.List? {
+        let members = object.members()
+        let before = members.prefix { names.target(of: $0.name) != .key }
+        if let list = before.lazy.compactMap({ records(inList: $0.value, depth: depth + 1) }).first { return list }
+        if before.count == members.count, depth < Self.depthMax {
+            for member in members {
+                if let list = records(inObject: member.value, depth: depth + 1) { return list }
+            }
+            if let first = members.first, namesKey(first.value.members()),
+                members.allSatisfy({ $0.value.next == UInt8(ascii: "{") || $0.value.isAtEnd })
+            {
+                return .init(start: object.position + 1, depth: depth, isKeyed: true)
+            }
+        }
+        // Its objects name nothing, which the first pass will say.
+        guard depth == 0, let list = before.first(where: { $0.value.firstObject != nil }) else { return nil }
+        return .init(start: list.value.position + 1, depth: 1)
+    }
+
+    private func namesKey(_ members: [(name: String, value: TextCursor)]) -> Bool {
+        members.contains { names.target(of: $0.name) == .key }
+    }
+}
+
+extension TextCursor {
+    /// The first element of the list that begins here, if that is an object.
+    fileprivate var firstObject: TextCursor? {
+        var cursor = self
+        guard cursor.take(UInt8(ascii: "[")) else { return nil }
+        cursor.skipSpace()
+        return cursor.next == UInt8(ascii: "{") ? cursor : nil
+    }
+
+    /// The members of the object that begins here, as far as the text goes and is JSON, each with where its value begins.
+    func members() -> [(name: String, value: TextCursor)] {
+        var cursor = self
+        var members: [(name: String, value: TextCursor)] = []
+        guard cursor.take(UInt8(ascii: "{")) else { return [] }
+        repeat {
+            guard let name = cursor.memberName() else { break }
+            members.append((name, cursor))
+            guard cursor.skipValue() else { break }
+            cursor.skipSpace()
+        } while cursor.take(UInt8(ascii: ",")) && members.count < InputLimits.cells
+        return members
+    }
+
+    /// Takes a name and its colon, with the white space around them.
+    mutating func memberName() -> String? {
+        skipSpace()
+        guard let name = jsonString() else { return nil }
+        skipSpace()
+        guard take(UInt8(ascii: ":")) else { return nil }
+        skipSpace()
+        let plain = name.hasEscapes ? JSONObjectCells.unescaped(name.inner) : nil
+        return String(decoding: plain ?? Array(name.inner), as: UTF8.self)
+    }
+
+    private mutating func skipValue() -> Bool {
+        switch next {
+        case 0x22: return jsonString() != nil
+        case UInt8(ascii: "["), UInt8(ascii: "{"): return skipNested()
+        default:
+            while !isAtEnd, next != UInt8(ascii: ","), next != UInt8(ascii: "}") { position += 1 }
+            return true
+        }
+    }
+}

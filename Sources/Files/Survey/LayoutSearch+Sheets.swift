@@ -1,0 +1,95 @@
+/// Chooses the sheet of a workbook that has the records. Every other sheet that has anything in it is named.
+extension LayoutSearch {
+    /// A sheet, by its first rows.
+    private struct Candidate {
+        let sheet: Sheet
+        /// Nil if no row names the key.
+        var layout: FileLayout?
+        /// Why not all of its first rows could be read.
+        var fault: FileRefusal?
+
+        var fields: Int { layout?.columns.count { $0.target.field != nil } ?? 0 }
+    }
+
+    func sheet() throws(FileRefusal) -> FileLayout {
+        let workbook = try Workbook(file)
+        let all = try candidates(workbook)
+        var found = all.filter { $0.layout != nil }
+        // A sheet that names the key and nothing else, as a description may, has no records if another one does.
+        if found.contains(where: { $0.fields > 0 }) { found.removeAll { $0.fields == 0 } }
+        guard let chosen = found.first(where: { !$0.sheet.isHidden }) ?? found.first, var layout = chosen.layout else {
+            throw all.lazy.compactMap(\.fault).first ?? noHeader
+        }
+        let name = chosen.sheet.name
+        guard found.count == 1 else {
+            throw FileRefusal(
+                "\(found.count) sheets name the key: \(Self.list(found))",
+                remedy: "\(option: "sheet", name) reads one of them; repeat the import for each")
+        }
+        guard options.sheet == nil else { return layout }
+        let others = all.filter { !$0.sheet.name.utf8.elementsEqual(name.utf8) }
+        if chosen.sheet.isHidden {
+            let shown = others.first { !$0.sheet.isHidden }?.sheet.name
+            throw FileRefusal(
+                "only the hidden sheet \"\(name)\" names the key \(names.keyName)",
+                remedy: shown.map {
+                    "\(option: "sheet", $0) reads the visible sheet, \(option: "sheet", name) the hidden one"
+                } ?? "\(option: "sheet", name)")
+        }
+        guard !others.isEmpty else { return layout }
+        layout.notes.append("only the sheet \"\(name)\" and not \(Self.list(others)) (\(option: "sheet"))")
+        layout.omission = FileRefusal(
+            "only the sheet \"\(name)\" is read, and there may be records on \(Self.list(others))",
+            remedy: "put all records on one sheet, or \(option: "sheet", name) if the others have none")
+        return layout
+    }
+
+    /// The sheet that was asked for, or else all that have something in them.
+    private func candidates(_ workbook: Workbook) throws(FileRefusal) -> [Candidate] {
+        let sheets = workbook.sheets
+        var places = Array(sheets.indices)
+        if let wanted = options.sheet {
+            // A keyboard may compose accents otherwise than the workbook does.
+            let exact = sheets.firstIndex { $0.name.utf8.elementsEqual(wanted.utf8) }
+            guard let place = exact ?? sheets.firstIndex(where: { $0.name == wanted }) else {
+                throw FileRefusal(
+                    "the workbook has no sheet of this name; it has \(sheets.map(\.name).joined(separator: ", "))",
+                    remedy: sheets.first.map { "\(option: "sheet", $0.name)" })
+            }
+            places = [place]
+        }
+        var all: [Candidate] = []
+        for place in places {
+            var candidate = Candidate(sheet: sheets[place])
+            var rows: [FileRow] = []
+            do throws(FileRefusal) { try readFirstRows(try workbook.rows(of: place), into: &rows) } catch {
+                // A fault in a cell matters only on the sheet that is read, where the first pass meets it again.
+                guard error.line > 0, places.count > 1 else { throw error }
+                candidate.fault = error
+                candidate.fault?.message = "sheet \"\(sheets[place].name)\": \(error.message)"
+            }
+            let isEmpty = rows.count < HeaderSearch.rowsMax && !rows.contains(where: \.hasContent)
+            if places.count > 1, candidate.fault == nil, isEmpty || Self.describesAnExport(sheets[place], rows) {
+                continue
+            }
+            var layout = FileLayout(file: file, rows: .sheet(workbook, place))
+            if options.columns != nil {
+                candidate.layout = try given(layout, rows)
+            } else if let header = header(in: rows) {
+                take(header, rows, into: &layout)
+                candidate.layout = layout
+            }
+            all.append(candidate)
+        }
+        return all
+    }
+
+    /// Whether it is the sheet on which an export names its dataset.
+    private static func describesAnExport(_ sheet: Sheet, _ rows: [FileRow]) -> Bool {
+        sheet.name == "Nguồn" && rows.first.flatMap { HeaderSearch.texts($0).first } == "Bộ dữ liệu · Dataset"
+    }
+
+    private static func list(_ candidates: [Candidate]) -> String {
+        candidates.map { "\"\($0.sheet.name)\"" }.joined(separator: ", ")
+    }
+}

@@ -1,0 +1,142 @@
+/// Tells the records of a table from the other rows that a form has below its header: totals, signatures, notes, and the
+/// header of a further page. Such a row says nothing of how values are written, and is rejected, never just left out:
+/// it may be a record after all.
+struct RowSorter {
+    /// What a row is, if no record.
+    enum Aside: String {
+        case total = "the row looks like the total of the others"
+        case footer = "the row looks like a signature, a note or a title, not like a record"
+        case header = "the row names the columns again"
+    }
+
+    private let layout: FileLayout
+    private let names: ColumnNames
+    private let keyColumn: Int
+    /// Somebody has named the columns, so a header in the file does not say what they are.
+    private let hasGivenColumns: Bool
+    private let keyOutline: Outline
+    /// Of the last row that has a key and is not set aside; 0 for none.
+    private(set) var lastRecordLine = 0
+    private var lastLine = 0
+    private var last: Aside?
+    /// Some record has words as its key, so words in the key's column prove nothing.
+    private var hasWordKeys = false
+
+    /// Nil for JSON, which has no such rows.
+    init?(_ layout: FileLayout, names: ColumnNames, options: ReadingHints) {
+        guard let keyColumn = layout.columns.firstIndex(where: { $0.target == .key }) else { return nil }
+        self.layout = layout
+        self.names = names
+        self.keyColumn = keyColumn
+        hasGivenColumns = options.columns != nil
+        keyOutline = Array(names.keyName.utf8).withUnsafeBytes { Outline($0) }
+    }
+
+    /// Takes the rows with something in them, in their order. Nil for a record. Throws at a table with other columns.
+    mutating func sort(_ row: FileRow) throws(FileRefusal) -> Aside? {
+        let key = row.withText(at: keyColumn) { Outline($0) }
+        var aside: Aside?
+        // Nearly every row ends here: its key is a code.
+        if !key.hasDigit || key.isWords || key == keyOutline || last == .header || startsWithWords(row) {
+            aside = try isHeader(row) ? .header : isTotal(row, key) ? .total : isFooter(row, key) ? .footer : nil
+        }
+        if aside == nil, !key.isEmpty {
+            lastRecordLine = row.line
+            if key.isWords { hasWordKeys = true }
+        }
+        (last, lastLine) = (aside, row.line)
+        return aside
+    }
+
+    /// Whether a column of row numbers before the key has something else.
+    private func startsWithWords(_ row: FileRow) -> Bool {
+        keyColumn > 0 && !layout.columns[0].target.isNamed && row.withText(at: 0) { FormWords.mayBeTotal($0) }
+    }
+
+    private func isHeader(_ row: FileRow) throws(FileRefusal) -> Bool {
+        if last == .header, layout.numberingKey != nil, ColumnNumbering(HeaderSearch.texts(row)) != nil { return true }
+        let mayNameKey = row.cells.indices.contains { place in
+            row.withText(at: place) {
+                !$0.isEmpty && Outline($0) == keyOutline
+                    && names.target(of: String(decoding: $0, as: UTF8.self)) == .key
+            }
+        }
+        guard mayNameKey else { return false }
+        func named(_ targets: [Reading.Target]) -> [(offset: Int, element: Reading.Target)] {
+            targets.enumerated().filter(\.element.isNamed)
+        }
+        let (these, first) = (named(HeaderSearch.texts(row).map(names.target)), named(layout.columns.map(\.target)))
+        if these.elementsEqual(first, by: { $0.offset == $1.offset && $0.element == $1.element }) { return true }
+        guard these.count >= 2 else { return false }
+        let isPart = these.allSatisfy {
+            $0.offset < layout.columns.count && layout.columns[$0.offset].target == $0.element
+        }
+        if isPart, hasGivenColumns || layout.hasSplitHeader { return true }
+        throw FileRefusal(
+            "a second table with other columns begins here", line: row.line,
+            remedy: """
+                give all tables the same columns, or each a file of its own; \
+                \(option: "header", String(row.line)) reads only the table from here on
+                """)
+    }
+
+    /// The word for a total stands in place of the key, of the row's number, or anywhere in a row without a key.
+    private func isTotal(_ row: FileRow, _ key: Outline) -> Bool {
+        row.cells.indices.contains { place in
+            (key.isEmpty || place == keyColumn || place < keyColumn && !layout.columns[place].target.isNamed)
+                && row.withText(at: place, FormWords.isTotal)
+        }
+    }
+
+    private func isFooter(_ row: FileRow, _ key: Outline) -> Bool {
+        guard key.isEmpty || key.isWords, lastRecordLine > 0 else { return false }
+        // Below the captions of signatures stand the names of those who sign.
+        if last == .footer { return true }
+        let followsGap = row.line > lastLine + 1 || last == .total
+        guard !hasWordKeys || followsGap else {
+            return row.withText(at: keyColumn) { FormWords.mayBeCaption($0) && FormWords.isCaption($0) }
+        }
+        if row.cells.indices.contains(where: { row.withText(at: $0, FormWords.isCaption) }) { return true }
+        guard !hasWordKeys else { return false }
+        let first = row.cells.indices.first { place in row.withText(at: place) { !$0.isEmpty } } ?? 0
+        if row.withText(at: key.isEmpty ? first : keyColumn, FormWords.isOfficeOrNote) { return true }
+        return !key.isEmpty && followsGap && !row.bytes.contains { $0 &- 0x30 < 10 }
+    }
+}
+
+/// What one look at a cell's bytes tells. Two spellings of a name are equal: case, vowels, accents and signs do not count.
+private struct Outline: Equatable {
+    private var consonants: UInt64 = 0
+    let isEmpty: Bool
+    private(set) var hasDigit = false
+    /// It has a blank or a colon.
+    private(set) var isWords = false
+
+    /// A bit for each letter from `a` on, but for those that take accents: the vowels and `d`.
+    private static let unaccented: UInt32 = 0b10_1110_1111_1011_1110_1110_0110
+
+    init(_ text: UnsafeRawBufferPointer) {
+        isEmpty = text.isEmpty
+        for byte in text {
+            let letter = (byte | 0x20) &- 0x61
+            if byte &- 0x30 < 10 {
+                hasDigit = true
+                consonants = consonants &* 131 &+ UInt64(byte)
+            } else if letter < 26, Self.unaccented >> UInt32(letter) & 1 == 1 {
+                consonants = consonants &* 131 &+ UInt64(byte | 0x20)
+            } else if byte <= 0x20 || byte == UInt8(ascii: ":") {
+                isWords = true
+            }
+        }
+    }
+
+    static func == (a: Outline, b: Outline) -> Bool { a.consonants == b.consonants }
+}
+
+extension FileRow {
+    /// Lends the text of a cell without white space at its ends; an empty one if the row is shorter.
+    fileprivate func withText<Result>(at place: Int, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        let range = place < cells.count ? cells[place].start..<cells[place].end : 0..<0
+        return bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[range]).trimmed) }
+    }
+}

@@ -1,0 +1,132 @@
+import Core
+import Testing
+
+@testable import Files
+
+/// No sheet, table or end of a list is dropped without a word, and what a form has besides its records is no record.
+@Suite struct TableTests {
+    /// The keys, then `!` and the line of each row that is rejected.
+    private func rows(_ file: InputFile, _ set: (inout ReadingHints) -> Void = { _ in }) throws -> String {
+        var hints = ReadingHints()
+        set(&hints)
+        let read = try SampleFileTests.read(file, hints)
+        let keys = read.records.map { String(decoding: $0.key, as: UTF8.self) }
+        return (keys + Set(read.rejects.map(\.line)).sorted().map { "!\($0)" }).joined(separator: " ")
+    }
+
+    private func file(_ text: String) -> InputFile { InputFile(Array(text.utf8), name: "f") }
+
+    private func omission(_ file: InputFile, _ set: (inout ReadingHints) -> Void = { _ in }) throws -> FileRefusal? {
+        var hints = ReadingHints()
+        set(&hints)
+        return try SurveyedFile(file, names: SampleFileTests.names, hints).records(requiresAll: false).omission
+    }
+
+    @Test(arguments: [
+        (
+            "signatures-become-records.xlsx", " !9 !10",
+            "the header above line 5 (--header), without column STT (--ignore)"
+        ),
+        ("form-with-a-merged-total.xlsx", " !8", "the header above line 5 (--header), without column STT (--ignore)"),
+        ("column-letters-become-a-record.csv", "", "the header above line 3 (--header)"),
+        ("names-below-titles-become-a-record.csv", "", "the header above line 3 (--header)"),
+        ("title-in-square-brackets.csv", "", "the header above line 3 (--header)"),
+        ("json-list-two-levels-deep.json", "", ""),
+        ("geojson.json", "", "only the member \"properties\" of each object"),
+        ("formula-on-another-sheet.xlsx", "", "only the sheet \"Danh sách\" and not \"Tổng hợp\" (--sheet)"),
+    ])
+    func theThreeRecordsAreFound(_ name: String, _ rejected: String, _ assumed: String) throws {
+        #expect(try rows(SampleFileTests.file(name)) == "CS-0001 CS-0002 CS-0003" + rejected)
+        #expect(try SampleFileTests.read(SampleFileTests.file(name)).assumed == assumed)
+    }
+
+    @Test(arguments: [
+        ("hidden-old-sheet-is-taken.xlsx", "--sheet 'Năm nay' reads the visible sheet, --sheet 'Năm cũ' the hidden"),
+        ("a-sheet-for-each-commune.xlsx", "--sheet 'Xã An Lạc' reads one of them"),
+        ("second-table-has-a-column-more.csv", "--header 7 reads only the table from here on"),
+        ("json-list-cut-off.json", "the whole file again"),
+        ("three-columns-too-many.csv", "--ignore dia_chi --ignore dien_thoai --ignore thu_dien_tu leaves"),
+    ])
+    func aGuessIsRefusedWithTheWayOn(_ name: String, _ remedy: String) {
+        let refusal = #expect(throws: FileRefusal.self) { try rows(SampleFileTests.file(name)) }
+        #expect(refusal?.remedy?.commandLine.contains(remedy) == true, "\(String(describing: refusal))")
+    }
+
+    @Test func theAdviceWorks() throws {
+        #expect(try rows(SampleFileTests.file("hidden-old-sheet-is-taken.xlsx")) { $0.sheet = "Năm cũ" } == "CS-0001")
+        #expect(try rows(SampleFileTests.file("second-table-has-a-column-more.csv")) { $0.header = 7 } == "CS-0003")
+        let decomposed = "Xa\u{303} An La\u{323}c"
+        let communes = try SampleFileTests.file("a-sheet-for-each-commune.xlsx")
+        #expect(try rows(communes) { $0.sheet = decomposed } == "CS-0001 CS-0002")
+    }
+
+    @Test(arguments: [("a b", " 'a b'"), ("l'an", #" 'l'\''an'"#), ("-1", "=-1"), ("Xã", " Xã"), ("','", " ','")])
+    func anOptionCanBePasted(_ value: String, _ written: String) {
+        let text: OptionText = "\(option: "sheet", value)"
+        #expect(text.commandLine == "--sheet" + written && text.form == "sheet=" + value)
+    }
+
+    @Test func whatIsLeftOutByAGuessIsNamedAndKeepsFromMirroring() throws {
+        let pages = try SampleFileTests.file("list-goes-on-in-a-second-sheet.xlsx")
+        #expect(try SampleFileTests.read(pages).assumed == "only the sheet \"Trang 1\" and not \"Trang 2\" (--sheet)")
+        #expect(try omission(pages)?.remedy?.commandLine.contains("--sheet 'Trang 1'") == true)
+        #expect(try omission(pages) { $0.sheet = "Trang 1" } == nil)
+        let above = file("CS-1,An\nma_so,ten\nCS-2,Hà\n")
+        #expect(try SampleFileTests.read(above).assumed.hasPrefix("without what looks like records above the header"))
+        #expect(try omission(above)?.line == 1)
+        #expect(try omission(above) { $0.header = 2 } == nil)
+        for name in ["workbook.xlsx", "title-rows-above-the-header.csv"] {
+            #expect(try omission(SampleFileTests.file(name)) == nil)
+        }
+    }
+
+    @Test func aLineWithACellTooManyIsRejected() throws {
+        #expect(try rows(SampleFileTests.file("comma-in-a-number-shifts-the-cells.csv")) == "CS-0001 CS-0003 !3")
+        #expect(try rows(file("ma_so,ten,ghi_chu\n1,An,a,\n2,Điện, nước,,\n3,Hà,,\n")) == "1 3 !3")
+    }
+
+    @Test(arguments: [
+        ("CS-1,An,4\nTổng cộng,1 cơ sở,4\n", "CS-1 !3"), ("CS-1,An,4\nTotal,1 firm,4\n", "CS-1 !3"),
+        ("CS-1,An,4\nCộng xã An Lạc,,4\nCS-2,Hà,5\nTỔNG SỐ: 2,,9\n", "CS-1 CS-2 !3 !5"),
+        ("CS-1,An,4\nGIÁM ĐỐC,KẾ TOÁN,\nLê Văn An,Vũ Thị Hà,\n", "CS-1 !3 !4"),
+        ("CS-1,An,4\n\"An Lạc, ngày 3 tháng 2 năm 2026\",x,\n", "CS-1 !3"),
+        ("CS-1,An,4\n,,\nTRƯỞNG THÔN,BÍ THƯ,\nCS-2,Hà,5\n", "CS-1 CS-2 !4"),
+        ("An Lạc,An,4\nNgười lập biểu,Chủ tịch,\n", "An Lạc !3"),
+        ("-1,-2,-3\nCS-1,An,4\n", "CS-1"), ("1,2,3\nCS-1,An,4\n", "CS-1"), ("(1),(2),(3)=(1)+(2)\n7,An,4\n", "7"),
+        ("ma_so,ten,lao_dong\nA,B,C\nCS-1,An,4\n", "CS-1"),
+        ("A,B,1\nCS-1,An,4\nMÃ SỐ,TÊN CƠ SỞ,SỐ LAO ĐỘNG\nA,B,1\nCS-2,Hà,5\n", "CS-1 CS-2 !4 !5"),
+        // Records that look like those.
+        ("1,2,3\n2,An,4\n", "1 2"), ("CS-1,An,4\nCONG,Cổng,5\n", "CS-1 CONG"),
+        ("An Lạc,a,4\nCộng Hòa,b,5\nTổng công ty A,c,6\nGiám đốc,d,1\n", "An Lạc Cộng Hòa Tổng công ty A Giám đốc"),
+        ("CS-1,An,4\n,,\nCS 2,Tổng cộng,5\n", "CS-1 CS 2"),
+    ])
+    func recordsAreToldFromTheRestOfAForm(_ text: String, _ expected: String) throws {
+        #expect(try rows(file("Mã số,Tên cơ sở,Số lao động\n" + text)) == expected)
+    }
+
+    @Test(arguments: ["ten,ma_so\nHà,CS-2", "ma_so,ghi_chu\nCS-2,x", "STT,Mã số,Tên cơ sở\n1,CS-2,Hà"])
+    func aSecondTableWithOtherColumnsIsRefused(_ table: String) {
+        let first = "ma_so,ten\n" + (1...40).map { "A-\($0),An\n" }.joined()
+        let refusal = #expect(throws: FileRefusal.self) { try rows(file(first + table)) }
+        #expect(refusal?.line == 42)
+    }
+
+    @Test(arguments: [
+        #"{"data":[{"ma_so":"1"},{"ma_so":"2"}],"links":[{"rel":"next"}],"sort":{"ma_so":"asc"}}"#,
+        #"{"links":[{"rel":"self"}],"a":{"b":{"rows":[{"ma_so":"1"},{"ma_so":"2"}]},"n":2}}"#,
+        #"{"1": {"ma_so":"1"}, "2": {"ma_so":"2"}}"#, #"{"ok":true,"data":{"1":{"ma_so":"1"},"2":{"ma_so":"2"}}}"#,
+        #"[{"id":7,"attributes":{"ma_so":"1"}},{"id":8,"attributes":{"ma_so":"2"}}]"#,
+    ])
+    func aListIsFoundAndMustBeWhole(_ text: String) throws {
+        #expect(try rows(file(text)) == "1 2")
+        let bytes = Array(text.utf8)
+        for count in 1..<bytes.count {
+            #expect(throws: FileRefusal.self, "\(count)") { try rows(InputFile(Array(bytes[..<count]), name: "f")) }
+        }
+    }
+
+    @Test func aSecondListDeepInTheFileIsRefused() {
+        #expect(SmallFile.read(#"{"a":{"l":[{"ma_so":"1"}]},"b":{"l":[{"ma_so":"2"}]}}"#) == "refused")
+        #expect(SmallFile.read(#"{"a":{"1":{"ma_so":"1"}},"b":{"2":{"ma_so":"2"}}}"#) == "refused")
+    }
+}
