@@ -78,6 +78,7 @@ struct ImportCommand: AsyncParsableCommand {
         state.options = reading.options
         state.options.format = format
         state.isWhole = whole
+        state.isMirror = mirror
         let statePath = try place(of: &state, isRegular: fingerprint != nil)
 
         let input = try await OpenedFile.at(file, state, dataset, client, needsKeys: mirror)
@@ -116,10 +117,13 @@ struct ImportCommand: AsyncParsableCommand {
             guard given == ReadingHints() || given == state.options, !isWhole || state.isWhole else {
                 throw .usage("the interrupted import read the file with other options", remedy: "repeat the command with --resume alone, or without it")
             }
+            if state.isMirror {
+                StandardStreams.warn("--resume removes no records: repeat the command with --mirror afterwards")
+            }
             StandardStreams.note("continuing behind line \(HumanText.grouped(state.progress.line))")
             return existing
         }
-        if existing != nil {
+        if existing != nil, !mirror {
             StandardStreams.note("an earlier import of this file was interrupted; starting again from line 1 (--resume continues it)")
         }
         let (path, obstacle) = ImportStatePlace.path(for: file)
@@ -145,6 +149,11 @@ struct ImportCommand: AsyncParsableCommand {
         case let .client(failure):
             error = CommandError(failure)
             if failure.retry == .later || failure == .outcomeUnknown { error.status = .tryAgain }
+        }
+        guard !mirror else {
+            error.details.append("the records written so far are kept, and none was removed")
+            error.remedy = "repeat the command"
+            return error
         }
         // A state that is not the newest only has more lines written again.
         guard let statePath, FileAccess.exists(statePath) else {

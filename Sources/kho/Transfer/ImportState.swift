@@ -16,6 +16,8 @@ struct ImportState: Equatable, Sendable {
     var options = ReadingHints()
     /// Fields that the file does not name become null.
     var isWhole = false
+    /// It was to remove the records that the file does not have, which an import that is resumed does not do.
+    var isMirror = false
     var progress = ImportProgress()
     /// Bytes of the file of rejects that belong to what is settled.
     var rejectsBytes = 0
@@ -35,6 +37,7 @@ struct ImportState: Equatable, Sendable {
             "prefix": .int(Int64(file.prefix)), "line": .int(Int64(progress.line)), "read": .int(Int64(progress.read)),
             "written": .int(Int64(progress.written)), "rejected": .int(Int64(progress.rejected)), "index": .int(Int64(progress.index)),
             "rejects_bytes": .int(Int64(rejectsBytes)), "reading": options.document, "whole": .bool(isWhole),
+            "mirror": .bool(isMirror),
         ]
         try FileAccess.replace(path, Array((JSONWriter.indented(document) + "\n").utf8))
     }
@@ -66,6 +69,7 @@ struct ImportState: Equatable, Sendable {
         if let reading = document["reading"] {
             options = ReadingHints(reading)
             isWhole = document["whole"]?.bool ?? false
+            isMirror = document["mirror"]?.bool ?? false
         } else {
             // Of release 0.1.0, which read one form only and replaced whole records.
             options.isExact = true

@@ -19,6 +19,11 @@ struct Mirroring {
         async throws
     {
         (self.dataset, self.client, timeout) = (dataset, client, command.transfer.timeout.duration)
+        if let omission = input.records.omission {
+            var error = CommandError(omission, file: command.file)
+            error.details.append("--mirror would remove the records that are not read; nothing was written")
+            throw error
+        }
         guard let keys = input.keys, keys.count > 0 else {
             throw CommandError.badData(
                 "\(command.file) has no records: --mirror would remove all of \(dataset.code)",
