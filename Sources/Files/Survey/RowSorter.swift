@@ -15,6 +15,8 @@ struct RowSorter {
     /// Somebody has named the columns, so a header in the file does not say what they are.
     private let hasGivenColumns: Bool
     private let keyOutline: Outline
+    /// Of all that a header may have in the key's column.
+    private let nameOutlines: [Outline]
     /// Of the last row that has a key and is not set aside; 0 for none.
     private(set) var lastRecordLine = 0
     private var lastLine = 0
@@ -30,6 +32,9 @@ struct RowSorter {
         self.keyColumn = keyColumn
         hasGivenColumns = options.columns != nil
         keyOutline = Array(names.keyName.utf8).withUnsafeBytes { Outline($0) }
+        nameOutlines = (names.names + names.schema.fields.map(\.title) + ["stt", "tt", ""]).map { name in
+            Array(name.utf8).withUnsafeBytes { Outline($0) }
+        }
     }
 
     /// Takes the rows with something in them, in their order. Nil for a record. Throws at a table with other columns.
@@ -38,7 +43,7 @@ struct RowSorter {
         var aside: Aside?
         // Nearly every row ends here: its key is a code.
         if !key.hasDigit || key.isWords || key == keyOutline || last == .header || startsWithWords(row) {
-            aside = try isHeader(row) ? .header : isTotal(row, key) ? .total : isFooter(row, key) ? .footer : nil
+            aside = try isHeader(row, key) ? .header : isTotal(row, key) ? .total : isFooter(row, key) ? .footer : nil
         }
         if aside == nil, !key.isEmpty {
             lastRecordLine = row.line
@@ -53,8 +58,9 @@ struct RowSorter {
         keyColumn > 0 && !layout.columns[0].target.isNamed && row.withText(at: 0) { FormWords.mayBeTotal($0) }
     }
 
-    private func isHeader(_ row: FileRow) throws(FileRefusal) -> Bool {
+    private func isHeader(_ row: FileRow, _ key: Outline) throws(FileRefusal) -> Bool {
         if last == .header, layout.numberingKey != nil, ColumnNumbering(HeaderSearch.texts(row)) != nil { return true }
+        guard last != nil || row.line > lastLine + 1 || nameOutlines.contains(key) else { return false }
         let mayNameKey = row.cells.indices.contains { place in
             row.withText(at: place) {
                 !$0.isEmpty && Outline($0) == keyOutline
@@ -82,8 +88,8 @@ struct RowSorter {
 
     /// The word for a total stands in place of the key, of the row's number, or anywhere in a row without a key.
     private func isTotal(_ row: FileRow, _ key: Outline) -> Bool {
-        row.cells.indices.contains { place in
-            (key.isEmpty || place == keyColumn || place < keyColumn && !layout.columns[place].target.isNamed)
+        (0..<(key.isEmpty ? row.cells.count : keyColumn + 1)).contains { place in
+            (key.isEmpty || place == keyColumn || !layout.columns[place].target.isNamed)
                 && row.withText(at: place, FormWords.isTotal)
         }
     }
