@@ -73,8 +73,7 @@ struct ReadingDecision {
     private func unknown(_ column: ColumnSurvey, _ place: Int) throws(FileRefusal) -> Reading.Target {
         let name = column.column.name
         if column.firstLine == 0 { return .none }
-        let isNumbering = name.isEmpty || ["stt", "tt", "no", "so tt", "so thu tu"].contains(name.folded)
-        if isNumbering, column.countsRows { return .none }
+        if column.numbersRows { return .none }
         guard !name.isEmpty else {
             throw FileRefusal(
                 "column \(place + 1) has values and no name", line: column.firstLine,
@@ -85,15 +84,10 @@ struct ReadingDecision {
                 "two fields of the dataset are called so", column: name,
                 remedy: "name the one that is meant in the header")
         }
+        if let several = survey.unknownColumns { throw several }
         throw FileRefusal(
             "the dataset has no field \"\(name)\"\(survey.hint(name))", column: name,
-            remedy: "\(option: "ignore", Self.quoted(name)) leaves the column out")
-    }
-
-    /// As a word of a command line.
-    private static func quoted(_ name: String) -> String {
-        name.utf8.allSatisfy { $0 &- 0x30 < 10 || ($0 | 0x20) &- 0x61 < 26 || $0 == UInt8(ascii: "_") || $0 >= 0x80 }
-            ? name : "'" + name + "'"
+            remedy: "\(option: "ignore", name) leaves the column out")
     }
 
     // MARK: What is said
