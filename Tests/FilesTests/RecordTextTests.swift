@@ -45,7 +45,7 @@ import Testing
     }
 
     /// Elements with bars between them, or JSON where that would be read as something else.
-    static func text(_ elements: [String]) -> String {
+    static func text(_ elements: [String], takesLines: Bool = true) -> String {
         func fits(_ text: String, _ test: (UnsafeRawBufferPointer) -> Bool) -> Bool {
             Array(text.utf8).withUnsafeBytes(test)
         }
@@ -58,6 +58,7 @@ import Testing
             } && ![UInt8(ascii: "["), UInt8(ascii: "{")].contains(text.utf8.first)
             && fits(text) {
                 !MisreadText.matches($0) && !Words.isNullOutsideTexts($0) && Words.formulaText($0) == nil
+                    && (takesLines || !$0.contains(0x0A))
             }
         return isPlain || elements.isEmpty ? text : JSONWriter.compact(.array(elements.map { .string($0) }))
     }
@@ -67,7 +68,8 @@ import Testing
     static func csv(_ key: String, _ values: [Value], _ dialect: CSVDialect) -> String {
         var provesForm = false
         let cells = values.map { value in
-            let cell = CSVWriter.record([csv(value, dialect)], separator: dialect.separator).dropLast()
+            let isText = value.kind == .string || value.kind == .list
+            let cell = Self.cell(csv(value, dialect), isText: isText, dialect)
             switch value {
             case .bool, .date, .timestamp: provesForm = true
             case .double, .decimal:
@@ -76,10 +78,18 @@ import Testing
                 if cell.wholeMatch(of: /-?[1-9][0-9]{0,2}[.,][0-9]{3}/) != nil { return "\"\(cell)\"" }
             default: break
             }
-            return String(cell)
+            return cell
         }
-        return ([String(CSVWriter.record([key], separator: dialect.separator).dropLast())] + cells)
+        return ([cell(key, isText: true, dialect)] + cells)
             .joined(separator: dialect.separator.rawValue) + "\r\n"
+    }
+
+    /// For a spreadsheet with an apostrophe before a formula.
+    static func cell(_ text: String?, isText: Bool, _ dialect: CSVDialect) -> String {
+        let isFormula = text?.utf8.first { $0 > 0x20 }.map { "=+-@".utf8.contains($0) } ?? false
+        let written = isText && dialect.isForSpreadsheet && isFormula ? text.map { "'" + $0 } : text
+        return String(
+            decoding: CSVWriter.record([written], separator: dialect.separator).utf8.dropLast(2), as: UTF8.self)
     }
 
     static func document(_ value: Value) -> Document {

@@ -9,11 +9,12 @@ import Testing
 /// the least that says how they are written.
 @Suite struct RoundTripTests {
     enum Form: String, CaseIterable {
-        case csv, semicolons, jsonl, workbook
+        case csv, marked, semicolons, jsonl, workbook
 
         func format(_ fields: [FieldDefinition]) -> RecordFormat {
             switch self {
             case .csv: .csv()
+            case .marked: .csv(CSVDialect(hasByteOrderMark: true))
             case .semicolons: .csv(CSVDialect(separator: .semicolon, hasByteOrderMark: true))
             case .jsonl: .jsonl
             case .workbook: .workbook(WorkbookTests.source(fields))
@@ -28,7 +29,8 @@ import Testing
         for _ in 0..<60 {
             let records = RandomRecords(&random)
             let assumed = try records.read(try records.written(form), note: "seed \(seed)")
-            #expect(assumed.isEmpty || form == .semicolons || form == .workbook, "seed \(seed): \(assumed)")
+            let isPlain = assumed.isEmpty || assumed.hasPrefix("line breaks") && assumed.hasSuffix("splits there)")
+            #expect(isPlain || form == .semicolons || form == .workbook, "seed \(seed): \(assumed)")
         }
     }
 
@@ -41,6 +43,8 @@ import Testing
             .string("4.567"), .string("=1+2"), .string("-"), .bytes([]), .list([]), .list([""]), .list(["a", ""]),
             .list(["a|b"]), .list(["a, b"]), .list(["a; b", "c"]), .list([" a"]), .list(["[a]"]), .list(["[a", "b]"]),
             .list(["NULL"]), .list(["-"]), .list(["=\"1\""]), .list(["{\"withheld\":true}"]), .list(["a\"b", "c\nd"]),
+            .string("'=1+2"), .string("''-1"), .string("'007"), .string("'"), .string("'a"), .string("+84, 24"),
+            .string("@a"), .list(["-a", "b"]), .list(["'007"]), .list(["'=a", "b"]), .list(["{a}"]), .list(["a\nb"]),
         ] as [Value])
     func aValueAloneComesBack(_ value: Value) throws {
         let field = FieldDefinition(

@@ -18,13 +18,13 @@ import Testing
         ("dd/mm/yyyy h:mm", .time), ("h:mm AM/PM", .time), ("mm:ss.0", .time), ("hh:mm:ss.000", .time),
         ("[$-F400]h:mm:ss AM/PM", .time), ("General", .number), ("GENERAL", .number), ("@", .text),
         ("General;-General", .allDigits), ("", .number),
-        ("0.00E+00", .number), (#"#,##0 "đ""#, .number), ("#,##0 [$đ-42A]", .number), ("[h]:mm", .number),
-        ("[mm]:ss", .number), ("[Red]-0.00", .number), ("# ?/?", .number), (#"0" ngày""#, .number), ("0", .number),
+        ("0.00E+00", .number), (#"#,##0 "đ""#, .number), ("#,##0 [$đ-42A]", .number), ("[h]:mm", .duration),
+        ("[mm]:ss", .duration), ("[Red]-0.00", .number), ("# ?/?", .other), ("0", .number),
         ("VND #,##0", .number), ("USD 0.00", .number), (#"_-* #,##0.00\ "đ"_-;\-* #,##0.00\ "đ"_-"#, .number),
-        (";;;", .number), (#"General" d""#, .number), ("0%", .number),
+        (";;;", .number), ("0%", .other), (#"0\ "#, .number),
         ("00000", .code(zeros: 0, digits: 5)), ("[Blue]000;-000", .code(zeros: 0, digits: 3)),
         ("\"0\"#", .code(zeros: 1, digits: 0)), (#"\0#"#, .code(zeros: 1, digits: 0)),
-        ("0000 000 000", .code(zeros: 0, digits: 10)), (#"00\-00##"#, .code(zeros: 0, digits: 6)),
+        ("0000##", .code(zeros: 0, digits: 6)), ("[<=999]0-00;00-00", .other),
     ])
     func aFormatIsToldByItsCode(_ code: String, _ format: CellFormat) {
         #expect(CellFormat(code: Array(code.utf8)) == format, "\(code)")
@@ -53,8 +53,8 @@ import Testing
         ("1", "14", "date 1900-01-01"), ("59", "14", "date 1900-02-28"), ("61", "14", "date 1900-03-01"),
         ("2958465", "14", "date 9999-12-31"), ("2.5569E4", "14", "date 1970-01-01"),
         // No days.
-        ("60", "14", "number 60"), ("0.5", "20", "number 0.5"), ("0", "14", "number 0"), ("-1", "14", "number -1"),
-        ("2958466", "14", "number 2958466"), ("1E300", "14", "roundedNumber 1e300"), ("1.5", "46", "number 1.5"),
+        ("60", "14", "number 60"), ("0.5", "20", "date 0.5"), ("0", "14", "number 0"), ("-1", "14", "number -1"),
+        ("2958466", "14", "number 2958466"), ("1E300", "14", "roundedNumber 1e300"), ("1.5", "46", "date 1.5"),
         // Codes.
         ("7687", "00000", "number 07687"), ("107687", "00000", "number 107687"), ("-7", "000", "number -7"),
         ("7.5", "000", "number 7.5"), ("0", "000", "number 000"), ("912345678", "\"0\"#", "number 0912345678"),
@@ -82,7 +82,9 @@ import Testing
         #expect(time("2026-03-31") == "2026-03-31")
         #expect(time("1899-12-31T00:00:00.000Z") == "1899-12-31")
         #expect(time("2026-03-31T08:30") == "2026-03-31T08:30:00")
-        #expect(time("2026-03-31T23:59:59.9999999") == "2026-03-31T23:59:59.999")
+        #expect(time("2026-03-31T23:59:59.9999999") == "2026-04-01")
+        #expect(time("2026-03-31T08:29:59.99999979045242400") == "2026-03-31T08:30:00")
+        #expect(time("2026-03-31T08:30:00.1234") == "2026-03-31T08:30:00.123")
         for text in ["2026-02-29", "2026-03-31T24:00:00", "2026-03-31T08:30:00+07:00", "08:30:00", "2026-3-1", ""] {
             #expect(time(text) == nil, "\(text)")
         }

@@ -87,7 +87,7 @@ import Testing
             return date.day < march1900 ? text(value) : .number("\(date.day + 25_569)", format: "dd/mm/yyyy")
         // Compared by its day alone.
         case .timestamp: return nil
-        case let .list(elements): return .text(RecordTextTests.text(elements))
+        case let .list(elements): return .text(RecordTextTests.text(elements, takesLines: false))
         case .string, .bytes: return text(value)
         }
     }

@@ -18,6 +18,9 @@ struct CellReader {
 
         static func expected(_ what: String) -> Failure { Failure(.schema(.wrongKind), "expected \(what)") }
         static let spreadsheet = Failure(.spreadsheetError, "a spreadsheet could not compute the value")
+        static let shortened = Failure(
+            .spreadsheetError,
+            "a spreadsheet has dropped digits, as in 1.2E+11: format the column as a number and save the file again")
         static let withheld = Failure(.withheld, "the value was withheld when the file was exported")
         static let notUTF8 = Failure(.notUTF8, "the cell is not UTF-8")
     }
@@ -29,6 +32,14 @@ struct CellReader {
         case .missing, .null: return .null
         case .bool where field.kind == .bool: return .bool(text.first == UInt8(ascii: "t"))
         case .number, .roundedNumber: return try number(text, field, column, isRounded: kind == .roundedNumber)
+        case .formattedNumber:
+            let cell = FormattedNumber(text)
+            guard field.kind == .string || field.kind == .list else {
+                return try number(cell.number, field, column, isRounded: false)
+            }
+            guard let shown = cell.shown else { throw Failure(.schema(.wrongKind), FormattedNumber.notText) }
+            let string = try string(shown, column)
+            return field.kind == .list ? .list([string]) : .string(string)
         case .date: return try date(text, field)
         case .list where field.kind == .list: return .list(try elements(json: text))
         case .bool, .list, .other: throw .expected(Self.described(field.kind))
@@ -37,14 +48,20 @@ struct CellReader {
             // Taken for a text, it would replace what the file's writer was not shown.
             if Words.isWithheld(text) { throw .withheld }
         }
-        if reading.isExact { return try exact(kind, text, field) }
+        if reading.isExact {
+            return try exact(kind, reading.dropsApostrophes ? Apostrophe.removed(from: text) ?? text : text, field)
+        }
         if kind == .quoted, !reading.hasIdleQuotes {
             // Marks that nothing asks for say that the text means itself, unless somebody has said otherwise.
-            let text = text.trimmed
+            let (cell, text) = (text, text.trimmed)
+            let isBlank = text.isEmpty && !cell.isEmpty
+            if isBlank && field.required || withoutApostrophe(text, field.kind, column) != nil {
+                return try written(kind, cell, field, column)
+            }
             if reading.nulls.contains(where: { $0.elementsEqual(text) }) { return .null }
             switch field.kind {
             case .string where !text.isEmpty: return .string(try string(text, column, digits: column.digits))
-            case .list where column.lists != .bar: break
+            case .list where column.lists != .bar || ArrayText.looksLikeOne(text): break
             case .string, .list, .bytes: return try exact(kind, text, field)
             default: if !reading.quotesNumbers, let value = try? exact(kind, text, field) { return value }
             }
@@ -58,9 +75,13 @@ struct CellReader {
         _ kind: FileCell.Kind, _ cell: UnsafeRawBufferPointer, _ field: FieldDefinition, _ column: Reading.Column
     ) throws(Failure) -> Value {
         var text = cell.trimmed
-        if text.isEmpty { return kind == .string ? Self.empty(field.kind) : .null }
-        // A string of JSON means itself where a text belongs.
-        if kind != .string || field.kind != .string {
+        if text.isEmpty {
+            return kind != .string || field.required && field.kind == .string ? .null : Self.empty(field.kind)
+        }
+        if let rest = withoutApostrophe(text, field.kind, column) {
+            text = rest
+        } else if kind != .string || field.kind != .string {
+            // A string of JSON means itself where a text belongs.
             if isNull(text, field.kind) { return .null }
             if Words.isError(text) { throw .spreadsheet }
             if let inner = Words.formulaText(text) { text = inner }
@@ -71,19 +92,50 @@ struct CellReader {
         case .int64, .double, .decimal: return try number(text, field, column, decimal: column.decimal)
         case .date, .timestamp: return try moment(text, field.kind, column)
         case .bool:
+            if Words.isCross(text) {
+                guard column.takesCross else { throw .expected("yes or no: beside other marks, x may mean either") }
+                return .bool(true)
+            }
             guard let truth = Words.truth(text) else { throw .expected("true or false, yes or no, 1 or 0") }
             return .bool(truth)
-        case .list:
-            if text.first == UInt8(ascii: "["), text.last == UInt8(ascii: "]") {
-                return .list(try elements(json: text))
-            }
-            var elements: [String] = []
-            for element in text.split(separator: column.lists.byte, omittingEmptySubsequences: false) {
-                elements.append(try string(UnsafeRawBufferPointer(rebasing: element).trimmed, column))
-            }
-            return .list(elements)
+        case .list: return .list(try elements(text, column))
         case .bytes: return try exact(kind, text, field)
         }
+    }
+
+    /// The text after an `Apostrophe` that is no part of it; nil if there is none.
+    private func withoutApostrophe(
+        _ text: UnsafeRawBufferPointer, _ kind: ValueKind, _ column: Reading.Column
+    ) -> UnsafeRawBufferPointer? {
+        guard let rest = Apostrophe.removed(from: text) else { return nil }
+        return reading.dropsApostrophes || column.digits > 0 || kind != .string && kind != .list ? rest : nil
+    }
+
+    private func elements(_ text: UnsafeRawBufferPointer, _ column: Reading.Column) throws(Failure) -> [String] {
+        if text.first == UInt8(ascii: "["), text.last == UInt8(ascii: "]") { return try self.elements(json: text) }
+        var elements: [String] = []
+        if ArrayText.looksLikeOne(text) {
+            guard let array = ArrayText.elements(text) else { throw .expected("a list of texts") }
+            for element in array {
+                guard let string = String(validating: element, as: UTF8.self) else { throw .notUTF8 }
+                elements.append(TextRules.normalised(string))
+            }
+            try check(text, column)
+            return elements
+        }
+        let sign = column.lists.byte
+        func add(_ line: Slice<UnsafeRawBufferPointer>) throws(Failure) {
+            for element in line.split(separator: sign, omittingEmptySubsequences: false) {
+                elements.append(try string(UnsafeRawBufferPointer(rebasing: element).trimmed, column))
+            }
+        }
+        guard column.splitsLines, text.contains(0x0A) else {
+            try add(text[...])
+            return elements
+        }
+        for line in text.split(separator: UInt8(ascii: "\n")) { try add(line) }
+        // Empty lines, and a separator at the end of a line.
+        return elements.filter { !$0.isEmpty }
     }
 
     /// What a text without letters is, where the file says that it is a text.
@@ -122,13 +174,25 @@ struct CellReader {
     // MARK: Numbers
 
     private func number(
-        _ text: UnsafeRawBufferPointer, _ field: FieldDefinition, _ column: Reading.Column, decimal: DecimalSign
+        _ cell: UnsafeRawBufferPointer, _ field: FieldDefinition, _ column: Reading.Column, decimal: DecimalSign
     ) throws(Failure) -> Value {
-        if field.kind == .int64, let number = Self.wholeNumber(text) { return .int64(number) }
-        guard NumberText(text).fits(decimal) else {
-            throw .expected(field.kind == .int64 ? "a whole number" : "a number")
-        }
+        if field.kind == .int64, let number = Self.wholeNumber(cell) { return .int64(number) }
+        let text = Words.amount(cell) ?? cell
+        let number = NumberText(text)
+        guard number.fits(decimal) else { throw .expected(field.kind == .int64 ? "a whole number" : "a number") }
+        if number.hasExponent, Self.hasLostDigits(text, places: number.places, field.kind) { throw .shortened }
         return try value(ofNumber: NumberText.plain(text, decimal), field)
+    }
+
+    /// Whether a spreadsheet has shortened the number, as in `1.23457E+11`. It does so from 12 digits on; programs write
+    /// a floating-point number in this way from 16 on.
+    private static func hasLostDigits(_ text: UnsafeRawBufferPointer, places: Int, _ kind: ValueKind) -> Bool {
+        let text = UnsafeRawBufferPointer(rebasing: text.dropFirst(text.first == UInt8(ascii: "-") ? 1 : 0))
+        guard Words.isShortenedNumber(text), let plus = text.lastIndex(of: UInt8(ascii: "+")) else { return false }
+        var cursor = TextCursor(text)
+        cursor.position = plus + 1
+        let exponent = cursor.digits().value
+        return exponent > places && (kind != .double || (11...14).contains(exponent))
     }
 
     /// The usual case: a few digits, perhaps behind a minus.
@@ -150,7 +214,12 @@ struct CellReader {
             guard !isRounded || field.kind == .double else {
                 throw Failure(.schema(.wrongKind), "the number has more digits than a spreadsheet keeps")
             }
-            return try value(ofNumber: String(decoding: text, as: UTF8.self), field)
+            let number = String(decoding: text, as: UTF8.self)
+            let mayHaveError = text.count > 12 && field.kind != .double && !reading.isJSON && !reading.isExact
+            return try value(ofNumber: mayHaveError ? Self.withoutError(number, places: field.scale) : number, field)
+        // With a fraction it may be two codes: 3100,4330.
+        case .list where !isRounded && !reading.isExact && text.allSatisfy({ $0.decimalDigit != nil }):
+            return .list([try string(text, column)])
         // 1 and 0 only.
         case .bool where !reading.isExact:
             guard let truth = Words.truth(text) else { throw .expected("true or false") }
@@ -158,6 +227,15 @@ struct CellReader {
         case .date where !reading.isExact: throw .expected("a date, not a number: format the column as dates")
         default: throw .expected(Self.described(field.kind))
         }
+    }
+
+    /// Removes the error of binary arithmetic: a spreadsheet computes 1234.56 - 1234.5 as 0.0599999999999454. A number
+    /// that is further from one of so many places stays as it is.
+    private static func withoutError(_ number: String, places: UInt8) -> String {
+        guard number.utf8.contains(UInt8(ascii: ".")), let units = Double("\(number)e\(places)"), abs(units) < 1e12,
+            abs(units - units.rounded()) < 1e-4
+        else { return number }
+        return "\(Int64(units.rounded()))e-\(places)"
     }
 
     /// - Parameter number: as JSON writes it.
@@ -238,6 +316,10 @@ struct CellReader {
         guard let values = try? reader.whole().array else { throw .expected("a list of texts") }
         var elements: [String] = []
         for value in values {
+            if case let .int(code) = value, !reading.isExact {
+                elements.append(String(code))
+                continue
+            }
             guard let element = value.string else { throw .expected("a list of texts") }
             let keepsForm = reading.isExact && !reading.normalises || TextRules.isNFC(element)
             elements.append(keepsForm ? element : TextRules.normalised(element))

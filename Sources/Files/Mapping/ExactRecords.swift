@@ -18,7 +18,8 @@ extension FileRecords {
         let rows = CSVRows(source, isStrict: true)
         var header = FileRow()
         guard try rows.next(&header) else { throw FileRefusal("the file is empty; expected a header line") }
-        let reading = Reading.exact(try columns(header, names, requiresAll), normalises: normalises)
+        var reading = Reading.exact(try columns(header, names, requiresAll), normalises: normalises)
+        reading.dropsApostrophes = rows.hasByteOrderMark
         return FileRecords(rows, RecordMapping(reading, names: names, requiresAll: requiresAll))
     }
 

@@ -25,6 +25,11 @@ package struct KeyText {
         switch kind {
         case .missing, .null: throw .missing
         case .text, .quoted, .string, .number: break
+        case .formattedNumber:
+            guard let shown = FormattedNumber(cell).shown else {
+                throw Failure(rule: .schema(.wrongKind), message: FormattedNumber.notText)
+            }
+            return try key(.string, shown)
         case .error: throw Failure(rule: .spreadsheetError, message: CellReader.Failure.spreadsheet.message)
         case .date:
             throw Failure(
@@ -34,7 +39,11 @@ package struct KeyText {
         case .bool, .list, .other: throw Failure(rule: .schema(.wrongKind), message: "expected text")
         }
         var text = reading.isExact ? cell : cell.trimmed
-        if !reading.isExact, kind != .string, let inner = Words.formulaText(text) { text = inner }
+        if let rest = Apostrophe.removed(from: text), reading.dropsApostrophes || digits > 0 {
+            text = rest
+        } else if !reading.isExact, kind != .string, let inner = Words.formulaText(text) {
+            text = inner
+        }
         guard !text.isEmpty else { throw .missing }
         if !reading.isExact, kind == .text || kind == .quoted && reading.hasIdleQuotes {
             if Words.isNull(text) { throw .missing }

@@ -6,7 +6,13 @@ package enum RejectsFile {
 
     package static func lines(_ rejects: [Reject]) -> [UInt8] {
         rejects.flatMap {
-            CSVWriter.record([String($0.line), $0.column?.showingHidden, $0.rule.description, $0.message]).utf8
+            CSVWriter.record([String($0.line), $0.column.map(cell), $0.rule.description, $0.message]).utf8
         }
+    }
+
+    /// A column's name comes from the imported file, and people open the list in a spreadsheet.
+    private static func cell(_ column: String) -> String {
+        let name = column.showingHidden
+        return Array(name.utf8).withUnsafeBytes { Apostrophe.isFormula($0) } ? "'" + name : name
     }
 }

@@ -4,6 +4,14 @@ import Records
 /// Records as CSV, as `CSVWriter` has it, made from their bytes without a `String` for each value. A withheld value is
 /// `{"withheld":true}`.
 package struct CSVRecords: Sendable {
+    /// What the records that are written so far had.
+    package struct State: Sendable {
+        /// They say whether a point or a comma begins a fraction.
+        var provesForm = false
+        /// Texts without an `Apostrophe` that a spreadsheet would take for formulas.
+        var formulas = 0
+    }
+
     private let columns: RecordColumns
     private let dialect: CSVDialect
     /// The most bytes that a value's byte becomes.
@@ -25,11 +33,8 @@ package struct CSVRecords: Sendable {
     }
 
     /// Appends a record's line. Throws if the bytes are no record of this key, and appends nothing then.
-    ///
-    /// - Parameter provesForm: what is written so far says whether a point or a comma begins a fraction. False before the
-    ///   first record.
     package func write(
-        record: RawSpan, key: RawSpan, provesForm: inout Bool, into out: inout [UInt8]
+        record: RawSpan, key: RawSpan, state: inout State, into out: inout [UInt8]
     ) throws(RecordError) {
         let view = try RecordView(record)
         try view.verify(key: key)
@@ -39,18 +44,18 @@ package struct CSVRecords: Sendable {
             try output.withUnsafeMutableBufferPointer { (room, count) throws(RecordError) in
                 guard let start = room.baseAddress else { return }
                 var text = TextOutput(start)
-                var isProven = provesForm
-                key.withUnsafeBytes { text.writeCell(key: $0, separator) }
+                var found = state
+                key.withUnsafeBytes { text.writeCell(key: $0, dialect, &found) }
                 try record.withUnsafeBytes { (bytes) throws(RecordError) in
                     var place = view.start
                     for field in columns.fields {
                         text.write(separator)
                         let content = try CellContent(view.slot(of: field.id, from: &place), in: bytes)
-                        text.writeCell(content, separator, &isProven)
+                        text.writeCell(content, dialect, &found)
                     }
                 }
                 text.write("\r\n")
-                provesForm = isProven
+                state = found
                 count = text.end - start
             }
         }
@@ -59,35 +64,39 @@ package struct CSVRecords: Sendable {
 
 extension TextOutput {
     /// A key as text; hexadecimal digits behind `0x` where it is not UTF-8.
-    fileprivate mutating func writeCell(key: UnsafeRawBufferPointer, _ separator: UInt8) {
+    fileprivate mutating func writeCell(
+        key: UnsafeRawBufferPointer, _ dialect: CSVDialect, _ state: inout CSVRecords.State
+    ) {
         guard CellContent.isText(key) else {
             write("0x")
             return write(hexadecimal: key)
         }
-        writeCell(text: key, separator)
+        writeCell(text: key, dialect, &state)
     }
 
     @inline(__always)
-    fileprivate mutating func writeCell(_ content: CellContent, _ separator: UInt8, _ isProven: inout Bool) {
+    fileprivate mutating func writeCell(_ content: CellContent, _ dialect: CSVDialect, _ state: inout CSVRecords.State)
+    {
+        let separator = dialect.separator.byte
         switch content {
         case .null: break
         case .withheld: write(#""{""withheld"":true}""#)
         case .masked: write(#""{""masked"":true}""#)
         case let .bool(value):
-            isProven = true
+            state.provesForm = true
             value ? write("true") : write("false")
         case let .int64(value): write(value)
-        case let .double(value): writeNumber(separator, &isProven) { $0.write(value.description) }
-        case let .decimal(value): writeNumber(separator, &isProven) { $0.write(value) }
+        case let .double(value): writeNumber(separator, &state.provesForm) { $0.write(value.description) }
+        case let .decimal(value): writeNumber(separator, &state.provesForm) { $0.write(value) }
         case let .date(value):
-            isProven = true
+            state.provesForm = true
             write(value)
         case let .timestamp(value):
-            isProven = true
+            state.provesForm = true
             write(timestamp: value)
-        case let .string(text): writeCell(text: text, separator)
+        case let .string(text): writeCell(text: text, dialect, &state)
         case let .bytes(bytes): bytes.isEmpty ? write(#""""#) : write(hexadecimal: bytes)
-        case let .list(elements): writeCell(list: elements, separator)
+        case let .list(elements): writeCell(list: elements, dialect, &state)
         }
     }
 
@@ -118,16 +127,23 @@ extension TextOutput {
     }
 
     @inline(__always)
-    private mutating func writeCell(text: UnsafeRawBufferPointer, _ separator: UInt8) {
+    private mutating func writeCell(
+        text: UnsafeRawBufferPointer, _ dialect: CSVDialect, _ state: inout CSVRecords.State
+    ) {
         let start = end
-        let found = copy(text, separator)
-        if found.hasSpecial || MisreadText.isWord(text) || found.mayBeDamaged && LetterDamage.of(text) != nil {
+        let found = copy(text, dialect.separator.byte)
+        protect(from: start, dialect, &state)
+        let cell = UnsafeRawBufferPointer(start: start, count: end - start)
+        if found.hasSpecial || MisreadText.isWord(cell) || found.mayBeDamaged && LetterDamage.of(cell) != nil {
             quote(from: start)
         }
     }
 
     /// The elements with `|` between them, or an array of JSON.
-    private mutating func writeCell(list: UnsafeRawBufferPointer, _ separator: UInt8) {
+    private mutating func writeCell(
+        list: UnsafeRawBufferPointer, _ dialect: CSVDialect, _ state: inout CSVRecords.State
+    ) {
+        let separator = dialect.separator.byte
         let start = end
         var found = FoundSigns()
         var place = 0
@@ -142,7 +158,25 @@ extension TextOutput {
             rewind(to: start)
             write(ListText.json(list))
         }
+        protect(from: start, dialect, &state)
         if found.hasSpecial || !isPlain || end == start { quote(from: start) }
+    }
+
+    /// Puts an `Apostrophe` before the text that is written from there on, if it needs one; or counts it.
+    @inline(__always)
+    private mutating func protect(
+        from start: UnsafeMutablePointer<UInt8>, _ dialect: CSVDialect, _ state: inout CSVRecords.State
+    ) {
+        let text = UnsafeRawBufferPointer(start: start, count: end - start)
+        guard let first = text.first, first <= UInt8(ascii: "@") else { return }
+        guard dialect.isForSpreadsheet else {
+            if Apostrophe.isFormula(text) { state.formulas += 1 }
+            return
+        }
+        guard Apostrophe.isNeeded(before: text) else { return }
+        UnsafeMutableRawPointer(start + 1).copyMemory(from: start, byteCount: text.count)
+        start.pointee = Apostrophe.byte
+        skip(1)
     }
 
     /// Appends the bytes, and says what is among them.

@@ -12,7 +12,10 @@ enum ListText {
             if place != element.count + 2 { text.append(UInt8(ascii: "|")) }
             text += element
         }
-        let isPlain = text.withUnsafeBytes { Self.isPlain(list, joined: $0) && LetterDamage.of($0) == nil }
+        let isPlain = text.withUnsafeBytes {
+            // In a workbook each line of a cell is an element.
+            Self.isPlain(list, joined: $0) && LetterDamage.of($0) == nil && !$0.contains(0x0A)
+        }
         return isPlain ? text : Array(json(list).utf8)
     }
 

@@ -19,8 +19,10 @@ package struct RecordWriter: ~Copyable {
     }
 
     private let form: Form
-    /// Of CSV.
-    private var provesForm = false
+    private var csv = CSVRecords.State()
+
+    /// Texts written so far, in CSV for programs, that a spreadsheet would take for formulas.
+    package var formulas: Int { csv.formulas }
 
     package init(_ format: RecordFormat, _ columns: RecordColumns) {
         form =
@@ -48,7 +50,7 @@ package struct RecordWriter: ~Copyable {
         do throws(RecordError) {
             switch form {
             case let .csv(records):
-                return try records.write(record: record, key: key, provesForm: &provesForm, into: &out)
+                return try records.write(record: record, key: key, state: &csv, into: &out)
             case let .jsonl(records): return try records.write(record: record, key: key, into: &out)
             case .workbook: break
             }

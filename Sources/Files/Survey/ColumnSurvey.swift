@@ -16,9 +16,15 @@ struct ColumnSurvey {
     private(set) var quotedTexts = TextEvidence()
     private(set) var hasOwnTruths = true
     private(set) var truths = 0
+    /// Some cell is neither a cross nor a word for no, so a cross may mean no.
+    private(set) var hasOtherYes = false
     /// The first line with a list whose elements are separated by commas or semicolons, if by anything.
     private(set) var commaLine = 0
     private(set) var hasBars = false
+    /// Some list has several lines.
+    private(set) var hasLines = false
+    /// Some cell begins with an `Apostrophe`.
+    private(set) var hasApostrophes = false
     /// The first line with a value, and whether the values only count the rows.
     private(set) var firstLine = 0
     private(set) var countsRows = true
@@ -44,6 +50,7 @@ struct ColumnSurvey {
         if let inner = Words.formulaText(text) { text = inner }
         if text.count < cell.count, shortenedLine == 0, isExportedText(kind, cell) { shortenedLine = line }
         guard !text.isEmpty else { return }
+        if let rest = Apostrophe.removed(from: text) { (text, hasApostrophes) = (rest, true) }
         if firstLine == 0 { firstLine = line }
         // Rejected, and no evidence of how values are written.
         if Words.isWithheld(text) { return }
@@ -57,6 +64,7 @@ struct ColumnSurvey {
             case .roundedNumber where field.kind == .string: texts.addRounded(line: line)
             case .number where field.kind == .string: add(text: text, kind, line)
             case .date: dateCells += 1
+            case .bool, .number: if field.kind == .bool { add(truth: text) }
             default: break
             }
         }
@@ -81,8 +89,11 @@ struct ColumnSurvey {
         case .bool:
             truths += 1
             if !text.elementsEqual("true".utf8), !text.elementsEqual("false".utf8) { hasOwnTruths = false }
+            add(truth: text)
         case .list:
             if text[0] == UInt8(ascii: "[") { return }
+            if ArrayText.looksLikeOne(text) { return add(text: text, kind, line) }
+            if text.contains(0x0A) { hasLines = true }
             if text.contains(UInt8(ascii: "|")) { hasBars = true }
             if commaLine == 0, text.contains(where: { $0 == UInt8(ascii: ",") || $0 == UInt8(ascii: ";") }) {
                 commaLine = line
@@ -90,6 +101,11 @@ struct ColumnSurvey {
             add(text: text, kind, line)
         case .bytes: break
         }
+    }
+
+    private mutating func add(truth text: UnsafeRawBufferPointer) {
+        guard !hasOtherYes, !Words.isCross(text) else { return }
+        hasOtherYes = Words.truth(text) != false
     }
 
     private mutating func add(text: UnsafeRawBufferPointer, _ kind: FileCell.Kind, _ line: Int) {

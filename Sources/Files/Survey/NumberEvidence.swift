@@ -9,6 +9,11 @@ struct NumberEvidence {
     private(set) var ambiguousLine = 0
     /// The sign in these numbers; nil where some have one and some the other.
     private(set) var ambiguousSign: DecimalSign?
+    /// The first of these numbers that ends with a zero, and whether all end with three.
+    private(set) var zeroLine = 0
+    private(set) var areWholeThousands = true
+    /// Some number has a fraction of more or fewer than three places.
+    private(set) var hasOtherPlaces = false
     /// Numbers of one to three digits, and of more, without any sign.
     private var hasShortNumbers = false
     private var hasLongNumbers = false
@@ -44,7 +49,10 @@ struct NumberEvidence {
     /// As a program writes them that always writes all places.
     func looksFractional(_ field: FieldDefinition) -> Bool { field.kind == .decimal && field.scale > 0 && hasAllPlaces }
 
-    mutating func add(_ text: UnsafeRawBufferPointer, _ field: FieldDefinition, line: Int) {
+    mutating func add(_ cell: UnsafeRawBufferPointer, _ field: FieldDefinition, line: Int) {
+        let amount = Words.amount(cell)
+        let text = amount ?? cell
+        if amount != nil { (isOwnWithPoint, isOwnWithComma) = (false, false) }
         let number = NumberText(text)
         guard number.isNumber else {
             (isOwnWithPoint, isOwnWithComma) = (false, false)
@@ -58,8 +66,18 @@ struct NumberEvidence {
             if number.leadingDigits > 3 { hasLongNumbers = true } else { hasShortNumbers = true }
             return
         }
+        if number.places != 3 { hasOtherPlaces = true }
         switch (number.fitsPoint, number.fitsComma) {
+        // The đồng has no thousandths.
+        case (true, true) where amount != nil:
+            if number.lastSign == .point {
+                commaLine = firstLine(commaLine, line)
+            } else {
+                pointLine = firstLine(pointLine, line)
+            }
         case (true, true):
+            if zeroLine == 0, text.last == 0x30 { zeroLine = line }
+            if areWholeThousands, text.suffix(3).contains(where: { $0 != 0x30 }) { areWholeThousands = false }
             ambiguousSign = ambiguousLine == 0 || ambiguousSign == number.lastSign ? number.lastSign : nil
             if ambiguousLine == 0 { ambiguousLine = line }
         case (true, false): if pointLine == 0 { pointLine = line }
@@ -75,6 +93,9 @@ struct NumberEvidence {
         pointLine = firstLine(pointLine, other.pointLine)
         commaLine = firstLine(commaLine, other.commaLine)
         ambiguousLine = firstLine(ambiguousLine, other.ambiguousLine)
+        zeroLine = firstLine(zeroLine, other.zeroLine)
+        areWholeThousands = areWholeThousands && other.areWholeThousands
+        hasOtherPlaces = hasOtherPlaces || other.hasOtherPlaces
         hasShortNumbers = hasShortNumbers || other.hasShortNumbers
         hasLongNumbers = hasLongNumbers || other.hasLongNumbers
         hasAllPlaces = hasAllPlaces && other.hasAllPlaces

@@ -21,6 +21,10 @@ package struct Reading: Equatable, Sendable {
         /// Years of two digits are taken too.
         var hasShortYears = false
         var lists = ListSign.bar
+        /// Line ends separate the elements of a list too.
+        var splitsLines = false
+        /// A cross means yes.
+        var takesCross = false
         var digits = 0
         /// Some texts were damaged, so each has to be looked at.
         var isDamaged = false
@@ -41,6 +45,8 @@ package struct Reading: Equatable, Sendable {
     var hasIdleQuotes = false
     /// They stand around ordinary cells too, so that they say nothing of how a number is written.
     var quotesNumbers = false
+    /// An `Apostrophe` before a text is no part of it.
+    var dropsApostrophes = false
     /// Rows with fewer cells than the header cannot be told from those in which a separator stands in a text.
     var refusesShortRows = false
     /// The line of the row that sums up the others; 0 for none.

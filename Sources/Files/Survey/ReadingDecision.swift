@@ -23,16 +23,20 @@ struct ReadingDecision {
         reading.hasIdleQuotes = survey.quotesOrdinaryCells && !survey.hasEmptyCells
         reading.refusesShortRows = survey.longLine > 0 || survey.isCut
         reading.totalLine = isOwn ? 0 : survey.totalLine
+        reading.dropsApostrophes = survey.layout.dropsApostrophes(survey.names)
         reading.zone = options.zone ?? ReadingDefaults.zone
         reading.nulls = options.nulls.map { Array($0.utf8) }
         try checkTexts()
         reading.columns = try columns()
         sayForm()
-        try decideNumbers(&reading.columns)
+        var decimals = DecimalDecision(survey, options, isOwn: isOwn)
+        try decimals.decide(&reading.columns)
+        assumptions += decimals.assumptions
         try decideDates(&reading.columns)
         try decideLists(&reading.columns)
         sayZone()
         sayDigits()
+        if !reading.dropsApostrophes { sayApostrophes(reading.columns) }
         if survey.hiddenRows > 0 { assumptions.append("\(String(survey.hiddenRows)) hidden rows") }
         if survey.columns.contains(where: \.hasAbbreviation), survey.columns.contains(where: \.hasMissingValue),
             !options.nulls.contains("NA")
@@ -50,6 +54,7 @@ struct ReadingDecision {
         for (place, found) in survey.columns.enumerated() {
             var column = found.column
             column.digits = options.digits.value(column.name, survey.name(of: column.target)) ?? 0
+            column.takesCross = !found.hasOtherYes
             column.isDamaged = options.encoding == nil && texts(found).damagedTexts > 0
             if column.target == .unknown, !survey.layout.isJSON { column.target = try unknown(found, place) }
             if column.target.isNamed, let other = columns.first(where: { $0.target == column.target }) {
@@ -130,6 +135,15 @@ struct ReadingDecision {
             "keys of \(String(keys.fewestDigits)) to \(String(keys.mostDigits)) digits (\(option: "digits"))")
     }
 
+    private mutating func sayApostrophes(_ columns: [Reading.Column]) {
+        for (column, found) in zip(columns, survey.columns) where found.hasApostrophes && column.digits == 0 {
+            guard column.target == .key || [.string, .list].contains(column.target.field?.kind) else { continue }
+            let fewest = texts(found).fewestDigits
+            let value = "\(survey.name(of: column.target))=\(fewest == .max ? 1 : min(fewest, 18))"
+            assumptions.append("the apostrophe as part of the text (\(option: "digits", value) removes it)")
+        }
+    }
+
     private mutating func sayColumns(_ columns: [Reading.Column]) {
         for (column, found) in zip(columns, survey.columns)
         where found.column.target == .unknown && column.target == .none && found.firstLine > 0 {
@@ -180,85 +194,6 @@ struct ReadingDecision {
             else { continue }
             throw .damaged(worst.damage, column: name, line: worst.line)
         }
-    }
-
-    // MARK: Numbers
-
-    private mutating func decideNumbers(_ columns: inout [Reading.Column]) throws(FileRefusal) {
-        var open: [Int] = []
-        var settled: Set<DecimalSign> = []
-        for place in columns.indices {
-            guard let field = columns[place].target.field, [.int64, .double, .decimal].contains(field.kind) else {
-                continue
-            }
-            if let given = options.decimal.value(columns[place].name, field.name) {
-                columns[place].decimal = given
-                settled.insert(given)
-                continue
-            }
-            switch numbers(place).finding {
-            case .any:
-                if let provenSign, !survey.columns[place].quotedNumbers.isEmpty { columns[place].decimal = provenSign }
-            case let .settled(sign):
-                columns[place].decimal = sign
-                settled.insert(sign)
-            case .ambiguous: open.append(place)
-            case let .contradiction(point, comma):
-                throw FileRefusal(
-                    "line \(point) has a decimal point, and line \(comma) a decimal comma", column: columns[place].name,
-                    line: max(point, comma),
-                    remedy: "mend one of them, or \(option: "decimal", "point") or \(option: "decimal", "comma")")
-            }
-        }
-        for place in open { columns[place].decimal = try decimal(place, columns[place], settled) }
-        if columns.contains(where: { $0.decimal == .comma }), options.decimal.all == nil {
-            assumptions.append("decimal comma")
-        }
-    }
-
-    /// An own export that nothing else proves has quotation marks around a fraction that could be thousands.
-    private var provenSign: DecimalSign? {
-        let hasQuoted = survey.columns.contains { !$0.quotedNumbers.isEmpty }
-        return hasQuoted && !survey.hasIdleNumberQuotes ? survey.ownSign : nil
-    }
-
-    private func numbers(_ place: Int) -> NumberEvidence {
-        let column = survey.columns[place]
-        var numbers = column.numbers
-        if survey.hasIdleNumberQuotes { numbers.add(column.quotedNumbers) }
-        return numbers
-    }
-
-    /// The sign of a column in which each number could be read in both ways.
-    private mutating func decimal(_ place: Int, _ column: Reading.Column, _ settled: Set<DecimalSign>)
-        throws(FileRefusal) -> DecimalSign
-    {
-        let numbers = numbers(place)
-        if let provenSign { return provenSign }
-        if settled.count == 1, let sign = settled.first { return sign }
-        if isOwn { return survey.ownSign }
-        // What groups cannot begin a fraction.
-        let sign = numbers.ambiguousSign
-        if survey.layout.isJSON, sign == .point { return .point }
-        let other: DecimalSign? = sign.map { $0 == .point ? .comma : .point }
-        if survey.layout.separator != UInt8(ascii: ","), numbers.looksGrouped, let other {
-            assumptions.append("\(other == .comma ? "points" : "commas") between thousands (\(option: "decimal"))")
-            return other
-        }
-        if let field = column.target.field, let sign, survey.layout.separator == UInt8(ascii: ","),
-            numbers.looksFractional(field)
-        {
-            assumptions.append("decimal \(sign.rawValue) (\(option: "decimal"))")
-            return sign
-        }
-        throw FileRefusal(
-            "the \((sign ?? .point).rawValue) before three digits may group thousands or begin a fraction",
-            column: column.name,
-            line: numbers.ambiguousLine,
-            remedy: """
-                \(option: "decimal", (other ?? .comma).rawValue), if 1\((sign ?? .point).text)250 is more than a thousand; \
-                \(option: "decimal", (sign ?? .point).rawValue), if it is a little more than one
-                """)
     }
 
     // MARK: Dates
@@ -320,11 +255,24 @@ struct ReadingDecision {
 
     // MARK: Lists
 
-    private func decideLists(_ columns: inout [Reading.Column]) throws(FileRefusal) {
+    /// An export writes the line ends within an element as they are in CSV, and as JSON elsewhere.
+    private mutating func decideLines(_ column: inout Reading.Column, isGiven: Bool) {
+        let mayBeExport = survey.layout.separator != nil && survey.layout.hasExactNames(survey.names)
+        column.splitsLines = isGiven || !mayBeExport
+        let assumption: OptionText =
+            column.splitsLines
+            ? "each line of a list as an element"
+            : "line breaks as part of a list's elements (\(option: "lists", "'|'") splits there)"
+        if !assumptions.contains(assumption) { assumptions.append(assumption) }
+    }
+
+    private mutating func decideLists(_ columns: inout [Reading.Column]) throws(FileRefusal) {
         for place in columns.indices {
             guard let field = columns[place].target.field, field.kind == .list else { continue }
             let found = survey.columns[place]
-            if let given = options.lists.value(columns[place].name, field.name) {
+            let given = options.lists.value(columns[place].name, field.name)
+            if found.hasLines { decideLines(&columns[place], isGiven: given != nil) }
+            if let given {
                 columns[place].lists = given
             } else if found.commaLine > 0, !found.hasBars, !isOwn {
                 throw FileRefusal(

@@ -15,6 +15,9 @@ package struct CSVDialect: Equatable, Sendable {
     /// The file begins with U+FEFF, by which Excel knows UTF-8.
     package var hasByteOrderMark: Bool
 
+    /// Texts that a spreadsheet would compute get an `Apostrophe`.
+    package var isForSpreadsheet: Bool { hasByteOrderMark || separator == .semicolon }
+
     package init(separator: Separator = .comma, hasByteOrderMark: Bool = false) {
         self.separator = separator
         self.hasByteOrderMark = hasByteOrderMark

@@ -137,8 +137,14 @@ struct MomentText {
     let day: DayText
     let time: DayTimeText?
 
-    /// Nil if the text is neither. Between date and time stand blanks, a `T` or a comma.
+    /// Nil if the text is neither. Between date and time stand blanks, a `T` or a comma. The time may come first.
     init?(_ text: UnsafeRawBufferPointer) {
+        if text.count > 2, text[1] == UInt8(ascii: ":") || text[2] == UInt8(ascii: ":") {
+            guard let parts = Self.timeAndDay(text) else { return nil }
+            time = parts.0
+            day = parts.1
+            return
+        }
         var cursor = TextCursor(text)
         guard let day = DayText(&cursor) else { return nil }
         self.day = day
@@ -151,6 +157,19 @@ struct MomentText {
         cursor.skipBlanks()
         guard cursor.position > start, let time = DayTimeText(&cursor) else { return nil }
         self.time = time
+    }
+
+    /// `08:00 31/12/2024`, also with a comma, a dash or `ngày` before the day.
+    private static func timeAndDay(_ text: UnsafeRawBufferPointer) -> (DayTimeText, DayText)? {
+        guard let blank = text.lastIndex(of: 0x20) else { return nil }
+        var before = UnsafeRawBufferPointer(rebasing: text[..<blank]).trimmed
+        for word in ["ngày", "-", ","] where before.suffix(word.utf8.count).elementsEqual(word.utf8) {
+            before = UnsafeRawBufferPointer(rebasing: before.dropLast(word.utf8.count)).trimmed
+        }
+        var first = TextCursor(before)
+        var second = TextCursor(UnsafeRawBufferPointer(rebasing: text[(blank + 1)...]))
+        guard let time = DayTimeText(&first), let day = DayText(&second), second.isAtEnd else { return nil }
+        return (time, day)
     }
 }
 

@@ -4,6 +4,7 @@ package enum DecimalSign: String, Sendable, CaseIterable {
 
     var byte: UInt8 { self == .point ? UInt8(ascii: ".") : UInt8(ascii: ",") }
     var text: String { self == .point ? "." : "," }
+    var other: DecimalSign { self == .point ? .comma : .point }
 }
 
 /// How a text can be read as a number: `1,250.5`, `1.250,5` and `1 250,5` in one way, `1.250` in two.

@@ -41,11 +41,33 @@ enum Words {
         guard !text.isEmpty, text.count <= 12 else { return nil }
         if isOne(text, of: ["true", "TRUE", "1"]) { return true }
         if isOne(text, of: ["false", "FALSE", "0"]) { return false }
-        switch String(decoding: text, as: UTF8.self).folded {
-        case "true", "t", "yes", "y", "co", "dung": return true
-        case "false", "f", "no", "n", "khong", "sai": return false
+        // Diacritics count: without them "dừng" (stopped) is "đúng" (right).
+        switch String(decoding: text.dropLast(text.last == UInt8(ascii: ".") ? 1 : 0), as: UTF8.self).lowercased() {
+        case "true", "t", "yes", "y", "có", "co", "đúng": return true
+        case "false", "f", "no", "n", "không", "khong", "sai": return false
         default: return nil
         }
+    }
+
+    /// The mark in a box of a form. It means yes, unless the column has another way to say that.
+    static func isCross(_ text: UnsafeRawBufferPointer) -> Bool { isOne(text, of: ["x", "X", "×"]) }
+
+    /// The number of an amount with the sign or name of the đồng; nil if the text has none.
+    static func amount(_ text: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {
+        guard let first = text.first, let last = text.last, first > 0x39 || last > 0x39 else { return nil }
+        for sign in ["₫", "đ", "Đ", "đồng", "Đồng", "VND", "VNĐ", "vnd", "vnđ"] {
+            let count = sign.utf8.count
+            let rest: Slice<UnsafeRawBufferPointer>
+            if text.starts(with: sign.utf8) {
+                rest = text.dropFirst(count)
+            } else if text.suffix(count).elementsEqual(sign.utf8) {
+                rest = text.dropLast(count)
+            } else {
+                continue
+            }
+            return UnsafeRawBufferPointer(rebasing: rest).trimmed
+        }
+        return nil
     }
 
     /// What people write in front of a row that sums up the others.

@@ -12,6 +12,12 @@ enum CellFormat: Equatable, Sendable {
     /// A code: as many zeros, and then at least so many digits. `00000` shows 7687 as 07687, `"0"#` shows a telephone's
     /// 912345678 with its zero.
     case code(zeros: UInt8, digits: UInt8)
+    /// Digits among other characters.
+    case pattern(NumberPattern)
+    /// Hours, minutes or seconds that go on beyond a day.
+    case duration
+    /// A percentage, a fraction, or a pattern that depends on the number.
+    case other
 }
 
 /// The formats that the cells' styles name, by the styles' numbers.
@@ -29,6 +35,8 @@ enum CellFormats {
     static func builtIn(_ number: Int) -> CellFormat {
         switch number {
         case 49: .text
+        case 9, 10, 12, 13: .other
+        case 46: .duration
         case 14...17, 27...31, 36, 50...54, 57, 58, 71...74: .day
         case 18...22, 32...35, 45, 47, 55, 56, 75...77, 79, 80: .time
         default: .number

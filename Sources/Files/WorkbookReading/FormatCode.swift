@@ -37,6 +37,9 @@ private struct FormatCode {
     private var isCode = true
     private var zeros = 0
     private var digits = 0
+    private var pattern = NumberPattern()
+    private var isScaled = false
+    private var hasCondition = false
 
     init(_ code: [UInt8]) { self.code = code }
 
@@ -44,20 +47,35 @@ private struct FormatCode {
     mutating func section() -> CellFormat?? {
         guard !isAtEnd else { return nil }
         (hasDay, hasTime, hasNumber, isNumber, isCode, zeros, digits) = (false, false, false, false, true, 0, 0)
+        (pattern, isScaled) = (NumberPattern(), false)
         while let byte = next(), byte != UInt8(ascii: ";") {
             if byte == UInt8(ascii: "[") {
-                // Hours that go on beyond 24 are a number.
-                if isElapsedTime() { return .some(.number) }
+                if isElapsedTime() { return .some(.duration) }
                 continue
             }
-            if !hasDay, !hasTime, isGeneral(byte) { return .some(.number) }
-            read(byte)
+            guard !hasDay, !hasTime, isGeneral(byte) else {
+                read(byte)
+                continue
+            }
+            place += "eneral".utf8.count
+            (isNumber, hasNumber) = (true, true)
+            pattern.parts.append(.digit)
         }
         if hasTime, !isNumber { return .some(.time) }
         if hasDay, !isNumber { return .some(.day) }
         guard hasNumber else { return .some(nil) }
-        guard isCode, zeros > 0 || digits > 1 else { return .some(.number) }
+        // A code of Excel has at most 255 characters.
+        if isScaled || pattern.parts.count > 1_024 { return .some(.other) }
+        guard isCode else { return .some(.number) }
+        if hasLiterals { return .some(hasCondition ? .other : .pattern(pattern)) }
+        guard zeros > 0 || digits > 1 else { return .some(.number) }
         return .some(.code(zeros: UInt8(clamping: zeros), digits: UInt8(clamping: digits)))
+    }
+
+    /// Whether it shows more than digits, zeros before them, and spaces around them.
+    private var hasLiterals: Bool {
+        let parts = pattern.parts.drop { $0 == .literal(0x20) }.drop { $0 == .literal(UInt8(ascii: "0")) }
+        return parts.drop { $0 == .digit || $0 == .optionalDigit }.contains { $0 != .literal(0x20) }
     }
 
     private mutating func next() -> UInt8? {
@@ -72,7 +90,10 @@ private struct FormatCode {
     private mutating func read(_ byte: UInt8) {
         switch byte {
         case UInt8(ascii: "\""): while let byte = next(), byte != UInt8(ascii: "\"") { literal(byte) }
-        case UInt8(ascii: "\\"), UInt8(ascii: "!"): next().map { literal($0) }
+        case UInt8(ascii: "\\"), UInt8(ascii: "!"):
+            next().map { literal($0) }
+            // The other bytes of the character.
+            while place < code.count, code[place] & 0xC0 == 0x80 { next().map { literal($0) } }
         // A blank as wide as the next character, or that character as often as there is room.
         case UInt8(ascii: "_"), UInt8(ascii: "*"): _ = next()
         case UInt8(ascii: "0"):
@@ -80,12 +101,17 @@ private struct FormatCode {
             if ![UInt8(ascii: "."), UInt8(ascii: ","), UInt8(ascii: "0")].contains(before) { isNumber = true }
             hasNumber = true
             digits += 1
+            pattern.parts.append(.digit)
         case UInt8(ascii: "#"), UInt8(ascii: "?"):
             isNumber = true
             hasNumber = true
             // Behind a zero it shows one too.
             if digits > 0 { digits += 1 }
-        case UInt8(ascii: " "), UInt8(ascii: "-"), UInt8(ascii: "("), UInt8(ascii: ")"): break
+            pattern.parts.append(.optionalDigit)
+        case UInt8(ascii: " "), UInt8(ascii: "-"), UInt8(ascii: "+"), UInt8(ascii: "("), UInt8(ascii: ")"):
+            literal(byte)
+        case UInt8(ascii: "%"): isScaled = true
+        case UInt8(ascii: "/") where hasNumber: isScaled = true
         // What follows a digit's place is no day: `0.00E+00`.
         case _ where hasNumber && !hasDay && !hasTime: isCode = false
         default:
@@ -102,11 +128,8 @@ private struct FormatCode {
 
     /// A character that is shown as it is.
     private mutating func literal(_ byte: UInt8) {
-        switch byte {
-        case UInt8(ascii: "0") where !hasNumber: zeros += 1
-        case UInt8(ascii: " "), UInt8(ascii: "-"), UInt8(ascii: "."), UInt8(ascii: "/"): break
-        default: isCode = false
-        }
+        if byte == UInt8(ascii: "0"), !hasNumber { zeros += 1 }
+        pattern.parts.append(.literal(byte))
     }
 
     /// Reads to the end of a colour, a condition, a language or a time that goes on: whether it is the last.
@@ -114,6 +137,7 @@ private struct FormatCode {
         var letters = 0
         var isTime = true
         while let byte = next(), byte != UInt8(ascii: "]") {
+            if letters == 0, "<=>".utf8.contains(byte) { hasCondition = true }
             letters += 1
             let letter = byte | 0x20
             isTime =

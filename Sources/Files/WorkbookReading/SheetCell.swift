@@ -48,7 +48,8 @@ struct SheetCell {
         case .date:
             bytes.trimBlanks(from: start)
             guard let time = SheetTime.milliseconds(ofText: bytes[start...]) else {
-                return number(style, from: start, in: &bytes)
+                let isTimeOfDay = bytes.count > start + 2 && bytes[start + 2] == UInt8(ascii: ":")
+                return isTimeOfDay ? .date : number(style, from: start, in: &bytes)
             }
             bytes.removeLast(bytes.count - start)
             SheetTime.write(time, showsTime: format(style) == .time, to: &bytes)
@@ -94,7 +95,20 @@ struct SheetCell {
         } else {
             rounded.write(to: &bytes)
         }
-        return rounded.hasLostDigits ? .roundedNumber : .number
+        guard !rounded.hasLostDigits else { return .roundedNumber }
+        switch format {
+        // A time without a day, which no field takes.
+        case .time, .duration: return .date
+        case .other: return .formattedNumber
+        case let .pattern(pattern) where !rounded.isNegative:
+            if rounded.exponent >= 0 {
+                let shown = pattern.shown(Array(bytes[start...]))
+                bytes.append(FormattedNumber.separator)
+                bytes += shown
+            }
+            return .formattedNumber
+        default: return .number
+        }
     }
 
     /// Whether a number is written as it is to be, as nearly all are: with 15 digits at most, and no needless zeros.

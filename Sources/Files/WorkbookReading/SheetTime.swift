@@ -74,15 +74,15 @@ enum SheetTime {
         return true
     }
 
-    /// The milliseconds behind a point; further digits are dropped.
+    /// The milliseconds after a point, rounded: Excel writes 08:30 as 08:29:59.9999997.
     private static func fraction(_ rest: inout ArraySlice<UInt8>) -> Int {
         guard take(UInt8(ascii: "."), &rest) else { return 0 }
-        var (milliseconds, unit) = (0, 100)
+        var (tenths, unit) = (0, 1_000)
         while let digit = rest.first?.decimalDigit {
-            milliseconds += Int(digit) * unit
+            tenths += Int(digit) * unit
             unit /= 10
             rest = rest.dropFirst()
         }
-        return milliseconds
+        return (tenths + 5) / 10
     }
 }

@@ -82,7 +82,8 @@ private final class WorkbookHandler: XMLHandler {
     override func begin(_ name: XMLName, _ attributes: XMLAttributes) {
         switch name {
         case "workbook": isWorkbook = true
-        case "workbookPr": hasDatesOf1904 = attributes.isTrue("date1904")
+        // Extensions have elements of this name too, without the attribute.
+        case "workbookPr": if attributes.isTrue("date1904") { hasDatesOf1904 = true }
         // Excel takes it away when it has computed.
         case "calcPr": hasOldResults = attributes.isTrue("fullCalcOnLoad")
         case "sheet":

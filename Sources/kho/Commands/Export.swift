@@ -21,6 +21,8 @@ struct ExportCommand: AsyncParsableCommand {
             "#N/A", and so may the first fraction, such as "4.567", which could be thousands. A list is a|b, or a JSON array if an element is empty, has a bar, \
             comma or semicolon, or begins or ends with a blank.
 
+            With --bom or --separator ';' a text that begins with =, +, - or @ gets an apostrophe, so that no spreadsheet computes it. kho import removes it.
+
             The right to scan is needed; an agreement for export alone is not enough. A record that changes during the export is written as it was before or \
             after the change. The progress is kept in FILE.kho-export, for --resume; a workbook begins anew.
 
@@ -69,8 +71,8 @@ struct ExportCommand: AsyncParsableCommand {
         let total = format == .xlsx ? try await countForWorkbook(client, dataset, filter) : nil
         var writer = RecordWriter(recordFormat(format, dataset), RecordColumns(keyName: dataset.keyName, fields: chosen))
         let question = ExportFile.Question(
-            dataset: dataset.code, format: format.rawValue + (separator == .comma ? "" : separator.rawValue), filter: filter,
-            fields: chosen.map(\.name).joined(separator: ","))
+            dataset: dataset.code, format: format.rawValue + (separator == .comma ? "" : separator.rawValue) + (bom ? "+bom" : ""),
+            filter: filter, fields: chosen.map(\.name).joined(separator: ","))
         var output = try ExportFile.open(file, format == .xlsx ? nil : question, resuming: resume)
         let last = output.lastKey
         let selection = Selection(from: last ?? [], filter: filter)
@@ -106,7 +108,10 @@ struct ExportCommand: AsyncParsableCommand {
         let rate = seconds > 0 ? Int(Double(output.records - old) / seconds) : 0
         let count = HumanText.grouped(output.records), speed = HumanText.grouped(rate)
         StandardStreams.note(file.map { "\(count) records in \($0), \(speed)/s" } ?? "\(count) records, \(speed)/s")
-        if format == .csv, file != nil, Terminal.current().errorsAreTerminal {
+        if writer.formulas > 0 {
+            StandardStreams.warn("texts that a spreadsheet would take for formulas, as they begin with =, +, - or @: \(HumanText.grouped(writer.formulas))")
+            StandardStreams.note("for a spreadsheet add --bom, or write a workbook: kho export \(dataset.code) -f \(workbookName)")
+        } else if format == .csv, file != nil, Terminal.current().errorsAreTerminal {
             StandardStreams.note("Excel takes the zeros away from codes in CSV; for Excel: kho export \(dataset.code) -f \(workbookName)")
         }
     }

@@ -1,0 +1,134 @@
+import Records
+
+/// Decides the decimal sign of each column of numbers. Real lists mix signs by column, so another column only confirms a
+/// reading that is plausible for the column itself.
+struct DecimalDecision {
+    private let survey: Survey
+    private let options: ReadingHints
+    private let isOwn: Bool
+    private(set) var assumptions: [OptionText] = []
+
+    init(_ survey: Survey, _ options: ReadingHints, isOwn: Bool) {
+        self.survey = survey
+        self.options = options
+        self.isOwn = isOwn
+    }
+
+    mutating func decide(_ columns: inout [Reading.Column]) throws(FileRefusal) {
+        var open: [(place: Int, field: FieldDefinition)] = []
+        var settled: Set<DecimalSign> = []
+        for place in columns.indices {
+            guard let field = columns[place].target.field, [.int64, .double, .decimal].contains(field.kind) else {
+                continue
+            }
+            if let given = options.decimal.value(columns[place].name, field.name) {
+                columns[place].decimal = given
+                continue
+            }
+            let numbers = numbers(place)
+            switch numbers.finding {
+            case .any:
+                if let provenSign, !survey.columns[place].quotedNumbers.isEmpty { columns[place].decimal = provenSign }
+            case let .settled(sign):
+                // 500.000 beside 2.5, in a field that has no third place.
+                if !field.takesThreePlaces, numbers.hasOtherPlaces, numbers.zeroLine > 0,
+                    numbers.ambiguousSign != sign.other
+                {
+                    throw ambiguous(place, field, sign, line: numbers.zeroLine)
+                }
+                columns[place].decimal = sign
+                settled.insert(sign)
+            case .ambiguous: open.append((place, field))
+            case let .contradiction(point, comma):
+                throw FileRefusal(
+                    "line \(point) has a decimal point, and line \(comma) a decimal comma", column: columns[place].name,
+                    line: max(point, comma),
+                    remedy: "mend one of them, or \(option: "decimal", "point") or \(option: "decimal", "comma")")
+            }
+        }
+        for (place, field) in open {
+            let numbers = numbers(place)
+            guard let sign = decimal(numbers, field, others: settled.count == 1 ? settled.first : nil) else {
+                throw ambiguous(place, field, numbers.ambiguousSign ?? .point, line: numbers.ambiguousLine)
+            }
+            columns[place].decimal = sign
+        }
+        if columns.contains(where: { $0.decimal == .comma }), options.decimal.all == nil { say("decimal comma") }
+    }
+
+    /// An own export that nothing else proves has quotation marks around a fraction that could be thousands.
+    private var provenSign: DecimalSign? {
+        let hasQuoted = survey.columns.contains { !$0.quotedNumbers.isEmpty }
+        return hasQuoted && !survey.hasIdleNumberQuotes ? survey.ownSign : nil
+    }
+
+    private func numbers(_ place: Int) -> NumberEvidence {
+        let column = survey.columns[place]
+        var numbers = column.numbers
+        if survey.hasIdleNumberQuotes { numbers.add(column.quotedNumbers) }
+        return numbers
+    }
+
+    /// The sign of a column in which each number could be read in both ways; nil if it would be a guess.
+    ///
+    /// - Parameter others: the decimal sign of the columns that prove one.
+    private mutating func decimal(
+        _ numbers: NumberEvidence, _ field: FieldDefinition, others: DecimalSign?
+    ) -> DecimalSign? {
+        if numbers.isOwn(survey.ownSign), isOwn || provenSign != nil { return survey.ownSign }
+        guard let sign = numbers.ambiguousSign else { return field.takesThreePlaces ? others : nil }
+        let separator = survey.layout.separator
+        guard field.takesThreePlaces else {
+            if others == sign.other { return others }
+            let isUsual = sign == .point || field.kind == .int64 || separator != UInt8(ascii: ";")
+            guard others == nil, separator != UInt8(ascii: ","), numbers.looksGrouped, isUsual else { return nil }
+            return thousands(sign)
+        }
+        let hasAllPlaces = numbers.looksFractional(field)
+        // Neither a program that writes all places nor one that drops zeros writes 950 and 1.250.
+        let looksGrouped = numbers.looksGrouped && numbers.zeroLine > 0
+        if others ?? provenSign == sign {
+            guard hasAllPlaces || !looksGrouped && !numbers.areWholeThousands else { return nil }
+            if sign == .point, !numbers.isOwn(.point) { say("decimal point (\(option: "decimal"))") }
+            return sign
+        }
+        if let others {
+            // Groups in another column do not say that the file has no fractions with their sign.
+            let hasFractions = survey.columns.indices.contains { self.numbers($0).hasOtherPlaces }
+            let isUsual = sign == .point || separator != UInt8(ascii: ";")
+            return (hasFractions || looksGrouped) && isUsual ? others : nil
+        }
+        if survey.layout.isJSON { return sign == .point && hasAllPlaces ? .point : nil }
+        if separator != UInt8(ascii: ",") { return sign == .point && looksGrouped ? thousands(sign) : nil }
+        guard hasAllPlaces else { return nil }
+        say("decimal \(sign.rawValue) (\(option: "decimal"))")
+        return sign
+    }
+
+    /// Assumes that the sign groups thousands, and returns the decimal sign.
+    private mutating func thousands(_ sign: DecimalSign) -> DecimalSign {
+        say("\(sign == .point ? "points" : "commas") between thousands (\(option: "decimal"))")
+        return sign.other
+    }
+
+    private mutating func say(_ assumption: OptionText) {
+        if !assumptions.contains(assumption) { assumptions.append(assumption) }
+    }
+
+    private func ambiguous(_ place: Int, _ field: FieldDefinition, _ sign: DecimalSign, line: Int) -> FileRefusal {
+        // The option for all columns would change the others too.
+        let isAlone = survey.columns.indices.allSatisfy { $0 == place || numbers($0).finding == .any }
+        let column = isAlone ? "" : field.name + "="
+        return FileRefusal(
+            "the \(sign.rawValue) before three digits may group thousands or begin a fraction",
+            column: survey.columns[place].column.name, line: line,
+            remedy: """
+                \(option: "decimal", column + sign.other.rawValue), if 1\(sign.text)250 is more than a thousand; \
+                \(option: "decimal", column + sign.rawValue), if it is a little more than one
+                """)
+    }
+}
+
+extension FieldDefinition {
+    fileprivate var takesThreePlaces: Bool { kind == .double || kind == .decimal && scale >= 3 }
+}

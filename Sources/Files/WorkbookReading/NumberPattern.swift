@@ -1,0 +1,45 @@
+/// A format that shows a whole number among other characters: `"CS-"0000`, `0000000000-000`.
+struct NumberPattern: Equatable, Sendable {
+    enum Part: Equatable, Sendable {
+        case literal(UInt8)
+        /// `0` in a format's code: a digit, or a zero if none is left.
+        case digit
+        /// `#`: a digit if one is left.
+        case optionalDigit
+    }
+
+    var parts: [Part] = []
+
+    /// What a cell shows of these digits. Those for which there is no place go before the first one.
+    func shown(_ digits: [UInt8]) -> [UInt8] {
+        let first = parts.firstIndex { $0 == .digit || $0 == .optionalDigit }
+        var rest = digits[...]
+        var shown: [UInt8] = []
+        for (place, part) in parts.enumerated().reversed() {
+            switch part {
+            case let .literal(byte): shown.append(byte)
+            case .digit: shown.append(rest.popLast() ?? UInt8(ascii: "0"))
+            case .optionalDigit: if let digit = rest.popLast() { shown.append(digit) }
+            }
+            if place == first { shown += rest.reversed() }
+        }
+        return shown.reversed()
+    }
+}
+
+/// The text of a cell of the kind `formattedNumber`: the number, a unit separator, and what the cell shows.
+struct FormattedNumber {
+    static let separator: UInt8 = 0x1F
+    static let notText =
+        "expected text, not a number in a format such as 15% or 1/2: format the cell as text and type it again"
+
+    let number: UnsafeRawBufferPointer
+    /// Nil if it is not known, or depends on the settings of the spreadsheet.
+    let shown: UnsafeRawBufferPointer?
+
+    init(_ text: UnsafeRawBufferPointer) {
+        let end = text.firstIndex(of: Self.separator)
+        number = UnsafeRawBufferPointer(rebasing: text[..<(end ?? text.count)])
+        shown = end.map { UnsafeRawBufferPointer(rebasing: text[($0 + 1)...]).trimmed }
+    }
+}
