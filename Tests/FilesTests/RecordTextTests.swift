@@ -86,7 +86,8 @@ import Testing
 
     /// For a spreadsheet with an apostrophe before a formula.
     static func cell(_ text: String?, isText: Bool, _ dialect: CSVDialect) -> String {
-        let isFormula = text?.utf8.first { $0 > 0x20 }.map { "=+-@".utf8.contains($0) } ?? false
+        let first: UInt8 = (text ?? "").utf8.first(where: { $0 > 0x20 }) ?? 0
+        let isFormula = "=+-@".utf8.contains(first)
         let written = isText && dialect.isForSpreadsheet && isFormula ? text.map { "'" + $0 } : text
         return String(
             decoding: CSVWriter.record([written], separator: dialect.separator).utf8.dropLast(2), as: UTF8.self)
