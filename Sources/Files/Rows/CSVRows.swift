@@ -13,6 +13,7 @@ package final class CSVRows: RowReader {
     private var line = 1
     private var isEnded = false
     private var isBegun = false
+    private(set) var hasByteOrderMark = false
     /// The last row ended with the file, and not with its line.
     private(set) var endsWithoutLineEnd = false
 
@@ -59,7 +60,8 @@ package final class CSVRows: RowReader {
     private func skipByteOrderMark() throws(FileRefusal) {
         isBegun = true
         while buffer.count < 3, !isEnded { try fill() }
-        if buffer.starts(with: [0xEF, 0xBB, 0xBF]) { position = 3 }
+        hasByteOrderMark = buffer.starts(with: [0xEF, 0xBB, 0xBF])
+        if hasByteOrderMark { position = 3 }
     }
 }
 

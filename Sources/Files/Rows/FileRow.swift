@@ -15,6 +15,8 @@ package struct FileCell: Equatable, Sendable {
         case number
         /// A number of a workbook that has more digits than the 15 which Excel keeps.
         case roundedNumber
+        /// A number of a workbook whose format shows it as something else, such as `CS-0001`: see `FormattedNumber`.
+        case formattedNumber
         /// `true` or `false`.
         case bool
         /// A day or a time of a workbook: `YYYY-MM-DD` or `YYYY-MM-DDThh:mm:ss.mmm`, without a zone.

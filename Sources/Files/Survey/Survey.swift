@@ -68,6 +68,7 @@ struct Survey {
             // As the second pass makes the keys, so that both find the same ones.
             var reading = Reading(columns: [])
             reading.isJSON = layout.isJSON
+            reading.dropsApostrophes = layout.dropsApostrophes(names)
             keyText = KeyText(reading: reading, digits: options.digits.value(column.name, names.keyName) ?? 0)
         }
         columns.append(ColumnSurvey(column, codeDigits: codeDigits.of(column.target)))
@@ -121,7 +122,9 @@ struct Survey {
 
     private mutating func add(key kind: FileCell.Kind, _ cell: UnsafeRawBufferPointer) {
         let text = cell.trimmed
-        if keyText.digits == 0, text.allSatisfy({ $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "=") }) {
+        if keyText.digits == 0, text.first != Apostrophe.byte,
+            text.allSatisfy({ $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "=") })
+        {
             if !text.isEmpty { keys.insert(text) }
         } else if let key = try? keyText.key(kind, text) {
             keys.insert(key)
