@@ -16,8 +16,11 @@ extension OpenAPIDocument {
                 // Generated clients decode a plain string, and only that of a type that they know as text.
                 let schema: Document = end == "csv" ? ["type": "string"] : ["type": "string", "format": "binary"]
                 let response = Self.answer("All records", type, schema)
-                let get = Self.operation("getRecords\(end.uppercased())", words, Self.selection, response)
-                let post = Self.posted("queryRecords\(end.uppercased())", "FileQuestion", response)
+                let isCSV = end == "csv"
+                let options = isCSV ? Self.dialect.map { Self.parameter($0.name, $0.words, $0.schema) } : []
+                let get = Self.operation("getRecords\(end.uppercased())", words, Self.selection + options, response)
+                let post = Self.posted(
+                    "queryRecords\(end.uppercased())", isCSV ? "CSVQuestion" : "FileQuestion", response)
                 paths.append(.init("\(base)/records.\(end)", ["get": get, "post": post]))
             }
         }
@@ -26,6 +29,15 @@ extension OpenAPIDocument {
         if actions.write { paths.append(.init("\(base)/files", ["post": Self.upload])) }
         return paths
     }
+
+    /// The options of a CSV file.
+    private static let dialect: [(name: String, words: String, schema: Document)] = [
+        ("bom", "For a spreadsheet: a byte order mark, and an apostrophe before formulas", ["type": "boolean"]),
+        (
+            "separator", "A semicolon gives decimal commas, and an apostrophe before formulas",
+            ["type": "string", "enum": [",", ";"]]
+        ),
+    ]
 
     private static let files = [
         ("csv", "text/csv", "All records as CSV"), ("ndjson", "application/x-ndjson", "All records as JSON lines"),
@@ -73,7 +85,8 @@ extension OpenAPIDocument {
         let file: Document = [
             "where": text, "prefix": Self.partOfKey, "after": Self.partOfKey, "fields": Self.fieldNames,
         ]
-        return (actions.scan ? [question("FileQuestion", file)] : [])
+        let csv = Document.object((file.members ?? []) + Self.dialect.map { Document.Member($0.name, $0.schema) })
+        return (actions.scan ? [question("FileQuestion", file), question("CSVQuestion", csv)] : [])
             + (actions.count ? [question("CountQuestion", ["where": text, "prefix": Self.partOfKey])] : [])
     }
 

@@ -94,6 +94,19 @@ extension ProcessTests {
                     == open.fields.filter { $0.name != "Date" && $0.name != "Transfer-Encoding" })
         }
 
+        @Test func aFileForASpreadsheetIsWhatAnExportWrites() async throws {
+            let http = try await ready(), path = "/v1/datasets/tai-ve/records.csv"
+            let file = http.world.folder + "/for-a-spreadsheet.csv"
+            _ = try await http.world.succeed(
+                ["export", "tai-ve", "--bom", "--separator", ";", "--to", file], as: Self.identities.owner)
+            let export = try Files.bytes(file)
+            #expect(try http.ask(path + "?bom=true&separator=%3B", as: http.owner).body == export)
+            let question = #"{"bom": true, "separator": ";"}"#
+            #expect(try http.ask(path, as: http.owner, method: "POST", body: question).body == export)
+            #expect(try http.ask(path, as: http.owner).body != export)
+            #expect(try http.ask(path + "?separator=x", as: http.owner).status == 400)
+        }
+
         @Test func aWorkbookIsTheSameByBothWays() async throws {
             let http = try await ready()
             let file = http.world.folder + "/download.xlsx"

@@ -1,4 +1,5 @@
 import Core
+import Files
 import KhoClient
 import Records
 
@@ -12,6 +13,8 @@ struct PageQuery: Sendable, Equatable {
     /// The last key of the page before.
     var after = ""
     var limit = Limits.webPageRecordsUsual
+    /// Of a CSV file.
+    var dialect = CSVDialect()
 
     static let parameters = ["where", "prefix", "fields", "after", "limit"]
 
@@ -30,6 +33,7 @@ struct PageQuery: Sendable, Equatable {
         prefix = given["prefix"] ?? ""
         fields = given["fields"].map(Self.names)
         after = given["after"] ?? ""
+        try setDialect(separator: given["separator"], bom: given["bom"])
         if let limit = given["limit"] {
             guard let number = Int(limit) else { throw Self.wrongLimit }
             self.limit = number
@@ -41,6 +45,14 @@ struct PageQuery: Sendable, Equatable {
     static func names(_ list: String) -> [String] {
         guard !list.isEmpty else { return [] }
         return list.utf8.split(separator: UInt8(ascii: ","), omittingEmptySubsequences: false).map { String($0) ?? "" }
+    }
+
+    mutating func setDialect(separator: String?, bom: String?) throws(Problem) {
+        guard let sign = CSVDialect.Separator(rawValue: separator ?? ",") else {
+            throw .invalid("separator must be a comma or a semicolon")
+        }
+        guard let hasMark = Bool(bom ?? "false") else { throw .invalid("bom must be true or false") }
+        dialect = CSVDialect(separator: sign, hasByteOrderMark: hasMark)
     }
 
     static let wrongLimit = Problem.invalid("limit must be a whole number from 1 to \(Limits.webPageRecords)")

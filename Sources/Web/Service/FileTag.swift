@@ -1,4 +1,5 @@
 import Core
+import Files
 import KhoClient
 
 /// The entity tag of a dataset as a file: other bytes have another one (RFC 9110, 8.8.3). It is made of what the cluster tells
@@ -34,6 +35,8 @@ struct FileTag: Equatable, Sendable {
         out.write(UInt64(truncatingIfNeeded: figures.digest))
         out.write(changedAt)
         for text in [query.condition, query.prefix, query.after] { out.write32(text) }
+        out.write16(query.dialect.separator.rawValue)
+        out.write(query.dialect.hasByteOrderMark)
         out.write(query.fields != nil)
         for name in query.fields ?? [] { out.write32(name) }
         let none: [UInt8] = []

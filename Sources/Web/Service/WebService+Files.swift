@@ -8,7 +8,8 @@ extension WebService {
     func file(
         _ code: String, _ kind: Route.FileKind, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> WebResponse {
-        let query = try PageQuery(request, known: ["where", "prefix", "fields", "after"])
+        let known = ["where", "prefix", "fields", "after"] + (kind == .csv ? ["bom", "separator"] : [])
+        let query = try PageQuery(request, known: known)
         let context = try request.context()
         let now = WallClock.now()
         let current = try await caller.tagNow(of: code, kind, query, now, patience)
@@ -66,6 +67,7 @@ extension Route.FileKind {
 private struct FileDownload: Sendable {
     let view: DatasetView
     let columns: RecordColumns
+    let dialect: CSVDialect
     let scan: KhoScan
     /// What was found before the answer began, and the token that goes on behind it; empty if that was all.
     let first: [ScanBatch.Row]
@@ -98,8 +100,8 @@ private struct FileDownload: Sendable {
             throw view.explained(caller.problem(error, view), filter: query.condition)
         }
         let download = FileDownload(
-            view: view, columns: RecordColumns(keyName: dataset.keyName, fields: fields), scan: scan,
-            first: first, token: batches.token)
+            view: view, columns: RecordColumns(keyName: dataset.keyName, fields: fields), dialect: query.dialect,
+            scan: scan, first: first, token: batches.token)
         return (batches.info?.policyIndex ?? view.policy, download)
     }
 
@@ -130,7 +132,7 @@ private struct FileDownload: Sendable {
     private func format(_ kind: Route.FileKind) -> RecordFormat {
         let dataset = view.description
         return switch kind {
-        case .csv: .csv()
+        case .csv: .csv(dialect)
         case .ndjson: .jsonl
         case .xlsx:
             .workbook(

@@ -43,6 +43,8 @@ extension PageQuery {
         prefix = try body.text("prefix") ?? ""
         fields = try body.texts("fields")
         after = try body.text("after") ?? ""
+        let bom = body["bom"].map { value in if case let .bool(flag) = value { String(flag) } else { "" } }
+        try setDialect(separator: body.text("separator"), bom: bom)
         if let limit = body["limit"] {
             guard let number = limit.whole.flatMap({ Int(exactly: $0) }) else { throw Self.wrongLimit }
             self.limit = number
