@@ -98,7 +98,7 @@ extension ProcessTests {
             let http = try await ready(), path = "/v1/datasets/tai-ve/records.csv"
             let file = http.world.folder + "/for-a-spreadsheet.csv"
             _ = try await http.world.succeed(
-                ["export", "tai-ve", "--bom", "--separator", ";", "--to", file], as: Self.identities.owner)
+                ["export", "tai-ve", "--bom", "--separator", ";", "-f", file], as: Self.identities.owner)
             let export = try Files.bytes(file)
             #expect(try http.ask(path + "?bom=true&separator=%3B", as: http.owner).body == export)
             let question = #"{"bom": true, "separator": ";"}"#
