@@ -39,7 +39,9 @@ final class ImportTarget: Sendable {
     /// Goes on by this description, if it is the newest. Throws `CATALOGUE_CHANGED` if the import cannot.
     func adopt(_ found: DatasetDescription) throws(KhoError) {
         // Without the right to read, updates would become whole records and clear what the file does not name.
-        guard found.id == first.id, found.knowsItsRecords || !first.knowsItsRecords else {
+        // A whole import keeps the fields that are write-only, and would clear them once they can be read.
+        let keepsFields = first.writeOnly.allSatisfy { found.schema.field($0) == nil || found.writeOnly.contains($0) }
+        guard found.id == first.id, found.knowsItsRecords || !first.knowsItsRecords, keepsFields else {
             throw Self.stop("the dataset or your rights to it were changed during the import")
         }
         newest.withLock { if $0.describedAt < found.describedAt { $0 = found } }

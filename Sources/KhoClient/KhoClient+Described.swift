@@ -8,7 +8,8 @@ extension KhoClient {
     ///
     /// If the catalogue has changed since `dataset` was described, nothing is written: `dataset` is replaced by a new
     /// description and `operations` is called again, until the deadline. So look names up inside `operations`, and keep
-    /// `dataset` for the next write. Clusters below level 3 do not check.
+    /// `dataset` for the next write. Clusters below level 3 do not check: there the first write after a change still
+    /// uses the old names.
     ///
     /// Throws a `KhoError`, or what `operations` throws.
     @discardableResult
@@ -20,15 +21,28 @@ extension KhoClient {
         let attempts = writeAttempts(options.deadline)
         var options = options
         while true {
-            let made = try operations(dataset)
-            (options.describedAt, options.deadline) = (dataset.describedAt, attempts.timeLeft)
-            do throws(KhoError) { return try await send(made, options) } catch {
+            do {
+                let made = try operations(dataset)
+                (options.describedAt, options.deadline) = (dataset.describedAt, attempts.timeLeft)
+                let reply = try await send(made, options)
+                // Below level 3 nothing else shows that the description is outdated.
+                if reply.info.policyIndex > dataset.describedAt {
+                    dataset = (try? await describe(code: dataset.code, deadline: attempts.timeLeft)) ?? dataset
+                }
+                return reply
+            } catch let error as KhoError {
                 guard error.isCatalogueChanged, !attempts.isOver else { throw error }
+                guard let newer = try await describe(code: dataset.code, deadline: attempts.timeLeft) else {
+                    throw KhoError.node(WireError(.denied))
+                }
+                dataset = newer
+            } catch {
+                // `operations` may have missed a name that is newer than the description.
+                guard let newer = try? await describe(code: dataset.code, deadline: attempts.timeLeft),
+                    newer.describedAt != dataset.describedAt
+                else { throw error }
+                dataset = newer
             }
-            guard let newer = try await describe(code: dataset.code, deadline: attempts.timeLeft) else {
-                throw KhoError.node(WireError(.denied))
-            }
-            dataset = newer
         }
     }
 

@@ -37,6 +37,12 @@ import Testing
         #expect(try !goesOn(with: [Self.note]))
     }
 
+    @Test func aFieldThatBecomesReadableStopsIt() {
+        var first = dataset([Self.phone, Self.note], at: 5)
+        first.writeOnly = [Self.note.id]
+        #expect(throws: KhoError.self) { try ImportTarget(first).adopt(dataset([Self.phone, Self.note], at: 9)) }
+    }
+
     @Test func anotherDatasetOrTheLossOfReadingStopsIt() {
         let target = ImportTarget(dataset([Self.phone], at: 5))
         var (other, blind) = (dataset([Self.phone], at: 9), dataset([Self.phone], at: 9))

@@ -65,6 +65,27 @@ import Testing
     @Test func belowLevelThreeNothingIsChecked() async throws {
         let (world, client, old) = try await moved(at: .revocations)
         #expect(await put(by: client, in: old.id, describedAt: old.describedAt) == nil)
+        var dataset = old
+        try await client.write(to: &dataset) { [WriteOperation(kind: .put, dataset: $0.id, key: key)] }
+        #expect(dataset.describedAt > old.describedAt)
+        client.close()
+        await world.stop()
+    }
+
+    @Test func aNameThatIsNewerThanTheDescriptionIsFound() async throws {
+        struct Unknown: Error {}
+        let (world, client, old) = try await moved(at: .withdrawals)
+        var dataset = old
+        func write(_ name: String) async throws {
+            try await client.write(to: &dataset) { dataset in
+                guard let field = dataset.schema.field(named: name) else { throw Unknown() }
+                return [
+                    WriteOperation(kind: .put, dataset: dataset.id, key: key, fields: [.init(field.id, .string("x"))])
+                ]
+            }
+        }
+        try await write("office_phone")
+        await #expect(throws: Unknown.self) { try await write("fax") }
         client.close()
         await world.stop()
     }

@@ -20,7 +20,7 @@ import Testing
     @Test(
         arguments: [
             ("records/12%2F2026", .record("d", key: "12/2026")), ("records/12/2026", .record("d", key: "12/2026")),
-            ("records//a/", .record("d", key: "/a/")), ("records/", nil), ("count/a", nil),
+            ("records//a%2F", .record("d", key: "/a/")), ("records/a/", nil), ("records/", nil), ("count/a", nil),
             ("?limit=1&after=a", .records("d")), ("", nil),
         ] as [(String, Route?)])
     func aPathStandsForTheSameInEachSpelling(_ rest: String, _ route: Route?) throws {

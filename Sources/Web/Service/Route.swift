@@ -49,7 +49,8 @@ package enum Route: Equatable, Sendable {
         case 4... where parts[0] == "datasets" && parts[2] == "records":
             // Proxies decode the %2F of a key.
             let key = parts[3...].joined(separator: "/")
-            guard !key.isEmpty else { return nil }
+            // A slash at the end is a habit of callers, and must not name another record.
+            guard parts.last != "" else { return nil }
             self = .record(parts[1], key: key)
         default: return nil
         }
