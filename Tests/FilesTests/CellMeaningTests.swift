@@ -61,6 +61,8 @@ import Testing
         ("Mã số,nganh\nA,\"a\r\n\r\nb|c\"\n", "a|b|c"), (#"{"ma_so":"A","nganh":[4711,"a"]}"#, "4711|a"),
         ("ma_so,ten\nA,\" \"\n", "!required"), ("Mã số,ten\nA,'0912 345\nB,'a\n", "0912 345, 'a"),
         ("ma_so,lao_dong\nA,'012\n", "12"),
+        ("ma_so,von\nA,500.000 VNĐ\nB,20.000vnđ\n", "500000.00, 20000.00"),
+        ("ma_so,lao_dong\nA,1.500000E+07\nB,5E+10\nC,5E+11\n", "15000000, 50000000000, !spreadsheetError"),
     ])
     func otherForms(_ text: String, _ expected: String) throws {
         #expect(try Self.outcome(Self.file(text)) == expected)
@@ -104,6 +106,11 @@ import Testing
         #expect(
             try keys(SampleFileTests.file("key-with-a-prefix-by-format.xlsx")) == ["CS-0001", "CS-0002", "CS-0003"])
         #expect(try keys(Self.file("ma_so;ten\n'00123;a\n'-1;b\n''7;c\n")) == ["00123", "-1", "'7"])
+    }
+
+    @Test func anApostropheThatIsDroppedIsSaid() throws {
+        let assumed = try SampleFileTests.read(Self.file("Mã số,ten\n'007,'=a\n")).assumed
+        #expect(assumed == "without the apostrophe before digits and formulas")
     }
 
     /// In the form of an export it may be part of the text.

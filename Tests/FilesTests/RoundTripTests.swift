@@ -28,10 +28,20 @@ import Testing
         var random = SeededRandom(seed: seed)
         for _ in 0..<60 {
             let records = RandomRecords(&random)
-            let assumed = try records.read(try records.written(form), note: "seed \(seed)")
+            var assumed = try records.read(try records.written(form), note: "seed \(seed)")
+            if form == .marked { assumed.replace(#/(, )?without the apostrophe before digits and formulas/#, with: "") }
             let isPlain = assumed.isEmpty || assumed.hasPrefix("line breaks") && assumed.hasSuffix("splits there)")
             #expect(isPlain || form == .semicolons || form == .workbook, "seed \(seed): \(assumed)")
         }
+    }
+
+    @Test(arguments: [["A", "A0111"], ["1", "CS-2"], ["-1", "0"], ["A", "Cộng", "Tổng số", "Tổng số 1", "Z"]])
+    func keysLikeTheRowsOfAFormComeBack(_ keys: [String]) throws {
+        let number: Int64 = keys[0] == "A" ? 1 : keys[0] == "1" ? 2 : -2
+        let records = RandomRecords(
+            [FieldDefinition(id: FieldID(1), name: "f", kind: .int64)],
+            keys.map { (Array($0.utf8), [Value.int64(number)]) })
+        for form in Form.allCases { _ = try records.read(try records.written(form), note: "\(form)") }
     }
 
     /// Values that only one thing in the file says how to read, each alone in it.

@@ -104,6 +104,40 @@ import Testing
         #expect(try rows(file("Mã số,Tên cơ sở,Số lao động\n" + text)) == expected)
     }
 
+    @Test(arguments: [
+        ("ma_so,lao_dong\nA,1\nA0111,5\n", "A A0111"), ("ma_so,lao_dong\n1,2\nCS-2,5\n", "1 CS-2"),
+        ("ma_so\tlao_dong\nA\t1\nA0111\t5\n", "A0111 !2"), ("ma_so,lao_dong\nA,1\n0111,5\n", "0111 !2"),
+        ("ma_so,lao_dong\n(1),(2)\nCS-2,5\n", "CS-2"),
+        ("ma_so,hoat_dong\nCộng,true\nTổng số,false\nTổng số 1,true\n", "Cộng Tổng số Tổng số 1"),
+        ("ma_so,hoat_dong\nCS-1,true\nTổng số\n", "CS-1 !3"),
+        ("ma_so,lao_dong\nCS-1,4\nCộng,4\nCS-2,5\n", "CS-1 CS-2 !3"),
+        ("ma_so,lao_dong\nCS-1,4\nTổng số 1,4\n", "CS-1 !3"),
+        ("ma_so,ten\n1,An,\n2,Hà\n3,Lê,\n", "1 2 3"),
+    ])
+    func belowTheNamesOfFieldsNoRowIsLost(_ text: String, _ expected: String) throws {
+        #expect(try rows(file(text)) == expected)
+        #expect(try rows(file(text)) { $0.header = 1 } == expected)
+    }
+
+    @Test func aCaptionInACellDoesNotEndTheTable() throws {
+        let rest = (2...7).map { "QĐ \($0),Xác nhận của xã\n" }.joined()
+        #expect(try rows(file("Mã số,ten\nQĐ 1,\"a\nb\"\n" + rest)) == "QĐ 1 QĐ 2 QĐ 3 QĐ 4 QĐ 5 QĐ 6 QĐ 7")
+        #expect(try rows(file("Mã số,ten\nQĐ 1,a\n\n" + rest)) == "QĐ 1 QĐ 6 QĐ 7 !4 !5 !6 !7")
+    }
+
+    @Test func formattedNumbersAreSortedAsTheyAreShown() throws {
+        func text(_ text: String) -> String { #"<c t="inlineStr"><is><t>\#(text)</t></is></c>"# }
+        func number(_ number: Int, _ style: Int) -> String { #"<c s="\#(style)"><v>\#(number)</v></c>"# }
+        let cells: [[String]] = [
+            ["STT", "Mã số", "Tên cơ sở", "Số lao động"].map(text), (1...4).map { number($0, 1) },
+            [number(1, 2), number(7, 3), text("An")], [number(2, 2), number(8, 3), text("Hà")],
+            ["", "Giám đốc", "Nguyễn A"].map(text),
+        ]
+        let sheet = cells.map { "<row>\($0.joined())</row>" }.joined()
+        let workbook = try HandmadeWorkbook(sheet, formats: ["General", #"\(0\)"#, #"0\."#, #""CS-"0000"#]).container()
+        #expect(try rows(InputFile(workbook, name: "f.xlsx")) == "CS-0007 CS-0008 !5")
+    }
+
     @Test(arguments: ["ten,ma_so\nHà,CS-2", "ma_so,ghi_chu\nCS-2,x", "STT,Mã số,Tên cơ sở\n1,CS-2,Hà"])
     func aSecondTableWithOtherColumnsIsRefused(_ table: String) {
         let first = "ma_so,ten\n" + (1...40).map { "A-\($0),An\n" }.joined()

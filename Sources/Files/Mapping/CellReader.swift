@@ -192,7 +192,7 @@ struct CellReader {
         var cursor = TextCursor(text)
         cursor.position = plus + 1
         let exponent = cursor.digits().value
-        return exponent > places && (kind != .double || (11...14).contains(exponent))
+        return exponent > places && exponent >= 11 && (kind != .double || exponent <= 14)
     }
 
     /// The usual case: a few digits, perhaps behind a minus.

@@ -10,7 +10,8 @@ package final class CSVRows: RowReader {
     private var source: TextBlocks
     private var buffer: [UInt8] = []
     private var position = 0
-    private var line = 1
+    /// The line after the last row.
+    private(set) var line = 1
     private var isEnded = false
     private var isBegun = false
     private(set) var hasByteOrderMark = false

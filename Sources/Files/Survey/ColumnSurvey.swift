@@ -56,7 +56,7 @@ struct ColumnSurvey {
         if Words.isWithheld(text) { return }
         switch column.target {
         case .none: return
-        case .unknown: return count(text)
+        case .unknown: return count(kind == .formattedNumber ? FormattedNumber(text).number : text)
         case .key: if kind == .roundedNumber { texts.addRounded(line: line) } else { add(text: text, kind, line) }
         case let .field(field):
             switch kind {

@@ -18,6 +18,8 @@ package struct FileLayout {
     package var columns: [Reading.Column] = []
     /// What the row that numbers the columns has in the key's column; nil without such a row.
     var numberingKey: String?
+    /// The first row, if it may number the columns as well as be a record; 0 for none.
+    var doubtfulLine = 0
     /// The header has two rows, of which the upper one names only some columns.
     var hasSplitHeader = false
     /// What a person is told of the parts of the file that are not read.
@@ -42,7 +44,7 @@ package struct FileLayout {
         skippedRows = header.rows
         firstLine = header.rows < rows.count ? rows[header.rows].line : (rows.last?.line ?? 0) + 1
         columns = header.columns
-        (numberingKey, hasSplitHeader) = (header.numberingKey, header.isSplit)
+        (numberingKey, doubtfulLine, hasSplitHeader) = (header.numberingKey, header.doubtfulLine, header.isSplit)
     }
 
     var isJSON: Bool { if case .json = rows { true } else { false } }
@@ -210,7 +212,7 @@ struct LayoutSearch {
             layout.firstLine = line + 1
             let named = HeaderSearch.Header(columns: layout.columns, rows: layout.skippedRows, named: 0, line: line)
             let header = HeaderSearch(names: names).extended(named, rows)
-            if header.rows > named.rows { take(header, rows, into: &layout) }
+            if header.rows > named.rows || header.doubtfulLine > 0 { take(header, rows, into: &layout) }
         } else if let first = rows.first(where: \.hasContent),
             zip(HeaderSearch.texts(first), layout.columns).contains(where: {
                 $1.target.isNamed && names.target(of: $0) == $1.target

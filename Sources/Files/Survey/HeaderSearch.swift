@@ -15,6 +15,8 @@ struct HeaderSearch {
         var isSplit = false
         /// What the row that numbers the columns has in the key's column; nil without such a row.
         var numberingKey: String?
+        /// The first row below it, if that may number the columns as well as be a record; 0 for none.
+        var doubtfulLine = 0
 
         var keyColumn: Int? { columns.firstIndex { $0.target == .key } }
     }
@@ -59,8 +61,12 @@ struct HeaderSearch {
         var header = header
         while header.rows < rows.count {
             let row = rows[header.rows]
-            if header.numberingKey == nil, isNumbering(row, below: header, next: rows.dropFirst(header.rows + 1).first)
-            {
+            let next = rows.dropFirst(header.rows + 1).first
+            if header.numberingKey == nil, let numbering = numbering(row, below: header, next: next) {
+                guard numbering.hasBrackets || isForPeople(header) else {
+                    header.doubtfulLine = row.line
+                    break
+                }
                 header.numberingKey = Self.key(of: row, header)
             } else if !isRepeating(row, header) {
                 break
@@ -106,23 +112,23 @@ struct HeaderSearch {
     }
 
     static func texts(_ row: FileRow) -> [String] {
-        row.bytes.withUnsafeBytes { bytes in
-            row.cells.map {
-                String(decoding: UnsafeRawBufferPointer(rebasing: bytes[$0.start..<$0.end]).trimmed, as: UTF8.self)
-            }
-        }
+        row.cells.indices.map { place in row.withText(at: place) { String(decoding: $0, as: UTF8.self) } }
     }
 
-    /// Whether the row below a header only counts the columns. A short one may be a record as well, so the key of the
-    /// next row has to be of another sort.
-    private func isNumbering(_ row: FileRow, below header: Header, next: FileRow?) -> Bool {
-        guard let numbering = ColumnNumbering(Self.texts(row)) else { return false }
-        if numbering.hasSigns || numbering.letters >= 2 && numbering.count >= 3 { return true }
-        // Below names as a program writes them stand records, and one of these may be 1, 2, 3, 4.
-        let isForPeople = header.columns.contains { $0.target.isNamed && names.exactTarget(of: $0.name) == .unknown }
-        if isForPeople, numbering.count >= 4 { return true }
+    /// Below names as a program writes them stand records, and one of these may be 1, 2, 3, 4.
+    private func isForPeople(_ header: Header) -> Bool {
+        header.columns.contains { $0.target.isNamed && names.exactTarget(of: $0.name) == .unknown }
+    }
+
+    /// The row below a header, if it seems to count the columns. A short one may be a record as well, so the key of
+    /// the next row has to be of another sort.
+    private func numbering(_ row: FileRow, below header: Header, next: FileRow?) -> ColumnNumbering? {
+        guard let numbering = ColumnNumbering(Self.texts(row)) else { return nil }
+        if numbering.hasSigns || numbering.letters >= 2 && numbering.count >= 3 { return numbering }
+        if isForPeople(header), numbering.count >= 4 { return numbering }
         let key = next.map { Self.key(of: $0, header) } ?? ""
-        return key.utf8.count > 3 && (isForPeople || numbering.letters > 0 || Int(key) == nil)
+        guard key.utf8.count > 3 else { return nil }
+        return isForPeople(header) || numbering.letters > 0 || Int(key) == nil ? numbering : nil
     }
 }
 
@@ -132,6 +138,7 @@ struct ColumnNumbering {
     let letters: Int
     /// They are not written as the values of a record would be.
     let hasSigns: Bool
+    let hasBrackets: Bool
 
     init?(_ texts: [String]) {
         let filled = texts.filter { !$0.isEmpty }.map(\.utf8)
@@ -143,8 +150,8 @@ struct ColumnNumbering {
         guard cells.count >= 2, numbers.enumerated().allSatisfy({ $0.element == $0.offset + 1 }) else { return nil }
         count = cells.count
         self.letters = letters
-        hasSigns =
-            filled.contains { $0.first == UInt8(ascii: "(") } || filled.count { $0.first == UInt8(ascii: "-") } >= 2
+        hasBrackets = filled.contains { $0.first == UInt8(ascii: "(") }
+        hasSigns = hasBrackets || filled.count { $0.first == UInt8(ascii: "-") } >= 2
     }
 }
 

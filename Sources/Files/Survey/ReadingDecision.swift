@@ -36,7 +36,7 @@ struct ReadingDecision {
         try decideLists(&reading.columns)
         sayZone()
         sayDigits()
-        if !reading.dropsApostrophes { sayApostrophes(reading.columns) }
+        sayApostrophes(reading.columns, areDropped: reading.dropsApostrophes)
         if survey.hiddenRows > 0 { assumptions.append("\(String(survey.hiddenRows)) hidden rows") }
         if survey.columns.contains(where: \.hasAbbreviation), survey.columns.contains(where: \.hasMissingValue),
             !options.nulls.contains("NA")
@@ -129,9 +129,10 @@ struct ReadingDecision {
             "keys of \(String(keys.fewestDigits)) to \(String(keys.mostDigits)) digits (\(option: "digits"))")
     }
 
-    private mutating func sayApostrophes(_ columns: [Reading.Column]) {
+    private mutating func sayApostrophes(_ columns: [Reading.Column], areDropped: Bool) {
         for (column, found) in zip(columns, survey.columns) where found.hasApostrophes && column.digits == 0 {
             guard column.target == .key || [.string, .list].contains(column.target.field?.kind) else { continue }
+            if areDropped { return assumptions.append("without the apostrophe before digits and formulas") }
             let fewest = texts(found).fewestDigits
             let value = "\(survey.name(of: column.target))=\(fewest == .max ? 1 : min(fewest, 18))"
             assumptions.append("the apostrophe as part of the text (\(option: "digits", value) removes it)")

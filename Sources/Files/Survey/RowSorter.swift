@@ -7,6 +7,7 @@ struct RowSorter {
         case total = "the row looks like the total of the others"
         case footer = "the row looks like a signature, a note or a title, not like a record"
         case header = "the row names the columns again"
+        case numbering = "the row looks like the numbers of the columns"
     }
 
     private let layout: FileLayout
@@ -19,7 +20,10 @@ struct RowSorter {
     private let nameOutlines: [Outline]
     /// Of the last row that has a key and is not set aside; 0 for none.
     private(set) var lastRecordLine = 0
-    private var lastLine = 0
+    /// Where the next row begins, unless there is a gap.
+    private var nextLine = 1
+    /// Rows in a run that were taken for a footer only because the one above them was.
+    private var trailingRows = 0
     private var last: Aside?
     /// Some record has words as its key, so words in the key's column prove nothing.
     private var hasWordKeys = false
@@ -38,18 +42,29 @@ struct RowSorter {
     }
 
     /// Takes the rows with something in them, in their order. Nil for a record. Throws at a table with other columns.
-    mutating func sort(_ row: FileRow) throws(FileRefusal) -> Aside? {
+    ///
+    /// - Parameter end: the line after the row, which in CSV may have several.
+    mutating func sort(_ row: FileRow, end: Int) throws(FileRefusal) -> Aside? {
         let key = row.withText(at: keyColumn) { Outline($0) }
         var aside: Aside?
-        // Nearly every row ends here: its key is a code.
-        if !key.hasDigit || key.isWords || key == keyOutline || last == .header || startsWithWords(row) {
+        // Nearly every row is neither: its key is a code.
+        if row.line == layout.doubtfulLine {
+            aside = .numbering
+        } else if !key.hasDigit || key.isWords || key == keyOutline || last == .header || startsWithWords(row) {
             aside = try isHeader(row, key) ? .header : isTotal(row, key) ? .total : isFooter(row, key) ? .footer : nil
+        }
+        // Below the captions of signatures stand the names of those who sign, but not a whole table.
+        if aside == nil, last == .footer, key.isEmpty || key.isWords, trailingRows < (hasWordKeys ? 3 : 16) {
+            aside = .footer
+            trailingRows += 1
+        } else {
+            trailingRows = 0
         }
         if aside == nil, !key.isEmpty {
             lastRecordLine = row.line
             if key.isWords { hasWordKeys = true }
         }
-        (last, lastLine) = (aside, row.line)
+        (last, nextLine) = (aside, end)
         return aside
     }
 
@@ -59,8 +74,9 @@ struct RowSorter {
     }
 
     private func isHeader(_ row: FileRow, _ key: Outline) throws(FileRefusal) -> Bool {
-        if last == .header, layout.numberingKey != nil, ColumnNumbering(HeaderSearch.texts(row)) != nil { return true }
-        guard last != nil || row.line > lastLine + 1 || nameOutlines.contains(key) else { return false }
+        let isNumbered = layout.numberingKey != nil || layout.doubtfulLine > 0
+        if last == .header, isNumbered, ColumnNumbering(HeaderSearch.texts(row)) != nil { return true }
+        guard last != nil || row.line > nextLine || nameOutlines.contains(key) else { return false }
         let mayNameKey = row.cells.indices.contains { place in
             row.withText(at: place) {
                 !$0.isEmpty && Outline($0) == keyOutline
@@ -96,9 +112,7 @@ struct RowSorter {
 
     private func isFooter(_ row: FileRow, _ key: Outline) -> Bool {
         guard key.isEmpty || key.isWords, lastRecordLine > 0 else { return false }
-        // Below the captions of signatures stand the names of those who sign.
-        if last == .footer { return true }
-        let followsGap = row.line > lastLine + 1 || last == .total
+        let followsGap = row.line > nextLine || last == .total
         guard !hasWordKeys || followsGap else {
             return row.withText(at: keyColumn) { FormWords.mayBeCaption($0) && FormWords.isCaption($0) }
         }
@@ -140,9 +154,14 @@ private struct Outline: Equatable {
 }
 
 extension FileRow {
-    /// Lends the text of a cell without white space at its ends; an empty one if the row is shorter.
-    fileprivate func withText<Result>(at place: Int, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+    /// Lends the text that a cell shows, without white space at its ends; an empty one if the row is shorter.
+    func withText<Result>(at place: Int, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
         let range = place < cells.count ? cells[place].start..<cells[place].end : 0..<0
-        return bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[range]).trimmed) }
+        return bytes.withUnsafeBytes { bytes in
+            let text = UnsafeRawBufferPointer(rebasing: bytes[range])
+            guard !text.isEmpty, cells[place].kind == .formattedNumber else { return body(text.trimmed) }
+            let cell = FormattedNumber(text)
+            return body(cell.shown ?? cell.number)
+        }
     }
 }

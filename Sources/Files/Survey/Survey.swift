@@ -29,8 +29,11 @@ struct Survey {
     private(set) var hiddenRows = 0
     /// Rows that are no records, in their order. They count for nothing else.
     private(set) var asides: [(line: Int, kind: RowSorter.Aside)] = []
-    /// The fewest cells of a row that has all of the header's.
-    private var fullWidth: Int?
+    /// How many rows have as many cells as the header, one more, two more, and so on.
+    private var widths: [Int] = []
+    private var lastRecordLine = 0
+    /// Nil while other rows are told from records.
+    private var order: KeyOrder?
     private var keyColumn: Int?
     private var keyText = KeyText(reading: Reading(columns: []), digits: 0)
 
@@ -43,30 +46,53 @@ struct Survey {
         for column in layout.columns { add(column) }
     }
 
-    /// Reads the whole file.
+    /// Reads the whole file. An export has only records, whatever they look like, so a file that may be one and has
+    /// other rows is read once more.
     mutating func run() throws(FileRefusal) {
+        var whole = self
+        try read()
+        guard !asides.isEmpty, options.columns == nil, hasOwnValues, !asides.contains(where: { $0.kind == .header })
+        else { return }
+        whole.order = KeyOrder()
+        do { try whole.read() } catch { return }
+        guard let order = whole.order, order.count == whole.rows, whole.hasOwnValues else { return }
+        guard layout.separator == nil || whole.shortRows == 0 else { return }
+        // Texts and numbers alone prove little. But an export is sorted, and a form has its totals and signatures last.
+        let areAmongRecords = asides.allSatisfy { $0.kind == .numbering || $0.line < lastRecordLine }
+        if whole.isOwn || order.ascends && areAmongRecords { self = whole }
+    }
+
+    private mutating func read() throws(FileRefusal) {
         let reader = try layout.open()
         var row = FileRow()
-        var sorter = RowSorter(layout, names: names, options: options)
+        let csv = reader as? CSVRows
+        var sorter = order == nil ? RowSorter(layout, names: names, options: options) : nil
         while try reader.next(&row) {
             lastLine = row.line
             guard row.fault == nil else { continue }
             if row.cells.count > columns.count, layout.isJSON { addColumns(reader.names) }
             guard row.hasContent else { continue }
-            if let aside = try sorter?.sort(row) { asides.append((row.line, aside)) } else { add(row) }
+            let end = csv?.line ?? row.line + 1
+            if let aside = try sorter?.sort(row, end: end) { asides.append((row.line, aside)) } else { add(row) }
         }
         // That the row only numbers the columns is a guess, for which no record may be removed.
         if rows > 0, let key = layout.numberingKey, !key.isEmpty { keys.insert(Array(key.utf8)) }
         keys.sort()
-        if let csv = reader as? CSVRows { isCut = rows > 1 && shortRows == 1 && endsShort && csv.endsWithoutLineEnd }
+        lastRecordLine = sorter?.lastRecordLine ?? lastLine
+        if let csv { isCut = rows > 1 && shortRows == 1 && endsShort && csv.endsWithoutLineEnd }
         guard let sheet = reader as? WorkbookRows else { return }
         hiddenRows = sheet.hiddenRows
-        try check(sheet, lastRecordLine: sorter?.lastRecordLine ?? lastLine)
+        try check(sheet)
     }
 
     /// The most cells that a record may have. Some programs end every line with a separator; a line that is longer than
-    /// the others has one in a value, even if its last cell is empty.
-    var widthMax: Int { layout.separator == nil ? .max : fullWidth ?? .max }
+    /// most others has one in a value, even if its last cell is empty.
+    var widthMax: Int {
+        guard layout.separator != nil, let most = widths.max(), let more = widths.firstIndex(of: most) else {
+            return .max
+        }
+        return columns.count + more
+    }
 
     private mutating func addColumns(_ names: [String]) {
         for name in names[columns.count...] { add(Reading.Column(name, self.names.target(of: name))) }
@@ -99,7 +125,13 @@ struct Survey {
     private mutating func add(_ row: FileRow) {
         rows += 1
         endsShort = row.cells.count < columns.count
-        if endsShort { shortRows += 1 } else { fullWidth = min(fullWidth ?? .max, row.cells.count) }
+        if endsShort {
+            shortRows += 1
+        } else {
+            let more = row.cells.count - columns.count
+            while widths.count <= more { widths.append(0) }
+            widths[more] += 1
+        }
         row.bytes.withUnsafeBytes { bytes in
             totalLine = isTotal(row, bytes) ? row.line : 0
             for (place, cell) in row.cells.enumerated() {
@@ -136,9 +168,12 @@ struct Survey {
         if keyText.digits == 0, text.first != Apostrophe.byte,
             text.allSatisfy({ $0 > 0x20 && $0 < 0x7F && $0 != UInt8(ascii: "=") })
         {
-            if !text.isEmpty { keys.insert(text) }
+            guard !text.isEmpty else { return }
+            keys.insert(text)
+            order?.add(Array(text))
         } else if let key = try? keyText.key(kind, text) {
             keys.insert(key)
+            order?.add(key)
         }
     }
 
@@ -148,7 +183,7 @@ struct Survey {
     }
 
     /// What a sheet says behind its rows.
-    private func check(_ sheet: WorkbookRows, lastRecordLine: Int) throws(FileRefusal) {
+    private func check(_ sheet: WorkbookRows) throws(FileRefusal) {
         let rejected = Set(asides.map(\.line) + [totalLine])
         for cells in sheet.mergedCells {
             if cells.firstRow > lastRecordLine, lastRecordLine > 0 { continue }
@@ -163,6 +198,19 @@ struct Survey {
                 column: columns[named[0]].column.name, line: cells.firstRow,
                 remedy: "split the merged cells and fill in each of them")
         }
+    }
+}
+
+/// Whether keys come in the order of their bytes, as those of an export do.
+private struct KeyOrder {
+    private(set) var count = 0
+    private(set) var ascends = true
+    private var last: [UInt8] = []
+
+    mutating func add(_ key: [UInt8]) {
+        count += 1
+        ascends = ascends && last.lexicographicallyPrecedes(key)
+        last = key
     }
 }
 
@@ -237,17 +285,17 @@ extension Survey {
     /// Whether the file has the form of an own export: commas or semicolons, the names of the fields, and numbers, dates,
     /// times and truth values as that writes them, at least one of them no number.
     var isOwn: Bool {
-        guard layout.separator == UInt8(ascii: ",") || layout.separator == UInt8(ascii: ";"), layout.skippedRows == 1
+        layout.separator != nil && hasOwnValues && columns.contains { !$0.moments.isEmpty || $0.truths > 0 }
+    }
+
+    /// Whether nothing in the header and the values of a table speaks against an own export.
+    private var hasOwnValues: Bool {
+        guard [UInt8(ascii: ","), UInt8(ascii: ";"), nil].contains(layout.separator), layout.skippedRows == 1
         else { return false }
-        var hasOther = false
-        for column in columns {
-            guard names.exactTarget(of: column.column.name) != .unknown else { return false }
-            guard column.numbers.isOwn(ownSign), column.quotedNumbers.isOwn(ownSign), column.moments.isOwn,
-                column.hasOwnTruths
-            else { return false }
-            if !column.moments.isEmpty || column.truths > 0 { hasOther = true }
+        return columns.allSatisfy { column in
+            names.exactTarget(of: column.column.name) != .unknown && column.numbers.isOwn(ownSign)
+                && column.quotedNumbers.isOwn(ownSign) && column.moments.isOwn && column.hasOwnTruths
         }
-        return hasOther
     }
 
     func name(of target: Reading.Target) -> String { target.field?.name ?? (target == .key ? keyName : "") }

@@ -55,7 +55,8 @@ enum Words {
     /// The number of an amount with the sign or name of the đồng; nil if the text has none.
     static func amount(_ text: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {
         guard let first = text.first, let last = text.last, first > 0x39 || last > 0x39 else { return nil }
-        for sign in ["₫", "đ", "Đ", "đồng", "Đồng", "VND", "VNĐ", "vnd", "vnđ"] {
+        // The short signs are parts of the long ones.
+        for sign in ["đồng", "Đồng", "VND", "VNĐ", "vnd", "vnđ", "₫", "đ", "Đ"] {
             let count = sign.utf8.count
             let rest: Slice<UnsafeRawBufferPointer>
             if text.starts(with: sign.utf8) {
