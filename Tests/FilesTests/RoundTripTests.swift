@@ -39,7 +39,7 @@ import Testing
     func keysLikeTheRowsOfAFormComeBack(_ keys: [String]) throws {
         let number: Int64 = keys[0] == "A" ? 1 : keys[0] == "1" ? 2 : -2
         let records = RandomRecords(
-            [FieldDefinition(id: FieldID(1), name: "f", kind: .int64)],
+            [FieldDefinition(id: FieldID(1), name: "f", title: "Cấp", kind: .int64)],
             keys.map { (Array($0.utf8), [Value.int64(number)]) })
         for form in Form.allCases { _ = try records.read(try records.written(form), note: "\(form)") }
     }

@@ -49,6 +49,12 @@ package struct FileLayout {
 
     var isJSON: Bool { if case .json = rows { true } else { false } }
 
+    /// Whether it is the first sheet of a workbook that has the sheets of an export.
+    var isExportedSheet: Bool {
+        guard case let .sheet(workbook, 0) = rows else { return false }
+        return workbook.sheets.map(\.name) == ["Dữ liệu", "Nguồn"]
+    }
+
     /// The sign between cells; nil for a file without.
     var separator: UInt8? { if case let .csv(_, separator) = rows { separator } else { nil } }
 
@@ -186,8 +192,8 @@ struct LayoutSearch {
             remedy: "move it below the header, or \(option: "header", String(header.line)) if it is no record")
     }
 
-    func header(in rows: [FileRow]) -> HeaderSearch.Header? {
-        let search = HeaderSearch(names: names)
+    func header(in rows: [FileRow], isExportedSheet: Bool = false) -> HeaderSearch.Header? {
+        let search = HeaderSearch(names: names, isExportedSheet: isExportedSheet)
         guard let line = options.header else { return search.header(in: rows) }
         guard let place = rows.firstIndex(where: { $0.line == line }),
             let header = search.header(in: rows, at: place), header.columns.contains(where: { $0.target == .key })

@@ -25,6 +25,8 @@ struct HeaderSearch {
     static let rowsMax = 32
 
     let names: ColumnNames
+    /// The rows are of a workbook that an export may have written, which has titles for names.
+    var isExportedSheet = false
 
     /// Nil if no row names the key.
     func header(in rows: [FileRow]) -> Header? {
@@ -117,7 +119,7 @@ struct HeaderSearch {
 
     /// Below names as a program writes them stand records, and one of these may be 1, 2, 3, 4.
     private func isForPeople(_ header: Header) -> Bool {
-        header.columns.contains { $0.target.isNamed && names.exactTarget(of: $0.name) == .unknown }
+        !isExportedSheet && header.columns.contains { $0.target.isNamed && names.exactTarget(of: $0.name) == .unknown }
     }
 
     /// The row below a header, if it seems to count the columns. A short one may be a record as well, so the key of

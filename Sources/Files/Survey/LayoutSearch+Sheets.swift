@@ -75,7 +75,7 @@ extension LayoutSearch {
             var layout = FileLayout(file: file, rows: .sheet(workbook, place))
             if options.columns != nil {
                 candidate.layout = try given(layout, rows)
-            } else if let header = header(in: rows) {
+            } else if let header = header(in: rows, isExportedSheet: layout.isExportedSheet) {
                 take(header, rows, into: &layout)
                 candidate.layout = layout
             }

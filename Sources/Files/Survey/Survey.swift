@@ -290,11 +290,12 @@ extension Survey {
 
     /// Whether nothing in the header and the values of a table speaks against an own export.
     private var hasOwnValues: Bool {
-        guard [UInt8(ascii: ","), UInt8(ascii: ";"), nil].contains(layout.separator), layout.skippedRows == 1
-        else { return false }
-        return columns.allSatisfy { column in
-            names.exactTarget(of: column.column.name) != .unknown && column.numbers.isOwn(ownSign)
-                && column.quotedNumbers.isOwn(ownSign) && column.moments.isOwn && column.hasOwnTruths
+        let isCSV = layout.separator == UInt8(ascii: ",") || layout.separator == UInt8(ascii: ";")
+        guard layout.skippedRows == 1, layout.isExportedSheet || isCSV && layout.hasExactNames(names) else {
+            return false
+        }
+        return columns.allSatisfy {
+            $0.numbers.isOwn(ownSign) && $0.quotedNumbers.isOwn(ownSign) && $0.moments.isOwn && $0.hasOwnTruths
         }
     }
 
