@@ -18,6 +18,8 @@ package struct FileLayout {
     package var columns: [Reading.Column] = []
     /// What the row that numbers the columns has in the key's column; nil without such a row.
     var numberingKey: String?
+    /// The first row, if it may number the columns as well as be a record; 0 for none.
+    var doubtfulLine = 0
     /// The header has two rows, of which the upper one names only some columns.
     var hasSplitHeader = false
     /// What a person is told of the parts of the file that are not read.
@@ -42,10 +44,16 @@ package struct FileLayout {
         skippedRows = header.rows
         firstLine = header.rows < rows.count ? rows[header.rows].line : (rows.last?.line ?? 0) + 1
         columns = header.columns
-        (numberingKey, hasSplitHeader) = (header.numberingKey, header.isSplit)
+        (numberingKey, doubtfulLine, hasSplitHeader) = (header.numberingKey, header.doubtfulLine, header.isSplit)
     }
 
     var isJSON: Bool { if case .json = rows { true } else { false } }
+
+    /// Whether it is the first sheet of a workbook that has the sheets of an export.
+    var isExportedSheet: Bool {
+        guard case let .sheet(workbook, 0) = rows else { return false }
+        return workbook.sheets.map(\.name) == ["Dữ liệu", "Nguồn"]
+    }
 
     /// The sign between cells; nil for a file without.
     var separator: UInt8? { if case let .csv(_, separator) = rows { separator } else { nil } }
@@ -184,8 +192,8 @@ struct LayoutSearch {
             remedy: "move it below the header, or \(option: "header", String(header.line)) if it is no record")
     }
 
-    func header(in rows: [FileRow]) -> HeaderSearch.Header? {
-        let search = HeaderSearch(names: names)
+    func header(in rows: [FileRow], isExportedSheet: Bool = false) -> HeaderSearch.Header? {
+        let search = HeaderSearch(names: names, isExportedSheet: isExportedSheet)
         guard let line = options.header else { return search.header(in: rows) }
         guard let place = rows.firstIndex(where: { $0.line == line }),
             let header = search.header(in: rows, at: place), header.columns.contains(where: { $0.target == .key })
@@ -210,7 +218,7 @@ struct LayoutSearch {
             layout.firstLine = line + 1
             let named = HeaderSearch.Header(columns: layout.columns, rows: layout.skippedRows, named: 0, line: line)
             let header = HeaderSearch(names: names).extended(named, rows)
-            if header.rows > named.rows { take(header, rows, into: &layout) }
+            if header.rows > named.rows || header.doubtfulLine > 0 { take(header, rows, into: &layout) }
         } else if let first = rows.first(where: \.hasContent),
             zip(HeaderSearch.texts(first), layout.columns).contains(where: {
                 $1.target.isNamed && names.target(of: $0) == $1.target
