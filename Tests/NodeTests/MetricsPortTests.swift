@@ -67,7 +67,7 @@ import Testing
             .connect(host: "127.0.0.1", port: port).get()
         // One that is closed already takes nothing.
         if !request.isEmpty { try? await channel.writeAndFlush(ByteBuffer(string: request)).get() }
-        if endsOutput { try await channel.close(mode: .output).get() }
+        if endsOutput { try? await channel.close(mode: .output).get() }
         try await channel.closeFuture.get()
         return collector.text.withLock { $0 }
     }

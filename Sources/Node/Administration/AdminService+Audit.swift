@@ -46,7 +46,9 @@ extension AdminService {
             ("target", .string(Self.target(body))),
         ]
         if let verb = Self.verb(body) { line.append(("verb", verb)) }
-        if body["dryRun"] == true { line.append(("dryRun", true)) }
+        // Other methods ignore the member.
+        let hasDryRun = [.catalogueChange, .nodeRestart].contains(AdminMethod(rawValue: method))
+        if hasDryRun, body["dryRun"] == true { line.append(("dryRun", true)) }
         if let changes = Self.changes(answer) { line.append(("changes", changes.document)) }
         if AdminMethod(rawValue: method) == .clusterUpgrade, let level = answer["level"] {
             line.append(("level", level))
