@@ -62,7 +62,11 @@ extension ProcessTests {
         cluster.kill("n4")
         FileAccess.removeTree(copy.dataFolder)
         var text = try Files.text(voter.configuration)
-        for (own, other) in [(voter.peerAddress, copy.peerAddress), (voter.adminAddress, copy.adminAddress), (voter.dataFolder, copy.dataFolder)] {
+        let metrics = [voter, copy].map { "127.0.0.1:\($0.placement.metricsPort ?? 0)" }
+        for (own, other) in [
+            (voter.peerAddress, copy.peerAddress), (voter.adminAddress, copy.adminAddress), (metrics[0], metrics[1]),
+            (voter.dataFolder, copy.dataFolder),
+        ] {
             #expect(text.contains(own))
             text.replace(own, with: other)
         }
