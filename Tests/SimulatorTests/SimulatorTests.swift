@@ -32,6 +32,10 @@ import Testing
     /// set right too early for states to be compared. 7000157: entries of time that came as fast as they were applied left no moment at which all had applied the same.
     @Test(arguments: [13_374_389, 9_298, 7_000_157] as [UInt64]) func holdsUnderLaterSeeds(seed: UInt64) { run(WorldSettings(seed: seed), events: 10_000) }
 
+    /// Of two voters, one is damaged and has more committed entries than it may keep unapplied. The other restarts
+    /// with an older commit index, and can send a snapshot only after the damaged one has acknowledged a new entry.
+    @Test func aDamagedVoterHelpsItsLeaderToCommit() { run(WorldSettings(seed: 164_257_062), events: 10_000) }
+
     @Test(arguments: 0..<4) func holdsUnderFreshSeeds(share: Int) {
         for _ in 0..<2 { run(WorldSettings(seed: SystemRandom.uint64()), events: 3_000) }
     }

@@ -9,10 +9,11 @@ extension ReplicaLoop {
     func isTooMuch(_ message: RaftMessage) -> Bool {
         guard case let .append(previous, entries, commit) = message.body, (entries.last?.index ?? previous.index) > core.status.lastIndex else { return false }
         // What is committed can be applied, however long that takes; what is not may need this node's word to become so.
-        if core.unappliedWeight > options.unappliedBytesMax { return true }
+        let isFull = core.unappliedWeight > options.unappliedBytesMax
+        guard repair.isUnderWay else { return isFull }
         // A damaged state applies nothing before it is rebuilt: the leader cuts its own log, and sends a snapshot. It can only if it knows as much as this node's
-        // state showed to be committed; before that, it may need this node's word to commit it.
-        return repair.isUnderWay && commit >= applyLane.appliedIndex && core.logWeight > Compaction.keptForFollowers(options.retainedLogBytes)
+        // state showed to be committed; before that, it may need this node's word to commit it, so neither bound holds.
+        return commit >= applyLane.appliedIndex && (isFull || core.logWeight > Compaction.keptForFollowers(options.retainedLogBytes))
     }
 
     /// Whether the command is refused because the log's disk or the state's map is nearly full: then only what makes room, and what takes a right away, is taken, and some sessions are
