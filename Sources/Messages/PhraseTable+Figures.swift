@@ -19,6 +19,8 @@ extension PhraseTable.Pair {
     /// The value of the mark at this place as the translation has it.
     func written(_ value: String, at place: Int) -> String {
         let before = place == 0 ? beginning : marks[place - 1].following
+        // The new value of `old→new` is written as the old one is.
+        if before == "→", place > 0 { return written(value, at: place - 1) }
         let word = before.split(separator: " ").last ?? ""
         // An option's value, a record's key, or a quotation.
         let isTyped = word.hasPrefix("--") || word == "record" || before.last.map { "\"'`=:".contains($0) } == true

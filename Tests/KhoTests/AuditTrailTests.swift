@@ -1,5 +1,6 @@
 import Console
 import KhoClient
+import Messages
 import Records
 import Testing
 
@@ -39,6 +40,67 @@ import Testing
         ])
         #expect(trail.report.body["complete"] == false)
         #expect(trail.report.body["gaps"] == [["node": "n2", "reason": "no answer"]])
+    }
+
+    /// The cells of the act's row that are not empty, from the command on.
+    private func cells(_ language: Language, _ method: String, _ edit: (inout AuditAct) -> Void) -> [String] {
+        var act = act("", at: 0, index: 7)
+        (act.node, act.principal, act.method, act.outcome) = ("n1", "administrator/a/b", method, "done")
+        edit(&act)
+        let report = AuditTrail(parts: [.init(node: "n1", acts: [act])]).report
+        for format in [OutputFormat.json, .yaml, .csv] {
+            #expect(
+                report.rendered(format, in: Localization(language))
+                    == report.rendered(format, in: Localization(.english)))
+        }
+        let row = report.rendered(.table, in: Localization(language)).split(separator: "\n")[1]
+        return row.split(separator: "  ").dropFirst(3).map { String($0.drop { $0 == " " }) }
+    }
+
+    @Test(arguments: [
+        ("agency done + agency", "cơ quan done: + cơ quan"),
+        ("principal a/b + principal SHOWS MORE", "chủ thể a/b: + chủ thể, MỞ RỘNG QUYỀN"),
+        ("issuer bus - issuer", "bên phát hành bus: - bên phát hành"),
+        ("dataset level ~ name", "tập dữ liệu level: ~ name"),
+        ("dataset d ~ agreement t STOPS WRITES", "tập dữ liệu d: ~ thỏa thuận t, NGỪNG GHI"),
+        ("dataset d - field records LOSES DATA", "tập dữ liệu d: - trường records, MẤT DỮ LIỆU"),
+        (
+            "dataset d - field capital LOSES DATA 12,480 records have a value",
+            "tập dữ liệu d: - trường capital, MẤT DỮ LIỆU (12.480 bản ghi có giá trị)"
+        ),
+        ("agreement t + agreement, approved SHOWS MORE", "thỏa thuận t: + thỏa thuận, đã phê duyệt, MỞ RỘNG QUYỀN"),
+        ("agreement t ~ state approved→suspended", "thỏa thuận t: ~ state đã phê duyệt→tạm dừng"),
+        (
+            "agreement t ~ until 2099-12-31T17:00:00Z→2098-06-30T17:00:00Z",
+            "thỏa thuận t: ~ until hết 31/12/2099→hết 30/06/2098"
+        ),
+        ("agreement t ~ from 2026-12-31T17:00:00Z", "thỏa thuận t: ~ from 01/01/2027 00:00:00"),
+        (
+            "revocation kho://c/node/n1 + certificates issued before 2026-12-26T09:41:37Z are revoked",
+            "lệnh thu hồi kho://c/node/n1: + thu hồi các chứng thư số phát hành trước 26/12/2026 16:41:37"
+        ),
+        ("and 1200 more", "và 1.200 mục khác"),
+        ("novelty n + novelty", "novelty n + novelty"),
+    ])
+    func aChangeIsInTheReadersLanguage(line: String, vietnamese: String) {
+        #expect(cells(.english, "catalogue.change") { $0.changes = [line, line] }.last == "\(line); \(line)")
+        #expect(
+            cells(.vietnamese, "catalogue.change") { $0.changes = [line, line] }.last == "\(vietnamese); \(vietnamese)")
+    }
+
+    @Test func onlyKhosOwnWordsOfAnActAreTranslated() {
+        func target(_ text: String, of method: String = "catalogue.change") -> String {
+            cells(.vietnamese, method) { $0.target = text }[1]
+        }
+        #expect(target("1000 objects") == "1.000 đối tượng")
+        #expect(target("dataset 6 objects") == "tập dữ liệu 6 objects")
+        #expect(target("agency") == "cơ quan")
+        #expect(target("agreement a\u{1B}b") == "thỏa thuận " + HumanText.escaped("a\u{1B}b"))
+        for name in ["dataset", "6 objects", "90s"] { #expect(target(name, of: "member.remove") == name) }
+        #expect(
+            cells(.vietnamese, "cluster.upgrade") { $0.level = 3 } == ["cluster upgrade", "thành công", "7", "mức 3"])
+        #expect(cells(.vietnamese, "node.backup.end") { $0.verb = "stored" }.first == "node backup (đã lưu)")
+        #expect(cells(.english, "node.backup.end") { $0.verb = "stored" }.first == "node backup (stored)")
     }
 
     @Test func aDayIsOneInVietnam() throws {

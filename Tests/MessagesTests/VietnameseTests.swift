@@ -107,7 +107,8 @@ import Testing
             for word in Self.letters(of: pair.vietnamese) where !known.contains(word) && !Self.terms.contains(word) {
                 #expect(Array(word.utf8).withUnsafeBytes(VietnameseSyllable.matches), "\(word) in: \(pair.vietnamese)")
             }
-            let text = pair.vietnamese.replacing(/`[^`]*`|kho( [a-z-]+){1,2}/, with: "")
+            // Typed too: the member `from` in a line of `kho diff`, and a command as `kho audit` names it.
+            let text = pair.vietnamese.replacing(/`[^`]*`|kho( [a-z-]+){1,2}|^[~-] from|^node backup/, with: "")
             for word in text.split(separator: " ") where !word.hasPrefix("--") {
                 let bare = word.trimmingCharacters(in: .punctuationCharacters)
                 #expect(!Self.english.contains(bare), "\(bare) in: \(pair.vietnamese)")

@@ -37,6 +37,8 @@ package struct Table: Sendable {
         package var isLastInFiles = false
         /// What a table shows of a row instead of the value, which files have all the same; nil to show the value. Words of Kho's own.
         package var shown: (@Sendable (_ row: Document) -> String?)?
+        /// The cell in another language than English, for a value that mixes words of Kho's own with users' text.
+        private var translated: (@Sendable (_ row: Document, Localization) -> String)?
 
         package init(
             _ title: String, _ member: String, _ style: Style = .plain, alignment: Alignment? = nil,
@@ -63,10 +65,22 @@ package struct Table: Sendable {
             return column
         }
 
+        /// A column whose values are English as they are, and are put into other languages by `translated`.
+        package static func mixed(
+            _ title: String, _ member: String, translated: @escaping @Sendable (_ row: Document, Localization) -> String
+        ) -> Column {
+            var column = Column(title, member)
+            column.translated = translated
+            return column
+        }
+
         func title(_ localization: Localization) -> String { isNamed ? title : localization.word(title) }
 
         func cell(in row: Document, _ localization: Localization) -> String {
             if let text = shown?(row) { return localization.word(HumanText.escaped(text)) }
+            if let translated, localization.language != .english {
+                return HumanText.escaped(translated(row, localization))
+            }
             guard style == .plain, !isNamed else { return Table.text(value(in: row), style, localization) }
             return Table.text(value(in: row), of: member, localization)
         }

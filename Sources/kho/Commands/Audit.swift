@@ -124,10 +124,11 @@ extension AuditTrail {
             schema: "kho.audit/1", body: ["acts": .array(rows), "complete": .bool(gaps.isEmpty), "gaps": .array(gaps)],
             rows: "acts",
             columns: [
-                .init("TIME", "time", .time), .init("NODE", "node"), .init("BY", "by"), .init("COMMAND", "command"),
-                .init("TARGET", "target"),
+                .init("TIME", "time", .time), .init("NODE", "node"), .init("BY", "by"),
+                .init("COMMAND", "command", shown: AuditWording.stepOfBackup),
+                .mixed("TARGET", "target", translated: AuditWording.target),
                 .init("OUTCOME", "outcome", shown: { $0["outcome"] == "done" ? "done" : nil }), .init("INDEX", "index"),
-                .init("CHANGES", "summary"),
+                .mixed("CHANGES", "summary", translated: AuditWording.changes),
             ])
     }
 }
