@@ -41,7 +41,7 @@ enum CatalogueReports {
 
     /// What changes did: `{kind, code, effect, index}` each, with `place` where it came from a file.
     static func applied(_ results: [Document]) -> Report {
-        var columns: [Table.Column] = [.init("KIND", "kind"), .init("CODE", "code"), .init("EFFECT", "effect", .words), .init("INDEX", "index", .count)]
+        var columns: [Table.Column] = [.init("KIND", "kind", .words), .init("CODE", "code"), .init("EFFECT", "effect", .words), .init("INDEX", "index", .count)]
         if results.contains(where: { $0["place"] != nil }) { columns.append(.init("FROM", "place")) }
         return Report(
             schema: "kho.apply/1", body: ["objects": .array(results)], rows: "objects", columns: columns,
