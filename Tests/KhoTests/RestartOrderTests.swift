@@ -60,6 +60,20 @@ import Testing
         try after(restartOf: 3).checkNoVoterStarted(since: earlier, but: nil)
     }
 
+    @Test func aVoterThatSomebodyElseReservedEndsTheRound() throws {
+        func look(reserving place: Int) throws -> ClusterLook {
+            var look = self.look()
+            var status = try look.nodes[place].status.get()
+            status.replica?.isAboutToRestart = true
+            look.nodes[place].status = .success(decoded(status.document))
+            return look
+        }
+        let voter = try look(reserving: 0)
+        #expect(throws: CommandError.self) { try voter.checkNoVoterReserved(but: "s3") }
+        try voter.checkNoVoterReserved(but: "s1")
+        try look(reserving: 3).checkNoVoterReserved(but: nil)
+    }
+
     @Test func aNodeThatWouldNotStartIsNotToBeRestartedByHand() throws {
         var node = look().nodes[3]
         func remedy(_ answer: Result<RestartAnswer, KhoError>) -> String? {

@@ -87,6 +87,21 @@ extension ProcessTests {
         #expect(missing.status == 2 && missing.errors.contains("not every voter follows"), "\(missing.errors)")
     }
 
+    @Test func aReservedRestartKeepsOtherCommandsFromStoppingVoters() async throws {
+        let supervised = try await SupervisedCluster(queryNodes: 1)
+        defer { supervised.end() }
+        let cluster = supervised.cluster
+        let before = cluster.nodes.map { cluster.pid($0.name) }
+        let other = try AdminClient(endpoints: [cluster.storageNodes[0].adminAddress], tls: supervised.tls("admin"))
+        defer { other.close() }
+        _ = try await other.call(.nodeRestart, RestartRequest(isDryRun: true, reservation: 1))
+        let result = try await supervised.run(["cluster", "restart", "n2"])
+        #expect(result.status == 2 && result.errors.contains("is about to restart n1"), "\(result.errors)")
+        #expect(result.errors.contains("then kho cluster restart n2"), "\(result.errors)")
+        await #expect(throws: KhoError.self) { try await other.call(.nodeRestart, RestartRequest(reservation: 2)) }
+        #expect(cluster.nodes.map { cluster.pid($0.name) } == before)
+    }
+
     @Test func aNodeThatNobodyWouldStartAgainGoesOn() async throws {
         let world = try await World.ready()
         let before = world.cluster.nodes.map { world.cluster.pid($0.name) }

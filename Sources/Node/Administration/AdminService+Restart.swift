@@ -20,6 +20,7 @@ extension AdminService {
         if let obstacle = await Blocking.run({ StartCheck.obstacle(configuration, file: configuration.filePath) }) {
             throw Failure(.refused, path: RestartRequest.startCheckPath, "it would not start again: \(obstacle)")
         }
+        try restartReservation.admit(request, at: .now())
         // Requests under way, this one among them, are answered before the end.
         if !request.isDryRun { kill(getpid(), SIGTERM) }
         return RestartAnswer(name: runtime.identity.name, starts: Int64(clamping: runtime.identity.starts))

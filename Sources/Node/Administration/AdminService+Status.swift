@@ -48,6 +48,7 @@ extension AdminService {
         replica.space = space(stack)
         replica.backups = backupStatus(stack)
         replica.sendsClientsAway = monitor.sendsClientsAway.load(ordering: .relaxed)
+        replica.isAboutToRestart = restartReservation.isHeld(at: .now())
         replica.hasReadLease = stack.replica.beginLeaseRead() != nil
         if let query = stack.query { replica.count(await query.requests(), await query.turns()) }
         replica.refusedTokens = (stack.queryAudit?.refusedTokens ?? []).map {

@@ -9,6 +9,7 @@ import Wire
 struct AdminService: Sendable {
     let runtime: NodeRuntime
     let monitor = NodeMonitor()
+    let restartReservation = RestartReservation()
 
     /// An error with the detail that an administrator may read.
     struct Failure: Error {

@@ -35,13 +35,23 @@ package struct DrainAnswer: AdminObject {
 package struct RestartRequest: AdminRequestBody {
     /// The `path` of the refusal by a node that would not start again with its files.
     package static let startCheckPath = "files"
+    /// The `path` of the refusal of a reservation that another caller holds, or that has expired.
+    package static let reservationPath = "reservation"
 
     package var isDryRun = false
+    /// A number of the caller's choice. A dry run reserves the restart under it, and the restart itself is refused
+    /// unless that reservation still holds. Older nodes ignore it, which is why the reserving request is a dry run.
+    package var reservation: Int64?
 
     package init() {}
-    package init(isDryRun: Bool = false) { self.isDryRun = isDryRun }
+    package init(isDryRun: Bool = false, reservation: Int64? = nil) {
+        (self.isDryRun, self.reservation) = (isDryRun, reservation)
+    }
 
-    package mutating func codeMembers(_ coder: inout MemberCoder) { coder.flag("dryRun", &isDryRun) }
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.flag("dryRun", &isDryRun)
+        coder.optional("reservation", &reservation)
+    }
 
     package var isReadOnly: Bool { isDryRun }
 }

@@ -69,6 +69,8 @@ extension NodeStatus {
         package var syncMicroseconds99: Int64?
         package var stalenessMilliseconds: Int64?
         package var isDraining = false
+        /// A restart of the node is reserved or ordered.
+        package var isAboutToRestart = false
         /// Whether a drained node has closed its client port: the last query node does not. Release 0.3.0 does not say.
         package var sendsClientsAway = false
         /// `read-index` or `lease`.
@@ -115,6 +117,7 @@ extension NodeStatus {
             coder.required("syncMicroseconds99", &syncMicroseconds99)
             coder.required("stalenessMilliseconds", &stalenessMilliseconds)
             coder.required("draining", &isDraining)
+            coder.flag("aboutToRestart", &isAboutToRestart)
             coder.flag("sendsClientsAway", &sendsClientsAway)
             coder.required("readMode", &readMode)
             coder.required("readLease", &hasReadLease)

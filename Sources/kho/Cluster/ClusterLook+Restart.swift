@@ -31,11 +31,19 @@ extension ClusterLook {
         for voter in voters where voter.name != expected {
             guard let before = try? earlier.member(voter.name).identity, before.starts != voter.identity?.starts
             else { continue }
-            throw .checkFailed(
-                "\(voter.name) has restarted meanwhile, and not by this command",
-                remedy: "kho audit --since 1h shows who else restarts nodes; wait until that has ended")
+            throw .checkFailed("\(voter.name) has restarted meanwhile, and not by this command", remedy: Self.whoElse)
         }
     }
+
+    /// Throws if the restart of a voter other than `own` is reserved or ordered.
+    func checkNoVoterReserved(but own: String?) throws(CommandError) {
+        guard let voter = voters.first(where: { $0.name != own && $0.replica?.isAboutToRestart == true })
+        else { return }
+        throw .checkFailed("another command is about to restart \(voter.name)", remedy: Self.whoElse)
+    }
+
+    /// The way on when another command restarts nodes.
+    static let whoElse: Message = "kho audit --since 1h shows who else restarts nodes; wait until that has ended"
 
     /// Throws unless every node agrees to a restart.
     ///

@@ -66,10 +66,17 @@ struct RollingRestart {
         }
     }
 
-    /// The look right before an order: every voter follows, and nobody else restarts them.
-    private func whole(since earlier: ClusterLook, restarted: String? = nil) async throws -> ClusterLook {
+    /// A look before an order: every voter follows, and nobody else restarts them.
+    ///
+    /// - Parameters:
+    ///   - restarted: the node that this command has restarted since the earlier look.
+    ///   - reserved: the node whose restart this command has reserved.
+    private func whole(
+        since earlier: ClusterLook, restarted: String? = nil, reserved: String? = nil
+    ) async throws -> ClusterLook {
         let look = try await whole(until: administration.end(after: patience.duration))
         try look.checkNoVoterStarted(since: earlier, but: restarted)
+        try look.checkNoVoterReserved(but: reserved)
         return look
     }
 
@@ -86,11 +93,18 @@ struct RollingRestart {
         let only = administration.only(endpoint)
         let role = node.isVoter ? "storage" : node.servesClients ? "query" : "learner"
         if look.isOnlyQueryNode(node) { tell("\(node.name) is the only query node: clients wait until it is back") }
-        if node.name == look.leader?.name, look.voters.count > 1 { try await handOver(node, only, look) }
-        let (begin, end) = (MonotonicTime.now(), administration.end(after: patience.duration))
-        tell("\(node.name) restarts")
-        try await order(node, only)
+        let handsOver = node.name == look.leader?.name && look.voters.count > 1
+        do {
+            if handsOver { try await handOver(node, only, look) }
+            let reservation = node.isVoter ? try await reserve(node, only, look) : nil
+            tell("\(node.name) restarts")
+            try await order(node, only, reservation)
+        } catch {
+            if handsOver { await resume(node, only) }
+            throw error
+        }
         ordered()
+        let (begin, end) = (MonotonicTime.now(), administration.end(after: patience.duration))
         while let (last, cluster) = await missing(node, endpoint) {
             guard ContinuousClock.now < end else {
                 try cluster?.checkVotersFollow()
@@ -117,12 +131,27 @@ struct RollingRestart {
         ]
     }
 
+    /// Reserves a voter's restart, and only then looks at the others: of two commands, at least one sees the other.
+    private func reserve(_ node: ClusterLook.Node, _ only: Administration, _ look: ClusterLook) async throws -> Int64 {
+        let reservation = Int64.random(in: 1 ... .max)
+        try await send(RestartRequest(isDryRun: true, reservation: reservation), to: node, only)
+        _ = try await whole(since: look, reserved: node.name)
+        return reservation
+    }
+
     /// Has the node end. One that ended before its answer was there did what it was told.
-    private func order(_ node: ClusterLook.Node, _ only: Administration) async throws {
-        do throws(CommandError) {
-            _ = try await only.call(.nodeRestart, RestartRequest(), target: .verbatim(node.name))
-        } catch {
+    private func order(_ node: ClusterLook.Node, _ only: Administration, _ reservation: Int64?) async throws {
+        do throws(CommandError) { try await send(RestartRequest(reservation: reservation), to: node, only) } catch {
             guard error.number == WireError(.outcomeUnknown).number else { throw error }
+        }
+    }
+
+    private func send(
+        _ request: RestartRequest, to node: ClusterLook.Node, _ only: Administration
+    ) async throws(CommandError) {
+        _ = try await only.call(.nodeRestart, request, target: .verbatim(node.name)) { refusal in
+            guard refusal.path == RestartRequest.reservationPath else { return nil }
+            return .checkFailed("\(node.name): \(Message.relayed(refusal.detail))", remedy: ClusterLook.whoElse)
         }
     }
 
@@ -150,24 +179,25 @@ struct RollingRestart {
         return (reason, runs && !isAlone ? look : nil)
     }
 
-    /// Has the leader drain, and waits until every voter follows another one. If not, the node is resumed.
+    /// Has the leader drain, and waits until every voter follows another one.
     private func handOver(_ node: ClusterLook.Node, _ only: Administration, _ earlier: ClusterLook) async throws {
         tell("\(node.name) hands leadership over")
         _ = try await only.call(.nodeDrain, DrainRequest(isOn: true), target: .verbatim(node.name))
         let end = administration.end(after: min(patience.duration, .seconds(20)))
-        do {
-            while [nil, node.name].contains(try await ClusterLook.take(administration, isBrief: true).leader?.name) {
-                guard ContinuousClock.now < end else {
-                    throw CommandError.checkFailed(
-                        "\(node.name) is still the leader: no other voter takes over", remedy: "kho cluster health")
-                }
-                try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
+        while [nil, node.name].contains(try await ClusterLook.take(administration, isBrief: true).leader?.name) {
+            guard ContinuousClock.now < end else {
+                throw CommandError.checkFailed(
+                    "\(node.name) is still the leader: no other voter takes over", remedy: "kho cluster health")
             }
-            _ = try await whole(since: earlier)
-        } catch {
-            _ = try await only.call(.nodeDrain, DrainRequest(isOn: false), target: .verbatim(node.name))
-            throw error
+            try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
         }
+        _ = try await whole(since: earlier)
+    }
+
+    /// Ends the draining of a node that this command does not restart after all.
+    private func resume(_ node: ClusterLook.Node, _ only: Administration) async {
+        guard (try? await only.call(.nodeDrain, DrainRequest(isOn: false))) == nil else { return }
+        tell("\(node.name) may still be drained; kho node resume \(node.name)")
     }
 
     private func endpoint(_ node: ClusterLook.Node) throws(CommandError) -> Endpoint {
