@@ -33,7 +33,16 @@ extension ProcessTests {
             ["agreement", "apply", "-f", writing], ["apply", "-f", reading], ["agreement", "approve", "writes-\(mark)"], explain,
         ] {
             result = try await world.run(arguments)
-            #expect(result.status == 0 && result.errors == warning, "\(arguments): \(result.errors)")
+            let granted = """
+                kho: agreement writes-\(mark) grants \(party) access to dataset \(DemoCatalogue.officials):
+                kho: granted actions: write
+                kho: granted fields: name
+                kho: every record
+                kho: valid without an end
+
+                """
+            let expected = warning + (arguments[1] == "approve" ? granted : "")
+            #expect(result.status == 0 && result.errors == expected, "\(arguments): \(result.errors)")
         }
         result = try await world.run(explain + ["-o", "json"])
         #expect(result.output.contains("\"warnings\": ["), "\(result.output)")

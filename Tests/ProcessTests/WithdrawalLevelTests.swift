@@ -38,7 +38,8 @@ extension ProcessTests {
         #expect(try cluster.run(delete).errors.isEmpty)
         let errors = try apply("x", "y", "z").errors
         #expect(errors.contains("fields without z") && errors.contains("kho principal activate a/s"), "\(errors)")
-        try await members.succeed(["principal", "activate", "a/s"])
+        let activated = try cluster.run(["principal", "activate", "a/s"])
+        #expect(activated.status == 0 && activated.errors.contains("granted fields: x, y\n"), "\(activated.errors)")
         #expect(try cluster.run(["diff", "-f", file]).status == 0)
 
         let export = ["catalogue", "export", "--to", cluster.folder + "/exported"]

@@ -179,7 +179,10 @@ struct AgreementCommand: ParsableCommand {
     struct Approve: AsyncParsableCommand {
         static let configuration = CommandConfiguration(abstract: "Put an agreement into force.")
         @OptionGroup var state: AgreementState
-        func run() async throws { try await state.set(.approve) }
+        func run() async throws {
+            try await state.set(.approve)
+            await Grants(administration: try state.cluster.administration()).tell(ofAgreement: state.code)
+        }
     }
 
     struct Suspend: AsyncParsableCommand {

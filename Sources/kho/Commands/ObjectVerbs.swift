@@ -69,7 +69,10 @@ extension PrincipalCommand {
                 "The only way back after kho principal deactivate: a file that says active: true does not bring it about."
         )
         @OptionGroup var principal: PrincipalState
-        func run() async throws { try await principal.set(.activate) }
+        func run() async throws {
+            try await principal.set(.activate)
+            await Grants(administration: try principal.cluster.administration()).tell(ofPrincipal: principal.code)
+        }
     }
 
     /// `kho principal deactivate`
