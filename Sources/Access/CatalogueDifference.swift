@@ -19,9 +19,11 @@ package struct CatalogueDifference: Equatable, Sendable {
         package var change: String
         package var effect: Effect
         package var detail: String
+        /// The line only explains: the object is as the document says.
+        package var isRemark: Bool
 
-        package init(_ change: String, _ effect: Effect = .none, detail: String = "") {
-            (self.change, self.effect, self.detail) = (change, effect, detail)
+        package init(_ change: String, _ effect: Effect = .none, detail: String = "", isRemark: Bool = false) {
+            (self.change, self.effect, self.detail, self.isRemark) = (change, effect, detail, isRemark)
         }
     }
 
@@ -62,7 +64,7 @@ package struct CatalogueDifference: Equatable, Sendable {
                 lines = [Line("+ certificates issued before \(time) are revoked")]
             }
         }
-        for note in result.notes { lines.append(Line("= \(note.kept)", detail: note.reason)) }
+        for note in result.notes { lines.append(Line("= \(note.kept)", detail: note.reason, isRemark: note.isRemark)) }
     }
 
     /// A field's name after the change.

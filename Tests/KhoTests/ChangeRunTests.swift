@@ -154,6 +154,9 @@ import Testing
         #expect(!ChangeOutcome(objects: [Self.outcome.objects[1]]).differs)
         // What somebody did by hand is a difference too.
         #expect(ChangeOutcome(objects: [Self.outcome.objects[1]], lines: [Self.outcome.lines[2]]).differs)
+        // A remark is none, whatever its words.
+        let remark: ChangeLine = decoded(.object((Self.lines[2].members ?? []) + [.init("remark", true)]))
+        #expect(!ChangeOutcome(objects: [Self.outcome.objects[1]], lines: [remark]).differs)
     }
 
     /// A node says in a warning too what a line holds, but not of which object.

@@ -34,6 +34,27 @@ import Testing
         #expect(refusal(node("follower", ["damage": "why"]), down, down) == nil, "it is marked already")
     }
 
+    @Test func anEmptyDirectoryIsNotRebuilt() throws {
+        let nodes = ClusterLookTests.look([node(), node()]).nodes
+        var (first, second) = (try nodes[0].status.get(), try nodes[1].status.get())
+        (first.identity.name, first.identity.place, first.replica) = ("s1", nil, nil)
+        second.identity.name = "s2"
+        second.replica?.members = nodes.map(\.member)
+        func look() throws -> ClusterLook {
+            let addresses = nodes.compactMap(\.endpoint)
+            let statuses = zip(addresses, [first, second]).map { ($0, Result<NodeStatus, KhoError>.success($1)) }
+            var survey = Survey(statuses: statuses, sightings: ClusterSightings())
+            let cluster = second.identity.place?.clusterID ?? ""
+            survey.sightings.all = [.init(address: addresses[1], node: "s2", cluster: cluster)]
+            return try ClusterLook(survey, of: addresses)
+        }
+        let empty = try look()
+        #expect(empty.refusal(ofDirectoryOf: empty.nodes[0])?.headline == "s1 has an empty data directory")
+        #expect(empty.refusal(ofDirectoryOf: empty.nodes[1]) == nil)
+        first.identity.name = "s9"
+        #expect(try !look().nodes[0].hasEmptyDirectory, "another node answers at its address")
+    }
+
     @Test func anOlderStateCountsOnlyIfItCatchesUp() {
         let older = node(applied: 8)
         func leader(_ follower: Document) -> Status { node("leader", ["followers": [follower]]) }

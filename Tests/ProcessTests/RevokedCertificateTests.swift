@@ -65,7 +65,11 @@ extension ProcessTests {
         _ = try await small.succeed(["cert", "revoke", "--older-than", "\(folder)/s1.crt"])
         await #expect(throws: KhoError.self) { try await write() }
         await #expect(throws: KhoError.self) { _ = try await lost.describe() }
-        await #expect(throws: KhoError.self) { _ = try await client("lost-s1").describe() }
+        // Clients of every language know this refusal by its words, which docs/protocol.md states.
+        let refusal = await #expect(throws: KhoError.self) { _ = try await client("lost-s1").describe() }
+        guard case .node(let wire)? = refusal else { throw Failure("\(String(describing: refusal))") }
+        #expect(wire.isRevocation && wire.code == .unauthenticated)
+        #expect(wire.detail.hasPrefix("this certificate of a1/s1 was revoked"))
         let again = try cluster.run(["cert", "revoke", "--older-than", "\(folder)/lost-s1.crt"])
         #expect(again.errors.contains("is revoked already") && !again.errors.contains("stays valid"), "\(again.errors)")
         let new = try await client("s1")
@@ -78,6 +82,7 @@ extension ProcessTests {
         _ = try await small.succeed(["cert", "revoke", "--older-than", "\(folder)/admin.crt"])
         let admin = try cluster.run(["member", "list"], as: "lost-admin")
         #expect(admin.status == 77 && admin.errors.contains("was revoked"), "\(admin.errors)")
+        #expect(admin.errors.contains("copy the newer certificate"), "the client knows this port's words too")
         try cluster.command(["cert", "renew", "n2", "--dir", folder])
         let early = try cluster.run(["cert", "revoke", "--older-than", "\(folder)/n2.crt"])
         #expect(early.status == 64 && early.errors.contains("still uses an older certificate"), "\(early.errors)")

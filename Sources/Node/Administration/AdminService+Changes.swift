@@ -254,7 +254,9 @@ extension AdminService {
                     kind: kind, code: code, effect: step.result.effect.rawValue,
                     warnings: warnings.isEmpty ? nil : warnings))
             lines += step.difference.lines.map {
-                ChangeLine(kind: kind, code: code, change: $0.change, effect: $0.effect.rawValue, detail: $0.detail)
+                ChangeLine(
+                    kind: kind, code: code, change: $0.change, effect: $0.effect.rawValue, detail: $0.detail,
+                    isRemark: $0.isRemark)
             }
         }
         return ChangeAnswer(objects: objects, lines: lines, index: index, level: Int64(plan.level.rawValue))

@@ -141,10 +141,13 @@ package struct ChangeLine: AdminObject {
     /// A consequence such as `LOSES DATA`; empty if there is none.
     package var effect = ""
     package var detail = ""
+    /// The line only explains: the object is as the request says.
+    package var isRemark = false
 
     package init() {}
-    package init(kind: String, code: String, change: String, effect: String, detail: String) {
+    package init(kind: String, code: String, change: String, effect: String, detail: String, isRemark: Bool = false) {
         (self.kind, self.code, self.change, self.effect, self.detail) = (kind, code, change, effect, detail)
+        self.isRemark = isRemark
     }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
@@ -153,6 +156,7 @@ package struct ChangeLine: AdminObject {
         coder.required("change", &change)
         coder.required("effect", &effect)
         coder.required("detail", &detail)
+        coder.flag("remark", &isRemark)
     }
 
     /// Whether it tells of something that stays as it is.

@@ -24,8 +24,8 @@ struct ChangeOutcome: Sendable {
     /// Why the rest was not done.
     var failure: CommandError?
 
-    /// Whether anything is other than the files say. That `"*"` leaves out a later field is what the file says.
-    var differs: Bool { lines.contains { !$0.change.hasPrefix("= fields without ") } || changed > 0 }
+    /// Whether anything is other than the files say. Older nodes make no remarks.
+    var differs: Bool { lines.contains { !$0.isRemark } || changed > 0 }
 }
 
 /// Has nodes carry out changes of the catalogue.

@@ -31,8 +31,7 @@ extension ClusterLook {
                 ErrorCode.refused.rawValue, "\(node.name) is refused because its data directory was copied or put back",
                 remedy: .relayed(Self.renewal(of: node)))
         }
-        guard case .failure(.invalid(let reason)) = node.status, reason.hasPrefix("it has an empty data directory")
-        else { return nil }
+        guard node.hasEmptyDirectory else { return nil }
         return CommandError(
             ErrorCode.refused.rawValue, "\(node.name) has an empty data directory",
             remedy: node.isVoter

@@ -11,6 +11,8 @@ struct ClusterLook: Sendable {
         var member: ClusterMember
         /// What it says of itself, or why it says nothing.
         var status: Result<NodeStatus, KhoError>
+        /// It answers under its name, but has no place in any cluster. `status` is a failure then.
+        var hasEmptyDirectory = false
 
         var name: String { member.name }
         var isVoter: Bool { member.isVoter }
@@ -180,8 +182,13 @@ extension ClusterLook {
             if let answer = own.first(where: { $0.identity.admin == member.admin }) ?? own.first ?? named.first { return .success(answer) }
             return atAddress ?? .failure(.invalid("its administration address is not host:port"))
         }
+        func node(_ member: ClusterMember) -> Node {
+            let said = status(of: member)
+            let isEmpty = (try? said.get().identity).map { $0.name == member.name && $0.place == nil } == true
+            return Node(member: member, status: Self.checked(said, member, clusterID), hasEmptyDirectory: isEmpty)
+        }
         self.init(
-            nodes: (newest.replica?.members ?? []).map { Node(member: $0, status: Self.checked(status(of: $0), $0, clusterID)) },
+            nodes: (newest.replica?.members ?? []).map(node),
             clusterName: newest.identity.clusterName, clusterID: clusterID, sightings: survey.sightings)
     }
 }
