@@ -17,13 +17,13 @@ extension Catalogue {
     /// Which fields `*` does not grant: those that were taken from the agreement, and those that came later.
     private static func notes(onStarOf agreement: Agreement, _ schema: Schema) -> [CatalogueNote] {
         let bound = agreement.starBound ?? agreement.fields.fields.map(\.rawValue).max() ?? 0
-        func note(_ kept: String, _ reason: String, where isMeant: (UInt16) -> Bool) -> [CatalogueNote] {
+        func note(_ kept: String, _ reason: String, isRemark: Bool = false, where isMeant: (UInt16) -> Bool) -> [CatalogueNote] {
             let names = schema.fields.filter { !agreement.fields.contains($0.id) && isMeant($0.id.rawValue) }.map(\.name)
-            return names.isEmpty ? [] : [CatalogueNote(kept: "\(kept) \(names.joined(separator: ","))", reason: reason)]
+            return names.isEmpty ? [] : [CatalogueNote(kept: "\(kept) \(names.joined(separator: ","))", reason: reason, isRemark: isRemark)]
         }
         let taken = "\"*\" does not grant fields that were taken away; list the fields to grant in the file"
         let later = "\"*\" does not grant fields that came later; list the fields to grant in the file"
-        return note("withdrawn fields", taken) { $0 < bound } + note("fields without", later) { $0 >= bound }
+        return note("withdrawn fields", taken) { $0 < bound } + note("fields without", later, isRemark: true) { $0 >= bound }
     }
 
     /// The agreement that a whole document makes of the one of its code, if there is one.

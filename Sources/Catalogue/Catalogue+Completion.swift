@@ -15,8 +15,12 @@ package struct CatalogueNote: Equatable, Sendable {
     package var kept: String
     /// Why that is not what the document says, and which command does it.
     package var reason: String
+    /// The note only explains: the object is as the document says.
+    package var isRemark: Bool
 
-    package init(kept: String, reason: String) { (self.kept, self.reason) = (kept, reason) }
+    package init(kept: String, reason: String, isRemark: Bool = false) {
+        (self.kept, self.reason, self.isRemark) = (kept, reason, isRemark)
+    }
 
     /// Both in a sentence, for who asked for the change.
     package var text: String { kept + ": " + reason }
