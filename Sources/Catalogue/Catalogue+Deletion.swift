@@ -37,7 +37,9 @@ extension Catalogue {
             for other in datasets {
                 if let field = other.schema.fields.first(where: { $0.codeList == dataset.id }) {
                     throw CatalogueError(
-                        path: "code", message: "\(other.code).\(field.name) takes its values from this code list")
+                        path: "code",
+                        message: "\(other.code).\(field.name) takes its values from this code list; "
+                            + "change or delete that dataset first")
                 }
             }
             let agreements = agreements.filter { $0.dataset == dataset.id }
@@ -60,10 +62,13 @@ extension Catalogue {
         case .agency:
             guard let agency = agency(code: code) else { throw missing(agencies.map(\.code)) }
             if let dataset = datasets.first(where: { $0.owner == agency.id }) {
-                throw CatalogueError(path: "code", message: "it owns the dataset \(dataset.code)")
+                throw CatalogueError(
+                    path: "code", message: "it owns the dataset \(dataset.code); change or delete that one first")
             }
             if let principal = principals.first(where: { $0.agency == agency.id }) {
-                throw CatalogueError(path: "code", message: "it has the principal \(agency.code)/\(principal.code)")
+                let path = self.path(of: principal.id)
+                throw CatalogueError(
+                    path: "code", message: "it has the principal \(path); kho principal delete \(path) first")
             }
             let agreements = agreements.filter { $0.consumer == .agency(agency.id) }
             try expectOver(agreements, at: time)
