@@ -50,6 +50,8 @@ struct ExportCommand: AsyncParsableCommand {
     @OptionGroup var transfer: TransferOptions
 
     mutating func validate() throws {
+        // As in an import, "-" is the standard stream.
+        if file == "-" { file = nil }
         guard !resume || file != nil else { throw ValidationError("--resume needs --file: only an export to a file can be continued") }
     }
 
