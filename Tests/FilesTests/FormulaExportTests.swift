@@ -26,6 +26,17 @@ import Testing
         _ = try Self.records.read(file, note: "")
     }
 
+    @Test func importedFormulasAreExportedAsTexts() throws {
+        let read = try SampleFileTests.read(SampleFileTests.file("formulas-in-an-export-for-spreadsheets.csv"))
+        let fields = SampleFileTests.names.schema.fields.filter { field in
+            read.records.first?.values.contains { $0.0 == field.id } == true
+        }
+        let records = RandomRecords(fields, read.records.map { ($0.key, $0.values.map(\.1)) })
+        let file = try records.written(.semicolons)
+        #expect(String(decoding: file, as: UTF8.self).contains(";'=1+2"))
+        _ = try records.read(file, note: "")
+    }
+
     @Test func anExactImportRemovesTheApostrophes() throws {
         let file = InputFile(try Self.records.written(.marked), name: "f")
         let read = try FileRecords.exact(TextBlocks(file), .csv, names: Self.records.names, requiresAll: true)

@@ -44,6 +44,27 @@ import Testing
         for form in Form.allCases { _ = try records.read(try records.written(form), note: "\(form)") }
     }
 
+    @Test(
+        arguments: [
+            ("Tổng số 1", "Lê", 9), ("Tổng số 1", nil, 7), ("Tổng số", "Lê", 7), ("Total", "Lê", 2),
+            ("Tổng cộng", "Lê", 40),
+            ("Người lập biểu", "Lê", 9),
+        ] as [(String, String?, Int64)])
+    func aLastKeyLikeATotalComesBack(_ key: String, _ name: String?, _ number: Int64) throws {
+        let fields = [
+            FieldDefinition(id: FieldID(1), name: "ten", title: "Tên", kind: .string),
+            FieldDefinition(id: FieldID(2), name: "so", title: "Số", kind: .int64),
+        ]
+        let all: [(key: [UInt8], values: [Value])] = [
+            (Array("CS-1".utf8), [.string("An"), .int64(4)]),
+            (Array("CS-2".utf8), [name == nil ? .null : .string("Hà"), .int64(5)]),
+            (Array(key.utf8), [name.map(Value.string) ?? .null, .int64(number)]),
+        ]
+        for records in [all, [all[2]]].map({ RandomRecords(fields, $0) }) {
+            for form in Form.allCases { _ = try records.read(try records.written(form), note: "\(form)") }
+        }
+    }
+
     /// Values that only one thing in the file says how to read, each alone in it.
     @Test(
         arguments: [

@@ -95,9 +95,15 @@ import Testing
         ("-1,-2,-3\nCS-1,An,4\n", "CS-1"), ("1,2,3\nCS-1,An,4\n", "CS-1"), ("(1),(2),(3)=(1)+(2)\n7,An,4\n", "7"),
         ("ma_so,ten,lao_dong\nA,B,C\nCS-1,An,4\n", "CS-1"),
         ("A,B,1\nCS-1,An,4\nMÃ SỐ,TÊN CƠ SỞ,SỐ LAO ĐỘNG\nA,B,1\nCS-2,Hà,5\n", "CS-1 CS-2 !4 !5"),
+        ("CS-1,An,4\nCộng trang 1,Toàn xã,4\n", "CS-1 !3"), ("CS-1,An,4\nNgười lập,Lê An,0912\n", "CS-1 !3"),
         // Records that look like those.
         ("1,2,3\n2,An,4\n", "1 2"), ("CS-1,An,4\nCONG,Cổng,5\n", "CS-1 CONG"),
         ("An Lạc,a,4\nCộng Hòa,b,5\nTổng công ty A,c,6\nGiám đốc,d,1\n", "An Lạc Cộng Hòa Tổng công ty A Giám đốc"),
+        ("CS-1,An,4\nTổng số 1,Lê,4\n", "CS-1 Tổng số 1"), ("GD,An,1\nKế toán,Hà,2\n", "GD Kế toán"),
+        ("CS-1,An,4\nNguồn 1,Giếng,7\n", "CS-1 Nguồn 1"),
+        ("Thủ quỹ,a,1\nNgười lập lịch,b,2\n", "Thủ quỹ Người lập lịch"),
+        ("CS-1,An,4\nQĐ 2,Cấp ngày 3 tháng 2 năm 2026,\n", "CS-1 QĐ 2"),
+        ("CS-1,An,4\nNgười lập biểu,,\nCS 2,Hà,5\n", "CS-1 CS 2 !3"),
         ("CS-1,An,4\n,,\nCS 2,Tổng cộng,5\n", "CS-1 CS 2"),
     ])
     func recordsAreToldFromTheRestOfAForm(_ text: String, _ expected: String) throws {
@@ -112,11 +118,28 @@ import Testing
         ("ma_so,hoat_dong\nCS-1,true\nTổng số\n", "CS-1 !3"),
         ("ma_so,lao_dong\nCS-1,4\nCộng,4\nCS-2,5\n", "CS-1 CS-2 !3"),
         ("ma_so,lao_dong\nCS-1,4\nTổng số 1,4\n", "CS-1 !3"),
+        ("ma_so,xa\nCS-1,00101\nCS-2,00102\nTổng cộng,2 xã\n", "CS-1 CS-2 !4"),
         ("ma_so,ten\n1,An,\n2,Hà\n3,Lê,\n", "1 2 3"),
     ])
     func belowTheNamesOfFieldsNoRowIsLost(_ text: String, _ expected: String) throws {
         #expect(try rows(file(text)) == expected)
         #expect(try rows(file(text)) { $0.header = 1 } == expected)
+    }
+
+    /// Somebody has added these rows to an export, with or without a column that only an export writes so.
+    @Test(arguments: [
+        "Tổng cộng,2 cơ sở,9", "Tổng cộng,3 cơ sở,40", "Tổng cộng,Toàn xã,9", "Tổng cộng,x,9", "Total,,9", "Total,,10",
+        "Tổng số: 2,,9", "Tổng số 2,,9", "Tổng số 2,2 cơ sở,9", "NGƯỜI LẬP BIỂU,GIÁM ĐỐC,",
+    ])
+    func aRowAddedToAnExportIsRejected(_ row: String) throws {
+        #expect(try rows(file("ma_so,ten,lao_dong\nCS-1,An,4\nCS-2,Hà,5\n\(row)\n")) == "CS-1 CS-2 !4")
+        let marked = "ma_so,ten,lao_dong,hoat_dong\nCS-1,An,4,true\nCS-2,Hà,5,false\n"
+        #expect(try rows(file(marked + "\(row),\n")) == "CS-1 CS-2 !4")
+    }
+
+    @Test func aSubtotalBetweenValuesLikeThoseOfAnExportIsRejected() throws {
+        let text = "ma_so,lao_dong,hoat_dong\nCS-1,4,true\nCộng xã An Lạc,4,\nCS-2,5,false\n"
+        #expect(try rows(file(text)) == "CS-1 CS-2 !3")
     }
 
     @Test func aCaptionInACellDoesNotEndTheTable() throws {
@@ -157,6 +180,11 @@ import Testing
         for count in 1..<bytes.count {
             #expect(throws: FileRefusal.self, "\(count)") { try rows(InputFile(Array(bytes[..<count]), name: "f")) }
         }
+    }
+
+    @Test func aCommentAboveJSONIsNamedByItsLine() throws {
+        let lines = Array("// 2026\n{\"ma_so\":\"1\",\"ten\":\"An\"}\n".utf8)
+        #expect(try rows(InputFile(lines, name: "f.jsonl")) == "1 !1")
     }
 
     @Test func aSecondListDeepInTheFileIsRefused() {

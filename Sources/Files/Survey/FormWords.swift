@@ -20,6 +20,14 @@ enum FormWords {
         return totals.contains(label) || partialTotals.contains { label.hasPrefix($0) }
     }
 
+    /// `Tổng số 1`, which may be a key like `Tổ 1`, but not `Tổng số: 1` or `Cộng trang 1`.
+    static func isNumbered(_ text: UnsafeRawBufferPointer) -> Bool {
+        let label = text.prefix { $0 &- 0x30 >= 10 }
+        return label.count < text.count && text.dropFirst(label.count).allSatisfy { $0 &- 0x30 < 10 }
+            && totals.contains(
+                String(decoding: UnsafeRawBufferPointer(rebasing: label).trimmed, as: UTF8.self).lowercased())
+    }
+
     private static let totals: Set = [
         "tổng", "cộng", "tổng cộng", "tổng số", "cộng chung", "tong cong", "tong so", "grand total",
     ]
@@ -31,11 +39,13 @@ enum FormWords {
     }
 
     /// What stands above a signature and is hardly a key: `Người lập biểu`, `(Ký, đóng dấu)`, `…, ngày 3 tháng 2 năm 2026`.
-    static func isCaption(_ text: UnsafeRawBufferPointer) -> Bool {
+    ///
+    /// - Parameter withDates: false where a date in words may be the note of a record.
+    static func isCaption(_ text: UnsafeRawBufferPointer, withDates: Bool = true) -> Bool {
         guard let words = words(text) else { return false }
         if text[0] == UInt8(ascii: "("), words.starts(with: ["ky"]) || words.starts(with: ["da", "ky"]) { return true }
         return captions.contains { words.starts(with: $0) }
-            || words.filter { Int($0) == nil }.suffix(3) == ["ngay", "thang", "nam"]
+            || withDates && words.filter { Int($0) == nil }.suffix(3) == ["ngay", "thang", "nam"]
     }
 
     /// Who signs, or how a note begins. In a list of offices these are keys.

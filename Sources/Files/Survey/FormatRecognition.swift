@@ -14,6 +14,9 @@ enum FormatRecognition {
                 "\(name) is a web page or XML, whatever it is called",
                 remedy: "open it in Excel or LibreOffice, and save it as .xlsx")
         }
+        // As CSV, JSON below a comment would be refused for a quotation mark in another line.
+        let isCalledJSON = [".json", ".jsonl", ".ndjson"].contains(where: name.lowercased().hasSuffix)
+        if isCalledJSON, ["//", "/*", "```"].contains(where: { text.starts(with: $0.utf8) }) { return .json }
         guard text.first == UInt8(ascii: "[") else { return text.first == UInt8(ascii: "{") ? .json : .csv }
         // A title may begin with a bracket too: `[Mẫu 01]`.
         return text.dropFirst().first { $0 > 0x20 }.map { "{[]\"".utf8.contains($0) } ?? true ? .json : .csv

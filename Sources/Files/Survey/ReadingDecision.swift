@@ -22,7 +22,7 @@ struct ReadingDecision {
         reading.quotesNumbers = survey.hasIdleNumberQuotes
         reading.hasIdleQuotes = survey.quotesOrdinaryCells && !survey.hasEmptyCells
         reading.refusesShortRows = survey.longLine > 0 || survey.isCut
-        reading.totalLine = isOwn ? 0 : survey.totalLine
+        reading.totalLine = survey.totalLine
         reading.dropsApostrophes = survey.layout.dropsApostrophes(survey.names)
         reading.zone = options.zone ?? ReadingDefaults.zone
         reading.nulls = options.nulls.map { Array($0.utf8) }

@@ -54,7 +54,9 @@ struct RowSorter {
             aside = try isHeader(row, key) ? .header : isTotal(row, key) ? .total : isFooter(row, key) ? .footer : nil
         }
         // Below the captions of signatures stand the names of those who sign, but not a whole table.
-        if aside == nil, last == .footer, key.isEmpty || key.isWords, trailingRows < (hasWordKeys ? 3 : 16) {
+        if aside == nil, last == .footer, key.isEmpty || key.isWords, trailingRows < (hasWordKeys ? 3 : 16),
+            !hasValues(row)
+        {
             aside = .footer
             trailingRows += 1
         } else {
@@ -102,11 +104,27 @@ struct RowSorter {
                 """)
     }
 
+    /// Whether the row has a text that is no count, as the name of a record is.
+    private func hasName(_ row: FileRow) -> Bool {
+        layout.columns.indices.contains { place in
+            FilledCell.Kind(layout.columns[place].target) == .text
+                && FilledCell(row, place, .text).map { !$0.isCount && !$0.isPlaceholder } == true
+        }
+    }
+
+    /// Whether the row has a name, and a number, a date or a truth value where records have these.
+    private func hasValues(_ row: FileRow) -> Bool {
+        layout.columns.indices.contains { place in
+            FilledCell(row, place, FilledCell.Kind(layout.columns[place].target))?.isValue == true
+        } && hasName(row)
+    }
+
     /// The word for a total stands in place of the key, of the row's number, or anywhere in a row without a key.
     private func isTotal(_ row: FileRow, _ key: Outline) -> Bool {
         (0..<(key.isEmpty ? row.cells.count : keyColumn + 1)).contains { place in
             (key.isEmpty || place == keyColumn || !layout.columns[place].target.isNamed)
                 && row.withText(at: place, FormWords.isTotal)
+                && !(place == keyColumn && row.withText(at: place, FormWords.isNumbered) && hasName(row))
         }
     }
 
@@ -115,8 +133,15 @@ struct RowSorter {
         let followsGap = row.line > nextLine || last == .total
         guard !hasWordKeys || followsGap else {
             return row.withText(at: keyColumn) { FormWords.mayBeCaption($0) && FormWords.isCaption($0) }
+                && !hasValues(row)
         }
-        if row.cells.indices.contains(where: { row.withText(at: $0, FormWords.isCaption) }) { return true }
+        if row.withText(at: keyColumn, { FormWords.isCaption($0) }) { return true }
+        guard key.isEmpty || !hasValues(row) else { return false }
+        let withDates = followsGap || !key.hasDigit
+        let hasCaption = row.cells.indices.contains { place in
+            row.withText(at: place) { FormWords.isCaption($0, withDates: withDates) }
+        }
+        if hasCaption { return true }
         guard !hasWordKeys else { return false }
         let first = row.cells.indices.first { place in row.withText(at: place) { !$0.isEmpty } } ?? 0
         if row.withText(at: key.isEmpty ? first : keyColumn, FormWords.isOfficeOrNote) { return true }

@@ -34,6 +34,9 @@ struct Survey {
     private var lastRecordLine = 0
     /// Nil while other rows are told from records.
     private var order: KeyOrder?
+    /// The rows ahead that an earlier reading took for no records, and what this one says of those that it has passed.
+    private var doubted: ArraySlice<(line: Int, kind: RowSorter.Aside)> = []
+    private var verdicts: [(line: Int, verdict: RowComparison.Verdict)] = []
     private var keyColumn: Int?
     private var keyText = KeyText(reading: Reading(columns: []), digits: 0)
 
@@ -46,20 +49,29 @@ struct Survey {
         for column in layout.columns { add(column) }
     }
 
-    /// Reads the whole file. An export has only records, whatever they look like, so a file that may be one and has
-    /// other rows is read once more.
+    /// Reads the whole file. An export has only records, whatever their keys look like, so a file that may be one and
+    /// has other rows is read once more.
     mutating func run() throws(FileRefusal) {
         var whole = self
         try read()
-        guard !asides.isEmpty, options.columns == nil, hasOwnValues, !asides.contains(where: { $0.kind == .header })
+        var doubted = asides
+        if totalLine > 0 { doubted.insert((totalLine, .total), at: asides.count { $0.line < totalLine }) }
+        guard !doubted.isEmpty, options.columns == nil, hasOwnValues, !asides.contains(where: { $0.kind == .header })
         else { return }
         whole.order = KeyOrder()
+        whole.doubted = doubted.filter { $0.kind != .numbering }[...]
         do { try whole.read() } catch { return }
         guard let order = whole.order, order.count == whole.rows, whole.hasOwnValues else { return }
         guard layout.separator == nil || whole.shortRows == 0 else { return }
         // Texts and numbers alone prove little. But an export is sorted, and a form has its totals and signatures last.
-        let areAmongRecords = asides.allSatisfy { $0.kind == .numbering || $0.line < lastRecordLine }
-        if whole.isOwn || order.ascends && areAmongRecords { self = whole }
+        let last = whole.verdicts.filter { $0.line >= lastRecordLine }.map(\.verdict).max() ?? .record
+        let isExport =
+            order.ascends
+            ? last == .record || last == .unclear && whole.isOwn
+            : whole.isOwn && whole.verdicts.allSatisfy { $0.verdict == .record }
+        guard isExport else { return }
+        whole.totalLine = 0
+        self = whole
     }
 
     private mutating func read() throws(FileRefusal) {
@@ -67,12 +79,19 @@ struct Survey {
         var row = FileRow()
         let csv = reader as? CSVRows
         var sorter = order == nil ? RowSorter(layout, names: names, options: options) : nil
+        var comparison = RowComparison(columns.map(\.column))
         while try reader.next(&row) {
             lastLine = row.line
             guard row.fault == nil else { continue }
             if row.cells.count > columns.count, layout.isJSON { addColumns(reader.names) }
             guard row.hasContent else { continue }
             let end = csv?.line ?? row.line + 1
+            if let next = doubted.first {
+                if next.line == row.line {
+                    verdicts.append((row.line, comparison.verdict(on: row, doubted.removeFirst().kind)))
+                }
+                comparison.add(row, end: end)
+            }
             if let aside = try sorter?.sort(row, end: end) { asides.append((row.line, aside)) } else { add(row) }
         }
         // That the row only numbers the columns is a guess, for which no record may be removed.
