@@ -34,6 +34,13 @@ extension KhoClient {
     /// connection. A token that the node does not take, or that has ended, fails its own calls alone, with the error
     /// `UNAUTHENTICATED`. Writes have a session for each principal.
     public func `as`(_ caller: KhoCaller) -> KhoClient { KhoClient(sharing: self, caller: CallerToken(caller)) }
+
+    /// The same caller, whose token counts for this long after it has expired: for one request that began in time. The
+    /// node grants at most `Bind.graceMillisecondsMax`, and nodes before release 0.4.0 grant nothing.
+    package func withGrace(milliseconds: UInt64) -> KhoClient {
+        guard let text = requester.caller?.text, text != Bind.anonymous else { return self }
+        return KhoClient(sharing: self, caller: CallerToken(.token(text), graceMilliseconds: milliseconds))
+    }
 }
 
 /// What BIND presents for a caller, and what it is known by afterwards.
@@ -45,12 +52,13 @@ final class CallerToken: Sendable {
     }
 
     let key: Key
-    private let text: String
+    fileprivate let text: String
+    private let graceMilliseconds: UInt64
     /// What no node would take is not sent. An empty token would stand for the gateway itself.
     let isPresentable: Bool
 
     /// Nil for the certificate's own principal.
-    init?(_ caller: KhoCaller) {
+    init?(_ caller: KhoCaller, graceMilliseconds: UInt64 = 0) {
         switch caller {
         case .certificate: return nil
         case .anonymous: (text, isPresentable) = (Bind.anonymous, true)
@@ -58,16 +66,17 @@ final class CallerToken: Sendable {
             text = token
             isPresentable = token.utf8.count <= Limits.bindTokenBytes && token.utf8.contains(UInt8(ascii: "."))
         }
-        key = Self.key(of: text)
+        self.graceMilliseconds = graceMilliseconds
+        key = Self.key(of: text, graceMilliseconds)
     }
 
-    var bind: Bind { Bind(token: Array(text.utf8)) }
+    var bind: Bind { Bind(token: Array(text.utf8), graceMilliseconds: graceMilliseconds) }
 
     /// Who found another token with the key of somebody's would ask in that one's name. So the key is drawn with a secret of this process:
     /// `Hasher` is SipHash, from whose values, which nobody learns, two tokens cannot be matched.
     private static let secret = (UInt64.random(in: 0 ... .max), UInt64.random(in: 0 ... .max))
 
-    private static func key(of text: String) -> Key {
+    private static func key(of text: String, _ graceMilliseconds: UInt64) -> Key {
         var text = text
         return text.withUTF8 { bytes in
             func half(_ number: UInt8) -> UInt64 {
@@ -75,6 +84,7 @@ final class CallerToken: Sendable {
                 hasher.combine(secret.0)
                 hasher.combine(secret.1)
                 hasher.combine(number)
+                hasher.combine(graceMilliseconds)
                 hasher.combine(bytes: UnsafeRawBufferPointer(bytes))
                 return UInt64(bitPattern: Int64(hasher.finalize()))
             }

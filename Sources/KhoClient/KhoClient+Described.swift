@@ -8,8 +8,8 @@ extension KhoClient {
     ///
     /// If the catalogue has changed since `dataset` was described, nothing is written: `dataset` is replaced by a new
     /// description and `operations` is called again, until the deadline. So look names up inside `operations`, and keep
-    /// `dataset` for the next write. Clusters below level 3 do not check: there the first write after a change still
-    /// uses the old names.
+    /// `dataset` for the next write. Nodes before release 0.4.0 do not check: there the first write after a change
+    /// still uses the old names.
     ///
     /// Throws a `KhoError`, or what `operations` throws.
     @discardableResult
@@ -25,7 +25,7 @@ extension KhoClient {
                 let made = try operations(dataset)
                 (options.describedAt, options.deadline) = (dataset.describedAt, attempts.timeLeft)
                 let reply = try await send(made, options)
-                // Below level 3 nothing else shows that the description is outdated.
+                // On older nodes nothing else shows that the description is outdated.
                 if reply.info.policyIndex > dataset.describedAt {
                     dataset = (try? await describe(code: dataset.code, deadline: attempts.timeLeft)) ?? dataset
                 }

@@ -8,8 +8,8 @@ public struct WriteOptions: Sendable {
     public var context: RequestContext
     /// Instead of the settings' deadline.
     public var deadline: Duration?
-    /// `describedAt` of the description that the write's numbers are from; the lowest, if there are several. From level 3
-    /// on the cluster refuses the write if the catalogue has changed since (`KhoError.isCatalogueChanged`). 0: no check.
+    /// `describedAt` of the description that the write's numbers are from; the lowest, if there are several. The
+    /// cluster refuses the write if the catalogue has changed since (`KhoError.isCatalogueChanged`). 0: no check.
     public var describedAt = LogIndex(0)
 
     public init(context: RequestContext = RequestContext(), deadline: Duration? = nil) {

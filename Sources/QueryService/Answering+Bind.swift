@@ -6,7 +6,11 @@ import Wire
 
 /// BIND: a handle for the certificate's principal, for nobody in particular, or for the system that a signed token names.
 extension Answering {
-    func bind(_ token: [UInt8], _ view: borrowing ReadView) {
+    /// How long a handle with a grace lasts at most. The gateway then binds again, so a grace of hours does not occupy
+    /// a handle for hours.
+    static let graceHandleMilliseconds: Int64 = 300_000
+
+    func bind(_ message: Bind, _ view: borrowing ReadView) {
         guard let name = connection.certificate else { return refuseUnauthenticated() }
         guard !connection.isRevoked(in: view.catalogue) else {
             worker.audit(connection.refusal(of: party))
@@ -15,7 +19,7 @@ extension Answering {
         // Without a quorum, so that open datasets can be read: the older state says who it is, if it is known how old that is.
         guard basis != .older(since: nil) else { return unavailable() }
         guard let principal = named(name, view) else { return basis.isNewest ? refuseUnauthenticated() : unavailable() }
-        guard token.isEmpty else { return present(token, by: principal, view) }
+        guard message.token.isEmpty else { return present(message, by: principal, view) }
         let isKnown = connection.hasHandle(for: principal.id)
         guard let handle = connection.giveHandle(to: principal.id) else { return fail(.throttled) }
         if basis.isNewest {
@@ -39,8 +43,11 @@ extension Answering {
     // MARK: Others than the certificate's principal
 
     /// - Parameter holder: the certificate's principal.
-    private func present(_ token: [UInt8], by holder: Principal, _ view: borrowing ReadView) {
-        let key = worker.key(of: token)
+    private func present(_ message: Bind, by holder: Principal, _ view: borrowing ReadView) {
+        let token = message.token
+        let isAnonymous = token.elementsEqual(Bind.anonymous.utf8)
+        let grace = isAnonymous ? 0 : Int64(min(message.graceMilliseconds, Bind.graceMillisecondsMax))
+        let key = worker.key(of: token, grace: grace)
         if let known = connection.presented?.handle(of: key) {
             switch connection.party(of: known.number, view) {
             case let .party(party): return bound(known.number, party.name, endsAt: known.endsAt)
@@ -50,17 +57,18 @@ extension Answering {
             }
         }
         // Whoever has a certificate sees at least as much as nobody in particular.
-        if token.elementsEqual(Bind.anonymous.utf8) {
+        if isAnonymous {
             return give(.anonymous(by: holder.id), as: .anonymous, Bind.anonymous, key, endsAt: .max, view)
         }
         let catalogue = view.catalogue
         guard catalogue.level.knowsIssuers else { return fail(.unsupported) }
         let now = worker.milliseconds(view.state.time)
-        switch worker.tokens.verify(token, from: holder.id, in: catalogue, at: now) {
+        switch worker.tokens.verify(token, from: holder.id, in: catalogue, at: now, grace: grace) {
         case let .success(token):
             guard let who = catalogue.principal(token.principal) else { return refuseUnauthenticated() }
             let name = "\(who.role.rawValue)/\(catalogue.path(of: who.id))"
-            give(.token(token.bearer), as: who.id, name, key, saying: token.context, endsAt: token.endsAt, view)
+            let endsAt = grace == 0 ? token.endsAt : min(token.endsAt, now + Self.graceHandleMilliseconds)
+            give(.token(token.bearer), as: who.id, name, key, saying: token.context, endsAt: endsAt, view)
         case let .failure(refusal):
             // An older state may not know the issuer yet, or its new key.
             guard basis.isNewest else { return unavailable() }
@@ -109,8 +117,10 @@ extension LoopWorker {
     /// that was set back lets nobody in again.
     func milliseconds(_ time: LogTime) -> Int64 { max(settings.wallClock(), time.milliseconds) }
 
-    /// What a token is known by once it was taken.
-    func key(of token: [UInt8]) -> PresentedHandles.TokenKey {
+    /// What a token is known by once it was taken. Each grace has a handle of its own.
+    func key(of token: [UInt8], grace: Int64) -> PresentedHandles.TokenKey {
+        // First and of a fixed length, so that no token can spell another's grace.
+        tokenHash.update(withUnsafeBytes(of: grace) { [UInt8]($0) })
         tokenHash.update(token)
         return PresentedHandles.TokenKey(tokenHash.finish())
     }

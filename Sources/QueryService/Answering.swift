@@ -55,7 +55,7 @@ struct Answering {
         guard !connection.isCancelled(stream) else { return fail(.cancelled) }
         guard identify(request.caller, view) else { return }
         switch request.body {
-        case let .bind(token): bind(token, view)
+        case let .bind(message): bind(message, view)
         case .openSession: openSession(view)
         case let .describe(message): describe(message, view, &plans)
         // Each by itself.
@@ -171,7 +171,8 @@ struct Answering {
         let writer = Writer(principal: principal, party: party, handle: handle)
         guard writer.mayWrite else { return deny(message.operations[0].dataset) }
         guard let denial = WriteCheck.denied(message, principal: principal, view: view, plans: &plans) else {
-            return worker.propose(message, stream: stream, by: writer, from: connection)
+            let check = WriteCheck.description(of: message, view)
+            return worker.propose(message, check, stream: stream, by: writer, from: connection)
         }
         // A retry of what took effect is answered so, even if the right has gone since.
         do throws(StoreError) {

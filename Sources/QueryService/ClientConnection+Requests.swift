@@ -12,7 +12,7 @@ extension ClientConnection {
         case .cancel: cancel(stream)
         case .scanCredit: grant(try ScanCredit(from: &body).batches, on: stream)
         case .bind:
-            submit(Request(stream: stream, caller: .none, body: .bind(token: try Bind(from: &body).token)))
+            submit(Request(stream: stream, caller: .none, body: .bind(try Bind(from: &body))))
         case .openSession: submit(try OpenSession(from: &body).handle, stream, .openSession)
         case .describe:
             let message = try Describe(from: &body)

@@ -3,6 +3,7 @@ import Catalogue
 import Core
 import NIOCore
 import Reads
+import Records
 import Replica
 import Store
 import Wire
@@ -36,8 +37,7 @@ extension LoopWorker {
         let allowed: Writer?
         do throws(StoreError) {
             allowed = try store.withReadView { view throws(StoreError) in
-                // The writer has seen a newer catalogue, whose level may be higher than the one here.
-                guard write.describedAt <= view.state.policyIndex else { return nil }
+                guard WriteCheck.description(of: write, view) == .inEntry else { return nil }
                 guard let writer = writer(caller, from: connection, view) else { return nil }
                 return WriteCheck.denied(write, principal: writer.principal, view: view, plans: &plans) == nil ? writer : nil
             }
@@ -47,25 +47,49 @@ extension LoopWorker {
         }
         // Who was bound from an older state is looked at behind a barrier first.
         guard let writer = allowed, !connection.unconfirmed.contains(writer.principal) else { return false }
-        propose(write, stream: stream, by: writer, from: connection)
+        propose(write, .inEntry, stream: stream, by: writer, from: connection)
         return true
     }
 
-    func propose(_ write: WriteBody, stream: UInt32, by writer: Writer, from connection: ClientConnection) {
-        let describedAt = write.describedAt != LogIndex(0) && store.level.checksDescriptions ? write.describedAt : LogIndex(0)
+    func propose(
+        _ write: WriteBody, _ check: WriteCheck.DescriptionCheck, stream: UInt32, by writer: Writer,
+        from connection: ClientConnection
+    ) {
+        guard check != .outdated else { return refuseOutdated(write, stream: stream, by: writer, from: connection) }
+        let describedAt = check == .inEntry ? write.describedAt : LogIndex(0)
         let command = WriteCommand.encoded(
             by: writer.bearer, principal: writer.principal, session: write.session, sequence: write.sequence, policyIndex: store.applied.policyIndex,
             operations: write.bytes, describedAt: describedAt)
         propose(command, stream: stream, operation: "\(write.opcode)", dataset: write.operations[0].dataset, by: writer, from: connection)
     }
 
-    /// `command`: its bytes.
+    /// Answers `CATALOGUE_CHANGED` below level 3. That error is final, but an earlier attempt may have taken effect or
+    /// be in flight. So a write that every level denies takes the sequence number: the session then returns the earlier
+    /// attempt's answer, or refuses that attempt when it arrives.
+    private func refuseOutdated(_ write: WriteBody, stream: UInt32, by writer: Writer, from connection: ClientConnection) {
+        guard write.session != .none else {
+            connection.fail(stream, .catalogueChanged)
+            return
+        }
+        let denied = WriteCommand(
+            principal: writer.principal, session: write.session, sequence: write.sequence,
+            policyIndex: store.applied.policyIndex,
+            operations: [WriteOperation(kind: .delete, dataset: DatasetID(0), key: Array("0".utf8))])
+        propose(
+            Command.write(denied).by(writer.bearer).encoded(), stream: stream, operation: "\(write.opcode)",
+            dataset: write.operations[0].dataset, by: writer, from: connection, isOutdated: true)
+    }
+
+    /// - Parameters:
+    ///   - command: its bytes.
+    ///   - isOutdated: a denial is answered with `CATALOGUE_CHANGED`.
     func propose(
-        _ command: [UInt8], stream: UInt32, operation: String, dataset: DatasetID, by writer: Writer, from connection: ClientConnection
+        _ command: [UInt8], stream: UInt32, operation: String, dataset: DatasetID, by writer: Writer,
+        from connection: ClientConnection, isOutdated: Bool = false
     ) {
         let finished = Finished(connection: connection, writer: writer, stream: stream, operation: operation, dataset: dataset)
         replica.propose(command) { [self] result in
-            eventLoop.execute { [self] in finish(finished, result) }
+            eventLoop.execute { [self] in finish(finished, result, isOutdated: isOutdated) }
         }
     }
 
@@ -86,7 +110,7 @@ extension LoopWorker {
         }
     }
 
-    private func finish(_ finished: Finished, _ result: ProposalResult) {
+    private func finish(_ finished: Finished, _ result: ProposalResult, isOutdated: Bool) {
         let connection = finished.connection
         guard connection.isOpen else { return }
         switch ProposalAnswer(result) {
@@ -96,6 +120,8 @@ extension LoopWorker {
             let info = ReplyInfo(appliedIndex: max(applied.position.index, index), policyIndex: applied.policyIndex)
             connection.reply(Written(info: info, index: index), on: finished.stream)
         case let .session(session): connection.reply(SessionOpened(session: session), on: finished.stream)
+        case let .failed(error) where isOutdated && error.code == .denied:
+            connection.fail(finished.stream, .catalogueChanged)
         case let .failed(error):
             let writer = finished.writer
             if error.code == .denied {

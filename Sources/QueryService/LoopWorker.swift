@@ -286,7 +286,7 @@ final class LoopWorker: @unchecked Sendable {
         while upcoming.count < Self.shortAtOnce, ahead.count < Self.getsAhead, let item = short.next() {
             upcoming.append(item)
             // A false token costs up to half a millisecond, and whoever sends them sends many: the time is looked at after each.
-            if case let .bind(token) = item.request.body, !token.isEmpty { break }
+            if case let .bind(message) = item.request.body, !message.token.isEmpty { break }
             guard case let .gets(batch) = item.request.body else { continue }
             item.request.ahead = ahead.count
             let keys = batch.keys

@@ -5,8 +5,7 @@ import Wire
 /// A request that was decoded and waits for its snapshot. An object, since it goes through several queues; it is in one of them at a time.
 final class Request {
     enum Body {
-        /// Empty: the certificate's own principal.
-        case bind(token: [UInt8])
+        case bind(Bind)
         case describe(Describe)
         /// GETs that came together; they have their own streams and principals.
         case gets(GetBatch)

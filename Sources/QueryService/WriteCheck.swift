@@ -13,6 +13,23 @@ enum WriteCheck {
         let code: ErrorCode
     }
 
+    /// What becomes of a write's `described at`.
+    enum DescriptionCheck {
+        /// The entry carries it, if there is one, and the state machine checks it.
+        case inEntry
+        /// Entries of this level cannot carry it, and it is that of the snapshot.
+        case current
+        /// Entries of this level cannot carry it, and the snapshot has another catalogue.
+        case outdated
+    }
+
+    /// Only `inEntry` holds for any snapshot. The others need one behind a barrier: an older one may lack a change of
+    /// the catalogue, or of the level.
+    static func description(of write: WriteBody, _ view: borrowing ReadView) -> DescriptionCheck {
+        if write.describedAt == LogIndex(0) || view.catalogue.level.checksDescriptions { return .inEntry }
+        return write.describedAt == view.state.policyIndex ? .current : .outdated
+    }
+
     /// Whether the state machine would refuse the write because the catalogue has changed since it was described.
     static func isOutdated(_ write: WriteBody, _ view: borrowing ReadView) -> Bool {
         guard view.catalogue.level.checksDescriptions, write.describedAt != LogIndex(0) else { return false }

@@ -17,10 +17,12 @@ extension Issuer {
     enum TimeFault { case noEnd, ended, tooLong, notYet, noBeginning }
 
     /// When tokens with these claims end, in milliseconds since 1970, or what is wrong with their times.
-    func end(of claims: ClaimSet, at milliseconds: Int64) -> Result<Int64, TimeFault> {
+    ///
+    /// - Parameter grace: milliseconds by which they end later.
+    func end(of claims: ClaimSet, at milliseconds: Int64, grace: Int64 = 0) -> Result<Int64, TimeFault> {
         let leeway = Limits.tokenLeewaySeconds * 1_000
         guard let expiry = claims.seconds("exp") else { return .failure(.noEnd) }
-        let end = expiry * 1_000 + leeway
+        let end = expiry * 1_000 + leeway + grace
         guard milliseconds < end else { return .failure(.ended) }
         guard expiry * 1_000 <= milliseconds + Int64(maxLifetimeSeconds) * 1_000 + leeway else {
             return .failure(.tooLong)

@@ -8,6 +8,8 @@ struct TokenCache {
         var gateway: PrincipalID
         /// SHA-256 of the whole token, signature included.
         var token: Digest
+        /// Milliseconds by which it was let end later.
+        var grace: Int64
     }
 
     struct Entry {

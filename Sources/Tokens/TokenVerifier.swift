@@ -26,15 +26,16 @@ package struct TokenVerifier {
     ///   - token: header, claims and signature, as the gateway sent them.
     ///   - gateway: the principal of the connection's certificate.
     ///   - milliseconds: since 1970: the later of the node's clock and the log's time, so that a clock that was set back lets nobody in again.
+    ///   - grace: milliseconds for which the token counts beyond its `exp`, but never beyond its key. The caller bounds it.
     package mutating func verify(
-        _ token: [UInt8], from gateway: PrincipalID, in catalogue: Catalogue, at milliseconds: Int64
+        _ token: [UInt8], from gateway: PrincipalID, in catalogue: Catalogue, at milliseconds: Int64, grace: Int64 = 0
     ) -> Result<VerifiedToken, TokenRefusal> {
         guard token.count <= Limits.bindTokenBytes else { return .failure(TokenRefusal(issuer: nil, rule: .form)) }
         follow(catalogue)
         hash.update(token)
-        let key = TokenCache.Key(gateway: gateway, token: hash.finish())
+        let key = TokenCache.Key(gateway: gateway, token: hash.finish(), grace: grace)
         if let known = known(key, in: catalogue, at: milliseconds) { return .success(known) }
-        let result = judge(token, gateway, catalogue, milliseconds)
+        let result = judge(token, gateway, catalogue, milliseconds, grace)
         if case let .success(token) = result {
             cache[key] = TokenCache.Entry(
                 token: token, policyIndex: catalogue.policyIndex, issuersVersion: issuersVersion)
@@ -71,7 +72,7 @@ package struct TokenVerifier {
     }
 
     private mutating func judge(
-        _ token: [UInt8], _ gateway: PrincipalID, _ catalogue: Catalogue, _ milliseconds: Int64
+        _ token: [UInt8], _ gateway: PrincipalID, _ catalogue: Catalogue, _ milliseconds: Int64, _ grace: Int64
     ) -> Result<VerifiedToken, TokenRefusal> {
         let parts: SignedToken
         do throws(SignedToken.Fault) { parts = try SignedToken(token) } catch {
@@ -82,7 +83,7 @@ package struct TokenVerifier {
         var digest: Digest?
         for issuer in issuers where parts.claims.equals("iss", issuer.issuer) {
             do throws(TokenRefusal) {
-                return .success(try judge(parts, token, &digest, issuer, gateway, catalogue, milliseconds))
+                return .success(try judge(parts, token, &digest, issuer, gateway, catalogue, milliseconds, grace))
             } catch  where refusal.issuer == nil || error.rule.rawValue > refusal.rule.rawValue {
                 refusal = error
             } catch {}
@@ -93,12 +94,14 @@ package struct TokenVerifier {
     /// Rules 2 to 6 for one issuer that has the token's `iss`. `digest`: of what is signed, once an issuer had to know it.
     private mutating func judge(
         _ parts: SignedToken, _ token: [UInt8], _ digest: inout Digest?, _ issuer: Issuer, _ gateway: PrincipalID,
-        _ catalogue: Catalogue, _ milliseconds: Int64
+        _ catalogue: Catalogue, _ milliseconds: Int64, _ grace: Int64
     ) throws(TokenRefusal) -> VerifiedToken {
         func refused(_ rule: TokenRule) -> TokenRefusal { TokenRefusal(issuer: issuer.id, rule: rule) }
         let claims = issuer.claims(of: parts, at: catalogue.level)
         guard issuer.fault(ofGateway: gateway, in: catalogue) == nil else { throw refused(.issuer) }
-        guard case let .success(end) = issuer.end(of: claims, at: milliseconds) else { throw refused(.time) }
+        guard case let .success(end) = issuer.end(of: claims, at: milliseconds, grace: grace) else {
+            throw refused(.time)
+        }
         guard issuer.unmet(by: claims, at: catalogue.level).isEmpty, issuer.refusedSandbox(claims) == nil else {
             throw refused(.require)
         }

@@ -7,7 +7,7 @@ package struct VerifiedToken: Equatable, Sendable {
     package var principal: PrincipalID
     /// What to ask `Catalogue.principal(of:at:)` after each change of the catalogue.
     package var bearer: Bearer
-    /// Milliseconds since 1970 at which it is none any longer: its `exp` and 60 s, or the end of the key that signed it.
+    /// Milliseconds since 1970 at which it is none any longer: its `exp`, 60 s and the grace, or the end of the key that signed it.
     package var endsAt: Int64
     /// For whom and why the request is made, where the issuer's tokens say so; at most `Limits.disclosureTextBytes` each.
     package var endUser: String?

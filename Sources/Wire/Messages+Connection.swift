@@ -143,19 +143,35 @@ extension ByteReader {
     }
 }
 
-/// Asks for a principal's handle: `token bytes16`. Empty: the certificate's own principal. For gateways also `anonymous`, or a
-/// signed token that names the principal.
+/// Asks for a principal's handle: `token bytes16 | [grace u64]`. Empty: the certificate's own principal. For gateways
+/// also `anonymous`, or a signed token that names the principal.
 package struct Bind: WireMessage {
     /// The token that stands for nobody in particular.
     package static let anonymous = "anonymous"
 
-    package var token: [UInt8]
+    /// The longest grace that a node grants, 12 hours: the largest upload at the lowest rate of `kho-http` takes 8.5.
+    package static let graceMillisecondsMax: UInt64 = 12 * 3_600_000
 
-    package init(token: [UInt8] = []) { self.token = token }
+    package var token: [UInt8]
+    /// How long after its expiry a signed token still counts, for a request that began before. Not sent if 0.
+    package var graceMilliseconds: UInt64
+
+    package init(token: [UInt8] = [], graceMilliseconds: UInt64 = 0) {
+        self.token = token
+        self.graceMilliseconds = graceMilliseconds
+    }
 
     package var opcode: Opcode { .bind }
-    package func encode(into out: inout ByteWriter) { out.write16(token) }
-    package init(from reader: inout ByteReader) throws(DecodingError) { token = try reader.copiedBytes16(max: Limits.bindTokenBytes) }
+
+    package func encode(into out: inout ByteWriter) {
+        out.write16(token)
+        if graceMilliseconds != 0 { out.write(graceMilliseconds) }
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        token = try reader.copiedBytes16(max: Limits.bindTokenBytes)
+        graceMilliseconds = reader.remaining >= 8 ? try reader.readUInt64() : 0
+    }
 }
 
 /// The answer to BIND: `handle u32 | principal string16 | [ends i64]`, the last part only behind a signed token.

@@ -59,8 +59,8 @@ struct Bus {
 
 extension RawClient {
     /// Presents a token; the answer.
-    func bind(_ token: [UInt8], _ stream: UInt32) async throws -> Result<Bound, WireError> {
-        try send(Bind(token: token), stream)
+    func bind(_ token: [UInt8], _ stream: UInt32, grace: UInt64 = 0) async throws -> Result<Bound, WireError> {
+        try send(Bind(token: token, graceMilliseconds: grace), stream)
         let answer = try await answer(stream)
         if let error = answer.error { return .failure(error) }
         return .success(try Bound(decoding: answer.body))

@@ -87,6 +87,12 @@ import Testing
         }
     }
 
+    @Test func aGraceFollowsTheTokenOfBind() throws {
+        let bind = Bind(token: [7], graceMilliseconds: 258)
+        #expect(encoded(bind) == [0, 1, 7, 0, 0, 0, 0, 0, 0, 1, 2])
+        #expect(try Bind(decoding: encoded(bind) + [0xDE]).graceMilliseconds == 258)
+    }
+
     @Test func arbitraryBytesNeverStopTheProcess() {
         let seed = SystemRandom.uint64()
         var random = SeededRandom(seed: seed)

@@ -29,6 +29,19 @@ package final class Caller: Sendable {
     /// The token has ended, or may stand for somebody else now: the next request asks the cluster who it is.
     var isOver: Bool { over.load(ordering: .relaxed) }
 
+    /// The caller for the rest of one long request, which the expiry of its token does not end. Use it only after this
+    /// one has had an answer from the cluster in the same request: that shows that the token was good at its beginning.
+    var lasting: Caller {
+        guard kind == .token else { return self }
+        let client = client.withGrace(milliseconds: Bind.graceMillisecondsMax)
+        return Caller(kind: kind, client: client, principal: principal, load: load)
+    }
+
+    /// Throws unless the token still stands for the same principal.
+    func confirm() async throws(KhoError) {
+        guard try await client.identity().principal == principal else { throw .node(WireError(.unauthenticated)) }
+    }
+
     /// Open data may be read from a copy.
     var consistency: Consistency {
         kind == .anonymous ? .stale(maxAgeMilliseconds: Limits.webAnonymousStalenessMilliseconds) : .linearizable

@@ -46,11 +46,13 @@ package final class Callers: Sendable {
     }
 
     /// Throws if the request has no token and should, or one that the cluster does not take.
-    func caller(of request: WebRequest) async throws(Problem) -> Caller {
+    ///
+    /// - Parameter lateSeconds: how long ago the token came. It is judged as of then.
+    func caller(of request: WebRequest, lateSeconds: UInt64 = 0) async throws(Problem) -> Caller {
         guard let header else { return anonymous }
         let token = try token(in: request.headers, header)
         let known = state.withLock { state -> Caller? in
-            guard let caller = state.callers[token]?.caller, !caller.isOver else { return nil }
+            guard lateSeconds == 0, let caller = state.callers[token]?.caller, !caller.isOver else { return nil }
             state.uses += 1
             state.callers[token]?.lastUse = state.uses
             return caller
@@ -58,13 +60,14 @@ package final class Callers: Sendable {
         if let known { return known }
         let lease = try strangers.request()
         defer { withExtendedLifetime(lease) {} }
-        let client = client.as(.token(token))
+        let client = client.as(.token(token)).withGrace(milliseconds: lateSeconds * 1_000)
         let principal: String
         do throws(KhoError) { principal = try await client.identity().principal } catch {
             state.withLock { $0.callers[token] = nil }
             throw Problem(error, hasToken: true)
         }
-        return add(client, principal, token)
+        // No other request may have this one's grace.
+        return add(client, principal, keptFor: lateSeconds == 0 ? token : nil)
     }
 
     private func token(in headers: HTTPHeaders, _ name: String) throws(Problem) -> String {
@@ -87,7 +90,7 @@ package final class Callers: Sendable {
         return token
     }
 
-    private func add(_ client: KhoClient, _ principal: String, _ token: String) -> Caller {
+    private func add(_ client: KhoClient, _ principal: String, keptFor token: String?) -> Caller {
         state.withLock { state in
             if state.callers.count >= Limits.webCallers { state.forget() }
             let load =
@@ -97,7 +100,7 @@ package final class Callers: Sendable {
             state.loads[principal] = load
             let caller = Caller(kind: .token, client: client, principal: principal, load: load)
             state.uses += 1
-            state.callers[token] = Entry(caller: caller, lastUse: state.uses)
+            if let token { state.callers[token] = Entry(caller: caller, lastUse: state.uses) }
             return caller
         }
     }

@@ -25,8 +25,8 @@ extension WebService {
         }
         if kind == .xlsx, view.description.actions.contains(.count), request.method != .HEAD {
             let end = request.began.adding(milliseconds: UInt64(patience.pageMilliseconds))
-            guard try await caller.count(code, query.selection, context: context, until: end) <= WorkbookLimits.records
-            else {
+            let count = try await caller.lasting.count(code, query.selection, context: context, until: end)
+            guard count <= WorkbookLimits.records else {
                 throw Problem(
                     .tooLarge, detail: "\(RecordWriterError.tooManyRecords): narrow the condition, or take records.csv")
             }
@@ -92,7 +92,8 @@ private struct FileDownload: Sendable {
         }
         let options = ReadOptions(fields: asked, consistency: caller.consistency, context: context)
         let selection = view.forNode(query.selection)
-        let scan = caller.client.scan(dataset.id, selection, batchRecords: batchRecords, options)
+        // The first records need a token that has not expired, and the others do not.
+        let scan = caller.lasting.client.scan(dataset.id, selection, batchRecords: batchRecords, options)
         var batches = caller.client.scan(dataset.id, selection, limit: 100, options).steadyBatches()
             .makeAsyncIterator()
         let first: [ScanBatch.Row]

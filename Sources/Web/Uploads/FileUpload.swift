@@ -12,6 +12,8 @@ struct FileUpload: Sendable {
     let context: RequestContext
 
     func write(_ file: InputFile) async throws(Problem) -> WebResponse {
+        // Hours may have passed since the caller was identified.
+        do throws(KhoError) { try await caller.confirm() } catch { throw problem(.client(error), written: 0) }
         let input: OpenedFile
         do throws(FileRefusal) {
             input = try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
@@ -79,8 +81,7 @@ struct FileUpload: Sendable {
                 problem.detail = "not all of the file is written; the same file may be sent again"
             } else {
                 problem.detail =
-                    "invalid_token: the token has expired or was withdrawn since the upload began; "
-                    + "send the file again with a token that lasts long enough, or divide it"
+                    "invalid_token: the token is no longer accepted; send the file again with a new token"
             }
             return problem
         }

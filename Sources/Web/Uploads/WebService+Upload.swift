@@ -15,7 +15,7 @@ extension WebService {
         try checkOrigin(of: request)
         var reader = try UploadReader(request, in: uploads)
         let context = try request.context()
-        // Names of fields mean what they mean now.
+        // Names of fields mean what they mean now. The token's expiry counts here, and no more from here on.
         let view = try await caller.freshView(code)
         guard view.description.actions.contains(.write) else { throw Problem(.denied) }
         guard let body = request.incoming else { throw Problem(.internal) }
@@ -27,7 +27,7 @@ extension WebService {
             await uploads.places.take()
             defer { uploads.places.giveBack() }
             guard !Task.isCancelled else { throw Problem(.cancelled) }
-            let upload = FileUpload(view: view, caller: caller, arguments: reader.arguments, context: context)
+            let upload = FileUpload(view: view, caller: caller.lasting, arguments: reader.arguments, context: context)
             return try await upload.write(try file.input())
         }
     }
