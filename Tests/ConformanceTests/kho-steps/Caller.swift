@@ -1,12 +1,14 @@
 import Core
 import Files
 import KhoClient
+import Synchronization
 
 /// Does steps for one caller.
 struct Caller: Sendable {
     let client: KhoClient
     /// What the step in progress says with `maxAge` and `deadline`.
     var limits = ReadOptions()
+    let kept = KeptDescriptions()
 
     /// The step's answer, or the error that it ends with.
     func attempt(_ step: Document) async -> Document {
@@ -42,8 +44,8 @@ struct Caller: Sendable {
                 try await client.count(dataset.id, step.selection, options).value
             }
             return ["count": .int(Int64(found))]
-        case "put", "update", "delete": return try await write([step], step)
-        case "batch": return try await write(step["operations"]?.array ?? [], step)
+        case "put", "update", "delete": return try await write(step)
+        case "batch": return try await batch(step)
         case "together": return await together(step["steps"]?.array ?? [])
         default: throw StepFailure(1010)
         }
@@ -122,27 +124,51 @@ struct Caller: Sendable {
             kind: kind, dataset: dataset.id, key: step.bytes("key"), condition: condition, fields: fields)
     }
 
-    /// Turns the names into numbers again as long as the catalogue changes before the write takes effect.
-    private func write(_ steps: [Document], _ step: Document) async throws(StepFailure) -> Document {
+    /// Writes by the description that the last write left, as a program does that keeps one.
+    private func write(_ step: Document) async throws(StepFailure) -> Document {
+        var dataset = try await keptDataset(step)
+        defer { kept.keep(dataset) }
+        do {
+            let reply = try await client.write(to: &dataset, WriteOptions(deadline: limits.deadline)) {
+                [try operation(step, $0)]
+            }
+            return ["index": .int(Int64(reply.value.rawValue))]
+        } catch let error as KhoError {
+            throw try await failure(error, step)
+        } catch {
+            throw error as? StepFailure ?? StepFailure(3005)
+        }
+    }
+
+    /// The same over several datasets, for which a program has to describe again by itself.
+    private func batch(_ step: Document) async throws(StepFailure) -> Document {
         let attempts = client.writeAttempts(limits.deadline)
+        let steps = step["operations"]?.array ?? []
         while true {
             var (operations, indexes): ([WriteOperation], [LogIndex]) = ([], [])
             for each in steps {
-                let dataset = try await dataset(each["dataset"]?.string)
+                var dataset = try await keptDataset(each)
+                // A name may be newer than the description.
+                if (try? operation(each, dataset)) == nil { dataset = try await self.dataset(dataset.code) }
+                kept.keep(dataset)
                 operations.append(try operation(each, dataset))
                 indexes.append(dataset.describedAt)
             }
             var options = WriteOptions(deadline: attempts.timeLeft)
             options.describedAt = indexes.min() ?? LogIndex(0)
             do throws(KhoError) {
-                let reply =
-                    step["do"] == "batch"
-                    ? try await client.batch(operations, options) : try await client.send(operations, options)
-                return ["index": .int(Int64(reply.value.rawValue))]
+                return ["index": .int(Int64(try await client.batch(operations, options).value.rawValue))]
             } catch {
                 guard error.isCatalogueChanged, !attempts.isOver else { throw try await failure(error, step) }
+                kept.forget()
             }
         }
+    }
+
+    private func keptDataset(_ step: Document) async throws(StepFailure) -> DatasetDescription {
+        let code = step["dataset"]?.string ?? ""
+        if let dataset = kept[code] { return dataset }
+        return try await dataset(code)
     }
 
     /// With the name of the field that the error is about.
@@ -156,6 +182,15 @@ struct Caller: Sendable {
         }
         return failure
     }
+}
+
+/// The descriptions that a caller's writes have used, by the datasets' codes. Reads do not renew them.
+final class KeptDescriptions: Sendable {
+    private let datasets = Mutex<[String: DatasetDescription]>([:])
+
+    subscript(code: String) -> DatasetDescription? { datasets.withLock { $0[code] } }
+    func keep(_ dataset: DatasetDescription) { datasets.withLock { $0[dataset.code] = dataset } }
+    func forget() { datasets.withLock { $0 = [:] } }
 }
 
 extension KhoClient {
