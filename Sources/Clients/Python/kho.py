@@ -1845,7 +1845,7 @@ class Caller:
             raise
         finally:
             session.end(number, sequence)
-        # A cluster below level 3 refuses nothing: there the next write at least has the new names.
+        # A node before release 0.4.0 refuses nothing: there the next write at least has the new names.
         if int.from_bytes(answer[8:16], "big") > described_at:
             for code in seen:
                 self._cluster.datasets.pop((principal, code), None)

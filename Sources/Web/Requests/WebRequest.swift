@@ -13,6 +13,8 @@ package struct WebRequest: Sendable {
     package var incoming: BodyReader?
     /// When its first line and its header fields had come.
     package let began: MonotonicTime
+    /// Whole seconds between its header fields and the end of a body that is not taken while it comes.
+    package var bodySeconds: UInt64 = 0
 
     package init(
         method: HTTPMethod, target: RequestTarget, headers: HTTPHeaders, body: ByteBuffer = ByteBuffer(),

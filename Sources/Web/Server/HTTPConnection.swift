@@ -38,6 +38,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     private var phase = Phase.idle
     /// When the phase began; when the reader last took something.
     private var since = MonotonicTime.now()
+    private var headCame = MonotonicTime.now()
     private var hadRequest = false
     private var head: HTTPRequestHead?
     /// NIO's parser reads nothing behind a request for another protocol, such as Java's client makes of its first ones.
@@ -131,6 +132,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func received(_ head: HTTPRequestHead, _ context: ChannelHandlerContext) {
         guard phase == .idle else { return }
         enter(.receiving)
+        headCame = since
         hadRequest = true
         self.head = head
         guard head.uri.utf8.count <= Limits.webURLBytes else { return refuse(.urlTooLong) }
@@ -165,6 +167,7 @@ final class HTTPConnection: ChannelDuplexHandler {
                 method: head.method, target: try RequestTarget(head.uri), headers: head.headers, body: body,
                 began: since)
         } catch { return write(responder.refuse(Problem(error))) }
+        request.bodySeconds = since.nanoseconds(since: headCame) / 1_000_000_000
         if incoming != nil { request.incoming = BodyReader(connection: own) }
         task = Task { [responder, request] in
             let response = await responder.respond(to: request)

@@ -84,7 +84,7 @@ final class Writing {
         try {
             Answers.Written written = Answers.Written.read(core.requester.call(opcode, Opcode.WRITTEN, token, attempt,
                     Requests.write(context, ticket.session(), ticket.sequence(), operations, describedAt)));
-            // A cluster below level 3 refuses nothing: there the next write at least has the new names.
+            // A node before release 0.4.0 refuses nothing: there the next write at least has the new names.
             if (written.info().policyIndex() > describedAt) {
                 for (String code : seen.keySet()) core.forget(principal, code);
             }
