@@ -10,10 +10,18 @@ extension Answering {
     /// principal and one that there is not.
     private func filter(_ text: String, _ plan: AccessPlan) -> Condition?? {
         if text.isEmpty { return .some(nil) }
+        var isUnknownField = false
+        func field(named name: String) -> FieldDefinition? {
+            let field = plan.schema.field(named: name)
+            isUnknownField = field == nil
+            return field
+        }
         do throws(ConditionError) {
-            return .some(try Condition.parse(text, allowsAttributes: false) { plan.schema.field(named: $0) })
+            return .some(try Condition.parse(filter: text, resolve: field))
         } catch {
-            fail(.invalidCondition, position: error.position)
+            // An error repeats nothing of the request, and only this one of the parser's messages would.
+            let reason = isUnknownField ? "the dataset has no such field, or the caller does not see it" : error.message
+            connection.fail(stream, WireError(.invalidCondition, position: error.position, detail: reason))
             return nil
         }
     }

@@ -23,7 +23,7 @@ extension Condition {
     /// written in quotation marks. `resolve` gives the field of a name that the writer of the condition may use, or nil.
     /// What an entry of the log makes of a condition depends on `level`; readers take the newest.
     ///
-    /// - Parameter literal: reads what somebody typed for a value that `Value.init(text:)` does not know. Never on a node.
+    /// - Parameter literal: reads what somebody typed for a value that `Value.init(text:)` does not know. Never for the log.
     package static func parse(
         _ text: String, allowsAttributes: Bool = true, level: Level = .newest, literal: LiteralReader? = nil,
         resolve: @escaping (String) -> FieldDefinition?
@@ -131,7 +131,8 @@ private struct ConditionParser {
             // By `Character`, what joins with the % goes with it, and the condition covers more records than was written.
             let beginning =
                 level >= .completedDocuments ? String(pattern.unicodeScalars.dropLast()) : String(pattern.dropLast())
-            return try wrap(.startsWith(field.id, .literal(.string(beginning))), negated)
+            let composed = TextRules.isNFC(beginning) ? nil : literal?(beginning, field)
+            return try wrap(.startsWith(field.id, .literal(composed ?? .string(beginning))), negated)
         }
         if negated { throw fail("expected IN or LIKE after NOT") }
         if take(word: "STARTS") {
