@@ -208,7 +208,7 @@ class KhoError(Exception):
     field: str | int | None = None
     #: The number of that rule.
     rule: int | None = None
-    #: The byte of `where` at which its fault is.
+    #: The byte of `where` at which its fault is, from 0.
     position: int | None = None
     #: The text in Vietnamese, if a node gave one.
     vietnamese: str = ""
@@ -220,6 +220,7 @@ class KhoError(Exception):
         self._retry_after = 0.0
 
     _number = 1008
+    _near = ""
 
     def __str__(self) -> str:
         text = f"KHO-{self.number} {self.args[0]}"
@@ -228,8 +229,23 @@ class KhoError(Exception):
         if self.operation is not None:
             text += f" (operation {self.operation})"
         if self.position is not None:
-            text += f" (at byte {self.position})"
+            title, colon, reason = text.partition(": ")
+            text = f"{title}, at byte {self.position}{self._near}{colon}{reason}"
         return text
+
+    def _cite(self, where: str) -> None:
+        """Adds the piece of the filter that is refused. A node does not repeat it, so that its answer is the same for a
+        hidden field and an unknown one."""
+        if self.position is None:
+            return
+        rest = _utf8(where, 8192, "a condition")[self.position :].decode(errors="replace")
+        piece = _PIECE.match(rest[:64])
+        if piece:
+            self._near = f', near "{piece[0]}"'
+
+
+# The first token of a filter's rest: a text in quotation marks, a run of symbols or a word.
+_PIECE: Final = re.compile(r"'[^'\x00-\x1f]*'?|[=<>!(),]+|[^\x00- '=<>!(),]+")
 
 
 class Unauthenticated(KhoError):
@@ -1666,6 +1682,7 @@ class Caller:
                     answer = _Body(self._ask(_COUNT, head + _bytes16(token), _COUNTED, attempt))
                 except Invalid as error:
                     if error.number != _INVALID_TOKEN or not token:
+                        error._cite(where)
                         raise
                     # What the caller may see has changed.
                     token, total = b"", 0
@@ -1700,12 +1717,13 @@ class Caller:
         selection = functools.partial(_selection, prefix, start, stop, where)
         selection()
         wanted = None if fields is None else list(fields)
-        return self._scan(dataset, selection, limit, wanted, max_age, deadline)
+        return self._scan(dataset, selection, where, limit, wanted, max_age, deadline)
 
     def _scan(
         self,
         code: str,
         selection: Any,
+        where: str,
         limit: int | None,
         wanted: list[str] | None,
         max_age: float | None,
@@ -1758,6 +1776,7 @@ class Caller:
                         break
             except (Denied, Invalid) as error:
                 if not (reading.has_changed() or error.number == _INVALID_TOKEN and token):
+                    error._cite(where)
                     raise
                 token, at = b"", last
             except (KhoError, _Lost, _TimedOut) as error:

@@ -13,7 +13,10 @@ struct StepFailure: Error {
             self.init(Int64(said.number))
             if let operation = said.operation { members.append(.init("operation", .int(Int64(operation)))) }
             if let rule = said.rule { members.append(.init("rule", .int(Int64(rule.rawValue)))) }
-            if let position = said.position { members.append(.init("position", .int(Int64(position)))) }
+            if let position = said.position {
+                members.append(.init("position", .int(Int64(position))))
+                members.append(.init("text", .string(String(error.description.drop { $0 != " " }.dropFirst()))))
+            }
         case .unreachable, .timedOut: self.init(5001)
         case .outcomeUnknown: self.init(5005)
         case .cancelled: self.init(9001)

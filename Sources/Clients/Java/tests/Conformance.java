@@ -79,7 +79,10 @@ public final class Conformance {
             if (e.operation() >= 0) answer.put("operation", e.operation());
             if (e.rule() != 0) answer.put("rule", e.rule());
             if (!e.field().isEmpty()) answer.put("field", e.field());
-            if (e.position() >= 0) answer.put("position", e.position());
+            if (e.position() >= 0) {
+                answer.put("position", e.position());
+                answer.put("text", e.getMessage().split(" ", 2)[1]);
+            }
             System.err.println(e);
             return answer;
         }

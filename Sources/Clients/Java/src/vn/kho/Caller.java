@@ -181,7 +181,9 @@ public class Caller {
                     part = Answers.Counted.read(core.requester.call(Opcode.COUNT, Opcode.COUNTED, token, attempt,
                             Requests.count(context, seen.number(), selection, next)));
                 } catch (KhoException.Invalid e) {
-                    if (e.number() != ErrorNumbers.INVALID_TOKEN || next.length == 0) throw e;
+                    if (e.number() != ErrorNumbers.INVALID_TOKEN || next.length == 0) {
+                        throw e.citing(selection.filter());
+                    }
                     // What the caller may see has changed.
                     total = 0;
                     next = Bytes.NONE;

@@ -145,6 +145,11 @@ public class KhoException extends RuntimeException {
         return named;
     }
 
+    /** The same of a scan or a count, with the piece of its filter that is refused. */
+    KhoException citing(String filter) {
+        return error.position < 0 ? this : of(error, error.message(filter));
+    }
+
     static KhoException of(NodeError error) {
         return of(error, error.toString());
     }

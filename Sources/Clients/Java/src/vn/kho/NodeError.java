@@ -1,10 +1,16 @@
 package vn.kho;
 
 import java.io.Serializable;
+import java.nio.charset.StandardCharsets;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /** An ERROR frame's body: why a node did not do what it was asked for. */
 final class NodeError implements Serializable {
     private static final long serialVersionUID = 1;
+    /** The first token of a filter's rest: a text in quotation marks, a run of symbols or a word. */
+    private static final Pattern PIECE = Pattern.compile("'[^'\\x00-\\x1f]*'?|[=<>!(),]+|[^\\x00- '=<>!(),]+");
+    private static final int PIECE_CHARACTERS = 64;
 
     /** What the sender of a request may do with it. */
     enum Retry { NEVER, LATER, ELSEWHERE, SAME_SEQUENCE }
@@ -22,7 +28,7 @@ final class NodeError implements Serializable {
     final long position;
     final String english;
     final String vietnamese;
-    /** For administrators. Clients get a detail only if their certificate is no longer accepted. */
+    /** For administrators. Clients get a detail only if their certificate or their filter is refused. */
     final String path;
     final String detail;
 
@@ -80,11 +86,24 @@ final class NodeError implements Serializable {
     /** The text and where it holds. */
     @Override
     public String toString() {
+        return message("");
+    }
+
+    /** The same with the piece of this filter at {@link #position}, which a node never repeats. */
+    String message(String filter) {
         StringBuilder text = new StringBuilder("KHO-").append(number).append(": ").append(english);
         if (rule != 0) text.append(": ").append(text(rule));
         if (operation > 0) text.append(", change ").append(operation + 1);
-        if (position >= 0) text.append(", byte ").append(position + 1).append(" of the filter");
+        if (position >= 0) text.append(", at byte ").append(position).append(near(Bytes.utf8(filter)));
         if (!detail.isEmpty()) text.append(": ").append(detail);
         return text.toString();
+    }
+
+    private String near(byte[] filter) {
+        if (position >= filter.length) return "";
+        String rest = new String(filter, (int) position, filter.length - (int) position, StandardCharsets.UTF_8);
+        int characters = Math.min(PIECE_CHARACTERS, rest.codePointCount(0, rest.length()));
+        Matcher piece = PIECE.matcher(rest).region(0, rest.offsetByCodePoints(0, characters));
+        return piece.lookingAt() ? ", near \"" + piece.group() + "\"" : "";
     }
 }

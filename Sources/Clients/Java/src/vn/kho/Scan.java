@@ -97,7 +97,7 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
         } catch (KhoException e) {
             // A batch may have come that was not taken.
             leaveStream();
-            throw e;
+            throw e.citing(selection.filter());
         }
     }
 
