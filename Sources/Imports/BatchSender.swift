@@ -98,10 +98,11 @@ struct BatchSender: Sendable {
     ) async throws(KhoError) -> KhoReply<LogIndex> {
         let attempts = client.writeAttempts(timeout)
         var races = 0
+        var options = options
         while true {
             let described = try target.description(for: records)
             let operations = try await RecordOperations(client: client, dataset: described, options).operations(records)
-            var writing = WriteOptions(context: options.context, deadline: timeout)
+            var writing = WriteOptions(context: options.context, deadline: options.timeout)
             writing.describedAt = described.describedAt
             additions = Set(operations.filter { $0.condition == .absent }.map(\.key))
             do throws(KhoError) {
@@ -119,10 +120,11 @@ struct BatchSender: Sendable {
                     continue
                 }
                 // What the client had tried itself until the deadline, or could not: a node that answers nonsense.
-                guard error.retry != .never, error != .timedOut, error != .cancelled, !attempts.isOver else {
-                    throw error
-                }
+                // The client returns shortly before its deadline, so the next try gets only the time that is left.
+                guard error.retry != .never, error != .timedOut, error != .cancelled, attempts.timeLeft > .seconds(1)
+                else { throw error }
                 try? await Task.sleep(nanoseconds: 100_000_000)
+                options.timeout = attempts.timeLeft
             }
         }
     }

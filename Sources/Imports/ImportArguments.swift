@@ -45,7 +45,7 @@ package struct ImportArguments: Equatable, Sendable {
         case "encoding":
             let names = TextEncoding.allCases.map(\.rawValue).joined(separator: ", ")
             hints.encoding = try option.value("is one of \(names)", TextEncoding.init)
-        case "separator": hints.separator = try option.value("is one of , ; | and tab") { Self.signs[$0] }
+        case "separator": hints.separator = try option.value("is comma, semicolon, bar or tab") { Self.signs[$0] }
         case "header":
             hints.header = try option.value("is a line, from 1 to 1000") {
                 Int($0).flatMap { (1...1_000).contains($0) ? $0 : nil }
@@ -58,7 +58,7 @@ package struct ImportArguments: Equatable, Sendable {
         case "decimal": try option.add(to: &hints.decimal, "is point or comma", DecimalSign.init)
         case "dates": try option.add(to: &hints.dates, "is ymd, dmy or mdy", DateOrder.init)
         case "lists":
-            try option.add(to: &hints.lists, "is one of | , and ;") { text in
+            try option.add(to: &hints.lists, "is comma, semicolon or bar") { text in
                 Self.signs[text].flatMap { ListSign(rawValue: String(UnicodeScalar($0))) }
             }
         case "digits":

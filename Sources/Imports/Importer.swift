@@ -14,6 +14,8 @@ package final class Importer {
     private var nextNumber = 0
     private var isAtEnd = false
     private var failure: ImportFailure?
+    /// A batch may or may not be written. The failure that `run` throws can be that of another batch.
+    package private(set) var hasUnknownOutcome = false
     /// What is wrong with the file, so that its rest cannot be read.
     private var fault: FileRefusal?
     /// What became of batches while it is not known of one before them.
@@ -95,6 +97,7 @@ package final class Importer {
                 }
                 guard let outcome = await group.next() else { break }
                 underWay -= 1
+                if outcome.failure == .outcomeUnknown { hasUnknownOutcome = true }
                 take(outcome)
             }
         }

@@ -110,10 +110,13 @@ extension KhoClient {
         var token: [UInt8] = []
         while true {
             let from = token
-            let answer = try await requester.call(.count, &attempt) { handle in
-                Count(preamble: preamble.with(handle: handle), selection: selection, token: from).encodedBody
-            }
-            let reply = try answer.decoded(as: Counted.self, .counted)
+            let reply: Counted
+            do throws(KhoError) {
+                let answer = try await requester.call(.count, &attempt) { handle in
+                    Count(preamble: preamble.with(handle: handle), selection: selection, token: from).encodedBody
+                }
+                reply = try answer.decoded(as: Counted.self, .counted)
+            } catch { throw error.citing(filter: selection.filter) }
             total += reply.records
             guard !reply.token.isEmpty else { return KhoReply(value: total, info: reply.info) }
             token = reply.token

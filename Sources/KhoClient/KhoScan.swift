@@ -142,7 +142,9 @@ private final class ScanCursor {
     /// The deadline runs from now: the reader's own time does not count, and no refusal or lost connection renews it.
     private func awaitBatch(isolation: isolated (any Actor)?) async throws(KhoError) {
         attempt.deadline = deadline
-        while try await !fetch(isolation: isolation) {}
+        do throws(KhoError) {
+            while try await !fetch(isolation: isolation) {}
+        } catch { throw error.citing(filter: scan.selection.filter) }
     }
 
     /// Takes the next batch, or begins anew behind the last one. Whether there was one.

@@ -60,8 +60,10 @@ extension OpenAPIDocument {
         option("ignore", ["type": "array", "items": text], "Columns to leave out"),
         option("sheet", text, "Sheet of the workbook"),
         option("header", ["type": "integer", "minimum": 1, "maximum": 1000], "Line of the header"),
-        option("separator", choice([",", ";", "|", "tab"]), "Sign between the cells"),
-        option("lists", forColumn("[|,;]"), "Sign between the elements of a list: | , or ;"),
+        option("separator", choice([",", ";", "|", "tab", "comma", "semicolon", "bar"]), "Sign between the cells"),
+        option(
+            "lists", forColumn("[|,;]|comma|semicolon|bar"),
+            "Sign between the elements of a list: comma, semicolon or bar"),
         option(
             "digits", forColumn("[1-9]|[1-5][0-9]|6[0-4]"),
             "Fill codes up by zeros in front to so many digits, such as xa=5"),

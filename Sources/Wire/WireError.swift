@@ -77,7 +77,7 @@ public enum RetryAdvice: UInt8, Sendable, CaseIterable {
 ///     English string16 | Vietnamese string16 | path string16 | detail string16
 ///
 /// On stream 0 it concerns the connection, which then ends. The texts are the table's (`ErrorCode`), never made from values. `path`
-/// and `detail` are for administrators and empty on the client port.
+/// and `detail` are for administrators; on the client port `detail` only says why a certificate or a filter is refused.
 public struct WireError: Error, Equatable, Sendable, CustomStringConvertible {
     /// Stable.
     public var number: UInt16
@@ -94,6 +94,7 @@ public struct WireError: Error, Equatable, Sendable, CustomStringConvertible {
     public var position: Int?
     public var english: String
     public var vietnamese: String
+    /// The part of an administrator's document. For a filter, `KhoClient` sets it to the piece at `position`.
     public var path: String
     public var detail: String
 
@@ -127,7 +128,7 @@ public struct WireError: Error, Equatable, Sendable, CustomStringConvertible {
         if let field { text += ", field \(field)" }
         if let rule { text += ": \(rule.text)" }
         if let position { text += ", at byte \(position)" }
-        if !path.isEmpty { text += ", at \(path)" }
+        if !path.isEmpty { text += position == nil ? ", at \(path)" : ", near \"\(path)\"" }
         if !detail.isEmpty { text += ": \(detail)" }
         return text
     }

@@ -66,6 +66,11 @@ import Testing
         #expect(text.commandLine == "--sheet" + written && text.form == "sheet=" + value)
     }
 
+    @Test func aFormNamesASeparatorByItsWord() {
+        let text: OptionText = "\(option: "lists", "','") \(option: "lists", "';'") \(option: "lists", "'|'")"
+        #expect(text.form == "lists=comma lists=semicolon lists=bar")
+    }
+
     @Test func whatIsLeftOutByAGuessIsNamedAndKeepsFromMirroring() throws {
         let pages = try SampleFileTests.file("list-goes-on-in-a-second-sheet.xlsx")
         #expect(try SampleFileTests.read(pages).assumed == "only the sheet \"Trang 1\" and not \"Trang 2\" (--sheet)")

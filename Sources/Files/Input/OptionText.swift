@@ -55,8 +55,14 @@ package struct OptionText: Equatable, Sendable, ExpressibleByStringInterpolation
         parts.reduce(into: "") { text, part in
             switch part {
             case let .text(words): text += words
-            case let .option(name, value): text += name + (value.map { "=" + $0 } ?? "")
+            case let .option(name, value): text += name + (value.map { "=" + Self.word($0, of: name) } ?? "")
             }
         }
+    }
+
+    /// A separator by its name: `curl -F` ends a value at a semicolon, and a form keeps quotation marks.
+    private static func word(_ value: String, of name: String) -> String {
+        guard name == "lists" || name == "separator" else { return value }
+        return ["','": "comma", "';'": "semicolon", "'|'": "bar"][value] ?? value
     }
 }

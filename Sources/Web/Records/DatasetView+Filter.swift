@@ -5,14 +5,14 @@ import Records
 // A caller's `where`. It is parsed here against the fields that the caller sees, so a hidden field is an unknown one.
 // The node still decides: a filter that is wrong is sent as it is, and the node's refusal gets its reason here.
 extension DatasetView {
-    /// The selection with its filter in the node's grammar. A caller may write times with an offset and decomposed accents.
+    /// The selection with its filter as nodes before release 0.4.0 need it: times in UTC, and composed accents.
     func forNode(_ selection: Selection) -> Selection {
         guard !selection.filter.isEmpty else { return selection }
         let text = TextRules.isNFC(selection.filter) ? selection.filter : TextRules.normalised(selection.filter)
         var selection = selection
-        if (try? parse(text, literal: nil)) != nil {
+        if (try? Condition.parse(text, allowsAttributes: false, resolve: visibleField)) != nil {
             selection.filter = text
-        } else if let condition = try? parse(text, literal: Self.literal) {
+        } else if let condition = try? Condition.parse(filter: text, resolve: visibleField) {
             selection.filter = condition.text { self.description.schema.field($0)?.name ?? "" }
         }
         return selection
@@ -22,7 +22,7 @@ extension DatasetView {
     func explained(_ problem: Problem, filter: String) -> Problem {
         guard problem.number == ErrorCode.invalidCondition.rawValue else { return problem }
         var problem = problem
-        do throws(ConditionError) { _ = try parse(filter, literal: Self.literal) } catch {
+        do throws(ConditionError) { _ = try Condition.parse(filter: filter, resolve: visibleField) } catch {
             let isKey = error.message == "unknown field \"\(description.keyName)\""
             let reason = isKey ? unknown(field: description.keyName) + ": use prefix, after or keys" : error.message
             problem.detail = "where: \(reason)"
@@ -31,16 +31,5 @@ extension DatasetView {
         return problem
     }
 
-    private func parse(_ text: String, literal: Condition.LiteralReader?) throws(ConditionError) -> Condition {
-        let schema = description.schema
-        return try Condition.parse(text, allowsAttributes: false, literal: literal) { schema.field(named: $0) }
-    }
-
-    private static func literal(_ text: String, _ field: FieldDefinition) -> Value? {
-        switch field.kind {
-        case .timestamp: FieldValues.time(text).map { .timestamp($0) }
-        case .string: try? Value(text: TextRules.normalised(text), kind: .string, scale: 0)
-        default: nil
-        }
-    }
+    private func visibleField(_ name: String) -> FieldDefinition? { description.schema.field(named: name) }
 }

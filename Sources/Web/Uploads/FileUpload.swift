@@ -22,11 +22,11 @@ struct FileUpload: Sendable {
         (options.isDryRun, options.isWhole, options.context) = (arguments.isDryRun, arguments.isWhole, context)
         options.timeout = .seconds(Limits.webRequestSeconds)
         let progress = Progress()
-        do throws(ImportFailure) {
-            let importer = Importer(
-                input.records, into: view.description, by: caller.client, options, journal: progress)
-            return answer(try await importer.run(), input)
-        } catch { throw problem(error, written: progress.written) }
+        let importer = Importer(input.records, into: view.description, by: caller.client, options, journal: progress)
+        do throws(ImportFailure) { return answer(try await importer.run(), input) } catch {
+            let problem = problem(error, written: progress.written)
+            throw importer.hasUnknownOutcome ? problem.ofUnknownUpload : problem
+        }
     }
 
     /// What an import that ends too early has written.
@@ -76,7 +76,7 @@ struct FileUpload: Sendable {
             problem.operation = nil
             problem.written = written
             if problem.status != .unauthorized {
-                problem.detail = "not all of the file is written; the same file may be sent again"
+                problem.detail = Problem.stoppedUpload(error, written: written)
             } else {
                 problem.detail =
                     "invalid_token: the token has expired or was withdrawn since the upload began; "
@@ -88,10 +88,32 @@ struct FileUpload: Sendable {
 }
 
 extension Problem {
+    /// The `detail` of an upload that the cluster has stopped. Batches after the counted ones may be written too.
+    static func stoppedUpload(_ error: KhoError, written: Int) -> String {
+        var cause = "the upload has stopped"
+        if case let .node(error) = error, error.number == WireError.catalogueChanged.number, !error.detail.isEmpty {
+            cause = error.detail
+        }
+        let done = written > 0 ? "at least \(written) records are written" : "some records may be written"
+        return "\(cause); \(done); the same file may be sent again"
+    }
+
+    /// The same where it is not known whether a batch was written. A 503 then has the code that says so.
+    var ofUnknownUpload: Problem {
+        var problem = status == .serviceUnavailable ? Problem(.outcomeUnknown) : self
+        problem.written = written
+        let way = status == .unauthorized ? detail : nil
+        problem.detail =
+            (way ?? "the upload has stopped, and the same file may be sent again")
+            + "; it is not known whether its last records were written"
+        return problem
+    }
+
     /// A file that is not read, or not any further.
     init(_ refusal: FileRefusal, written: Int) {
         if let cause = refusal.cause {
             self = .noDisk("\(cause)")
+            self.written = written
             return
         }
         let places = [refusal.column, refusal.line > 0 ? "line \(refusal.line)" : nil].compactMap { $0 }

@@ -183,8 +183,10 @@ struct DemoComparison {
         do throws(KhoError) {
             for try await _ in client.scan(dataset, Selection(filter: filter)) {}
         } catch {
-            if case let .node(error) = error { return error }
-            throw error
+            guard case .node(var refusal) = error else { throw error }
+            // The client has added this from the filter; the node's answer is the rest.
+            refusal.path = ""
+            return refusal
         }
         throw DemoFailure(text: "scan \(filter): expected a refusal, found an answer")
     }

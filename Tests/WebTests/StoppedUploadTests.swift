@@ -1,0 +1,27 @@
+import KhoClient
+import Testing
+
+@testable import Web
+
+@Suite struct StoppedUploadTests {
+    @Test func whatIsWrittenIsCountedAndNeverDenied() {
+        #expect(Problem.stoppedUpload(.timedOut, written: 1_024).contains("at least 1024 records are written"))
+        #expect(Problem.stoppedUpload(.timedOut, written: 0).contains("some records may be written"))
+    }
+
+    @Test func aChangedFieldIsNamed() {
+        var error = WireError.catalogueChanged
+        error.detail = "field ten was renamed"
+        #expect(Problem.stoppedUpload(.node(error), written: 1).hasPrefix(error.detail))
+    }
+
+    @Test(arguments: [ErrorCode.unavailable, .denied, .refused])
+    func anUnknownOutcomeIsToldUnderTheSameStatus(_ code: ErrorCode) {
+        var first = Problem(code, detail: "nothing was written")
+        first.written = 7
+        let told = first.ofUnknownUpload
+        #expect(told.status == first.status && told.written == 7)
+        #expect(told.number == (code == .unavailable ? ErrorCode.outcomeUnknown : code).rawValue)
+        #expect(told.detail?.contains("not known") == true && told.detail?.contains("nothing") == false)
+    }
+}
