@@ -93,7 +93,8 @@ extension ClientTests {
 
             try install("foreign", authority: "other-authority")
             await reload(client)
-            try await until("the connection ends") { node.openConnectionCount == 0 }
+            // The node can see the socket close before the client's event loop has told the connection.
+            try await until("the connection ends") { node.openConnectionCount == 0 && !second.isUsable }
             #expect(await failure { () throws(KhoError) in try await client.identity() }?.retry == .later)
             await node.stop()
         }
