@@ -103,6 +103,25 @@ import Testing
         #expect(stat(path, &status) == 0 && status.st_mode & 0o777 == 0o600)
     }
 
+    @Test func changesAtTheSameTimeAreAllKept() async throws {
+        let folder = "/tmp/kho-contexts-\(SystemRandom.uint64())", path = folder + "/contexts.toml"
+        let id = String(repeating: "a", count: 32)
+        defer { FileAccess.removeTree(folder) }
+        try await withThrowingTaskGroup(of: Void.self) { group in
+            for number in 0..<24 {
+                group.addTask {
+                    let context = ContextFile.Context(name: "c\(number)", reach: Reach(adminEndpoints: ["n1:7402"]))
+                    let file = try ContextFile.update(path) { $0.contexts.append(context) }
+                    try ClusterMemory(of: context, in: file).follow(id)
+                }
+            }
+            try await group.waitForAll()
+        }
+        let file = try ContextFile.load(path)
+        #expect(file.contexts.count { ClusterMemory(of: $0, in: file).known?.id == id } == 24)
+        #expect(unlink(path) == 0 && unlink(path + ".clusters") == 0 && rmdir(folder) == 0, "nothing else is left")
+    }
+
     @Test(arguments: [true, false]) func aFileIsSavedThroughItsLink(_ exists: Bool) throws {
         let folder = "/tmp/kho-contexts-\(SystemRandom.uint64())", real = folder + "/real.toml"
         defer { FileAccess.removeTree(folder) }

@@ -49,6 +49,21 @@ import Testing
         }
     }
 
+    @Test func ofCommandsAtTheSameTimeOneMakesTheNextAuthority() async throws {
+        try await withCertificates { folder in
+            let dir = folder.path
+            let made = await withTaskGroup(of: Bool.self) { group in
+                for _ in 0..<4 {
+                    group.addTask { (try? await CertificateTests().kho("cert", "ca", "--next", "--dir", dir)) != nil }
+                }
+                return await group.reduce(0) { $0 + ($1 ? 1 : 0) }
+            }
+            #expect(made == 1)
+            let authority = try folder.authority()
+            #expect(!authority.isSuperseded)
+        }
+    }
+
     @Test func aRenameThatFailsUndoesTheOneBefore() async throws {
         try await withCertificates { folder in
             FileAccess.removeTree(folder.certificate("n1"))
@@ -98,7 +113,8 @@ import Testing
             // The key is lost.
             FileAccess.removeTree(folder.key("ca"))
             try await tool.kho("cert", "ca", "--next", "--dir", folder.path)
-            #expect(try !folder.authority().isSuperseded)
+            let authority = try folder.authority()
+            #expect(!authority.isSuperseded)
         }
     }
 

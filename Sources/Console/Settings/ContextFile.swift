@@ -169,17 +169,39 @@ package struct ContextFile: Equatable, Sendable {
         return out + "\""
     }
 
+    /// Reads the file, changes it and saves it, while other commands that change it wait. Returns it as it is then.
+    ///
+    /// Nothing is written if nothing changes, so the file may be read-only then.
+    @discardableResult
+    package static func update(
+        _ path: String, _ change: (inout ContextFile) throws(CommandError) -> Void
+    ) throws(CommandError) -> ContextFile {
+        // The lock needs the folder. `save` reports why it cannot be made.
+        try? makeFolder(of: path)
+        let lock = ChangeLock.take(of: path)
+        defer { lock?.release() }
+        let old = try load(path)
+        var new = old
+        try change(&new)
+        if new != old { try new.save() }
+        return new
+    }
+
+    private static func makeFolder(of path: String) throws(FileError) {
+        guard let slash = path.lastIndex(of: "/"), slash != path.startIndex else { return }
+        try FileAccess.makeFolders(String(path[..<slash]), mode: 0o700)
+    }
+
     /// Writes the file by one rename, readable by its owner only, and makes its folder.
     ///
     /// A symbolic link stays. Its target keeps its mode, since other users may read it.
-    package func save() throws(CommandError) {
+    func save() throws(CommandError) {
         let target = SymbolicLinks.file(at: path)
         var status = stat()
         let mode = target != path && stat(target, &status) == 0 ? status.st_mode & 0o777 : 0o600
         do throws(FileError) {
-            if let slash = path.lastIndex(of: "/"), slash != path.startIndex { try FileAccess.makeFolders(String(path[..<slash]), mode: 0o700) }
-            do throws(FileError) { try FileAccess.replace(target, Array(text.utf8), mode: mode) } catch {
-                unlink(target + ".new")
+            try Self.makeFolder(of: path)
+            do throws(FileError) { try FileAccess.replaceShared(target, Array(text.utf8), mode: mode) } catch {
                 // A file that is mounted by itself cannot be replaced, only written.
                 guard error.code == EBUSY else { throw error }
                 try writeInPlace()

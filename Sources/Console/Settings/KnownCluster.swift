@@ -1,5 +1,4 @@
 import Core
-import Glibc
 
 /// The cluster that has answered at a context's addresses, and those that did before it. Ids are 32 hexadecimal digits.
 package struct KnownCluster: Equatable, Sendable {
@@ -58,16 +57,26 @@ package struct ClusterMemory: Equatable, Sendable {
 
     /// Makes this cluster the known one. Writes only if that is news.
     package func follow(_ id: String) throws(FileError) {
-        let old = known
-        var new = old ?? KnownCluster(id: id, addresses: [])
-        new.follow(id)
-        new.addresses += addresses.filter { old?.addresses.contains($0) != true }
-        if new != old { try write(new) }
+        guard news(id) != nil else { return }
+        let lock = ChangeLock.take(of: path)
+        defer { lock?.release() }
+        if let new = news(id) { try write(new) }
     }
 
     /// For a context that is removed.
     package func forget() throws(FileError) {
+        let lock = ChangeLock.take(of: path)
+        defer { lock?.release() }
         if lines.contains(where: { $0.first == context[...] }) { try write(nil) }
+    }
+
+    /// What is known once this cluster has answered; nil if the file has that already.
+    private func news(_ id: String) -> KnownCluster? {
+        let old = known
+        var new = old ?? KnownCluster(id: id, addresses: [])
+        new.follow(id)
+        new.addresses += addresses.filter { old?.addresses.contains($0) != true }
+        return new == old ? nil : new
     }
 
     private var lines: [[Substring]] {
@@ -77,10 +86,7 @@ package struct ClusterMemory: Equatable, Sendable {
     private func write(_ known: KnownCluster?) throws(FileError) {
         var all = lines.filter { $0.first != context[...] }.map { $0.joined(separator: " ") }
         if let known { all.append(([context] + known.words).joined(separator: " ")) }
-        // Several commands may write at once, also of several users. The ids are no secret.
-        let temporary = "\(path).\(SystemRandom.uint64())"
-        defer { unlink(temporary) }
-        try FileAccess.create(temporary, Array(all.map { $0 + "\n" }.joined().utf8), mode: 0o644)
-        guard rename(temporary, path) == 0 else { throw FileError(operation: "rename", path: path, code: errno) }
+        // Several users may share the file. The ids are no secret.
+        try FileAccess.replaceShared(path, Array(all.map { $0 + "\n" }.joined().utf8), mode: 0o644)
     }
 }

@@ -6,6 +6,9 @@ import Messages
 
 /// Changes of the folder. One that fails leaves the earlier files as they were.
 extension CertificateFolder {
+    /// Waits for other commands that change the folder. It is taken before the authority is read.
+    func lock() -> ChangeLock.Held? { ChangeLock.take(of: certificate("ca")) }
+
     /// Writes both files, the key readable by its owner only. Files that exist are replaced only with `force`.
     package func write(_ issued: IssuedCertificate, name: String, force: Bool) throws(CommandError) {
         try expectReplaceable(name)

@@ -95,6 +95,8 @@ struct CertCommand: ParsableCommand {
         }
 
         func run() async throws {
+            let lock = folder.folder.lock()
+            defer { lock?.release() }
             if next { return try AuthorityChange(folder.folder, cluster: cluster).begin(days: days) }
             if onlyNew { return try await AuthorityChange(folder.folder, cluster: cluster).finish(asking: lockout.check) }
             guard let cluster else { return }
@@ -115,6 +117,8 @@ struct CertCommand: ParsableCommand {
         @OptionGroup var folder: FolderOptions
 
         func run() throws {
+            let lock = folder.folder.lock()
+            defer { lock?.release() }
             let authority = try folder.folder.authority()
             let name = try CertCommand.name(cluster: authority.cluster, role: "node", agency: "-", system: name)
             try CertCommand.issue(name, hosts: host, as: self.name, issue, in: folder.folder, authority)
@@ -139,6 +143,8 @@ struct CertCommand: ParsableCommand {
         @OptionGroup var folder: FolderOptions
 
         func run() throws {
+            let lock = folder.folder.lock()
+            defer { lock?.release() }
             let authority = try folder.folder.authority()
             let name = try CertCommand.name(cluster: authority.cluster, role: role.rawValue, agency: agency, system: system)
             try CertCommand.issue(name, hosts: [], as: self.name ?? "\(agency)-\(system)", issue, in: folder.folder, authority)

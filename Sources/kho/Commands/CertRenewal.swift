@@ -28,7 +28,8 @@ extension CertCommand {
         mutating func validate() throws { try CertCommand.check(days: days) }
 
         func run() async throws {
-            let folder = folder.folder
+            let folder = folder.folder, lock = folder.lock()
+            defer { lock?.release() }
             guard !names.contains("ca") else {
                 throw CommandError.usage(
                     "an authority is not renewed, but replaced by the next one",

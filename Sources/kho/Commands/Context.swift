@@ -14,12 +14,14 @@ struct ContextCommand: ParsableCommand {
             """,
         subcommands: [Add.self, Use.self, List.self, Show.self, Remove.self])
 
-    static func load() throws(CommandError) -> ContextFile {
+    static func path() throws(CommandError) -> String {
         guard let path = Settings.contextFile() else {
             throw .configuration("HOME is not set, so there is no place for contexts", remedy: "export KHO_CONTEXT_FILE=FILE")
         }
-        return try ContextFile.load(path)
+        return path
     }
+
+    static func load() throws(CommandError) -> ContextFile { try ContextFile.load(path()) }
 
     static func unknown(_ name: String, in file: ContextFile) -> CommandError {
         let message: Message = "there is no context \"\(name)\""
@@ -41,9 +43,24 @@ struct ContextCommand: ParsableCommand {
                 throw CommandError.usage("--cluster-id must be 32 hexadecimal digits", remedy: "kho cluster status -o json")
             }
             guard ContextFile.isName(name) else { throw CommandError.usage("a context name may contain only \(words: ContextFile.nameRule)") }
-            var file = try ContextCommand.load()
-            let old = file[name]
-            var new = old?.reach ?? Reach()
+            var old: ContextFile.Context?
+            let file = try ContextFile.update(ContextCommand.path()) { file throws(CommandError) in
+                old = file[name]
+                let context = ContextFile.Context(name: name, reach: try changed(old?.reach ?? Reach()))
+                if file.current == nil { file.current = name }
+                guard context != old else { return }
+                file.contexts.removeAll { $0.name == name }
+                file.contexts.append(context)
+            }
+            if let id = clusterID.flatMap({ ClusterID($0) }), let context = file[name] {
+                do throws(FileError) { try ClusterMemory(of: context, in: file).follow(id.description) } catch { throw CommandError.file(error) }
+            }
+            StandardStreams.tell("context \(name) \(words: old == nil ? "added" : "changed") in \(file.path)")
+        }
+
+        /// The settings with those that the options give.
+        private func changed(_ old: Reach) throws(CommandError) -> Reach {
+            var new = old
             new.endpoints = try addresses(reach.reach.endpoints, port: Reach.clientPort, "--endpoints") ?? new.endpoints
             new.adminEndpoints = try addresses(reach.reach.adminEndpoints, port: Reach.adminPort, "--admin-endpoints") ?? new.adminEndpoints
             new.certificate = reach.cert.map(Paths.absolute) ?? new.certificate
@@ -52,18 +69,7 @@ struct ContextCommand: ParsableCommand {
             guard (new.certificate == nil) == (new.key == nil) else {
                 throw CommandError.usage("--cert and --key belong together: give both")
             }
-            let context = ContextFile.Context(name: name, reach: new)
-            // The contexts may be read-only where only the cluster is to change.
-            if context != old || file.current == nil {
-                file.contexts.removeAll { $0.name == name }
-                file.contexts.append(context)
-                if file.current == nil { file.current = name }
-                try file.save()
-            }
-            if let id = clusterID.flatMap({ ClusterID($0) }) {
-                do throws(FileError) { try ClusterMemory(of: context, in: file).follow(id.description) } catch { throw CommandError.file(error) }
-            }
-            StandardStreams.tell("context \(name) \(words: old == nil ? "added" : "changed") in \(file.path)")
+            return new
         }
 
         private func addresses(_ texts: [String]?, port: Int, _ flag: String) throws(CommandError) -> [String]? {
@@ -84,10 +90,10 @@ struct ContextCommand: ParsableCommand {
         @Argument(help: "Context name.") var name: String
 
         func run() throws {
-            var file = try ContextCommand.load()
-            guard file[name] != nil else { throw ContextCommand.unknown(name, in: file) }
-            file.current = name
-            try file.save()
+            try ContextFile.update(ContextCommand.path()) { file throws(CommandError) in
+                guard file[name] != nil else { throw ContextCommand.unknown(name, in: file) }
+                file.current = name
+            }
         }
     }
 
@@ -97,12 +103,14 @@ struct ContextCommand: ParsableCommand {
         @Argument(help: "Context name.") var name: String
 
         func run() throws {
-            var file = try ContextCommand.load()
-            guard let context = file[name] else { throw ContextCommand.unknown(name, in: file) }
-            file.contexts.removeAll { $0.name == name }
-            if file.current == name { file.current = nil }
-            try file.save()
-            try? ClusterMemory(of: context, in: file).forget()
+            var memory: ClusterMemory?
+            try ContextFile.update(ContextCommand.path()) { file throws(CommandError) in
+                guard let context = file[name] else { throw ContextCommand.unknown(name, in: file) }
+                memory = ClusterMemory(of: context, in: file)
+                file.contexts.removeAll { $0.name == name }
+                if file.current == name { file.current = nil }
+            }
+            try? memory?.forget()
         }
     }
 

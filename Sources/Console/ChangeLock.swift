@@ -1,0 +1,43 @@
+import Glibc
+
+/// Makes commands that read, change and replace one file take turns.
+///
+/// The lock is on `FILE.kho-lock`, since a rename replaces the file itself. Its holder removes it at the end. One that
+/// a killed command has left holds nobody up.
+package enum ChangeLock {
+    /// A lock that its owner releases once.
+    package struct Held {
+        fileprivate let path: String
+        fileprivate let descriptor: Int32
+
+        package func release() {
+            unlink(path)
+            // A child process that has not yet run its program shares the descriptor.
+            flock(descriptor, LOCK_UN)
+            close(descriptor)
+        }
+    }
+
+    /// Waits for the lock of this file, which need not exist. All symbolic links to a file share its lock.
+    ///
+    /// - Returns: nil if the folder is missing or read-only, or has no locks. A write reports what is wrong there.
+    package static func take(of file: String) -> Held? {
+        let path = SymbolicLinks.file(at: file) + ".kho-lock"
+        while true {
+            let descriptor = open(path, O_RDONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0o644)
+            guard descriptor >= 0 else { return nil }
+            // Other users may share the file, whatever the umask.
+            fchmod(descriptor, 0o644)
+            let held = Held(path: path, descriptor: descriptor)
+            while flock(descriptor, LOCK_EX) != 0 {
+                guard errno != EINTR else { continue }
+                held.release()
+                return nil
+            }
+            // The previous holder has removed the file that this command waited for.
+            var locked = stat(), named = stat()
+            if fstat(descriptor, &locked) == 0, lstat(path, &named) == 0, locked.st_ino == named.st_ino { return held }
+            close(descriptor)
+        }
+    }
+}
