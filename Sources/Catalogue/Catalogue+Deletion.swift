@@ -13,8 +13,10 @@ extension Catalogue {
         let reader = try DocumentReader(
             document, level: level, allowed: kind == .principal ? ["agency", "code"] : ["code"])
         let code = try reader.text("code")
-        func missing(_ codes: [String]) -> CatalogueError {
-            CatalogueError(path: "code", message: "no such \(kind.name)\(NearestName.hint(code, among: codes))")
+        func missing(_ codes: [String], agency: String? = nil) -> CatalogueError {
+            let hint =
+                wasDeleted(kind, agency.map { "\($0)/\(code)" } ?? code) ? "" : NearestName.hint(code, among: codes)
+            return CatalogueError(path: "code", message: "no such \(kind.name)\(hint)")
         }
         switch kind {
         case .agreement:
@@ -24,7 +26,7 @@ extension Catalogue {
         case .principal:
             let agency = try agency(reader, "agency")
             guard let principal = principal(agency: agency.id, code: code) else {
-                throw missing(principals.filter { $0.agency == agency.id }.map(\.code))
+                throw missing(principals.filter { $0.agency == agency.id }.map(\.code), agency: agency.code)
             }
             try expectAnotherAdministrator(than: principal)
             try expectNoIssuer(names: principal)
@@ -75,6 +77,11 @@ extension Catalogue {
             return try remove(kind, agency.id.rawValue, code: code, with: agreements)
         }
     }
+
+    /// Whether an object of this code was deleted. A command that names it is a repetition, and means no other object.
+    ///
+    /// - Parameter code: `agency/system` of a principal.
+    func wasDeleted(_ kind: ObjectKind, _ code: String) -> Bool { withdrawals[Withdrawal.name(kind, code)] != nil }
 
     /// A gateway or a system that an issuer names stays while it does.
     private func expectNoIssuer(names principal: Principal) throws(CatalogueError) {

@@ -18,6 +18,19 @@ import Testing
 
     private func state(_ world: World) -> AgreementState? { world.catalogue.agreement(code: "g")?.state }
 
+    @Test func aRepeatedDeletionSuggestsNoOtherObject() throws {
+        var world = try world()
+        try world.change(.agreement, World.agreement(["code": "h"]))
+        try world.change(.agreement, ["code": "g"], verb: .revoke)
+        try world.change(.agreement, ["code": "g"], verb: .delete)
+        try world.change(.principal, ["agency": "b", "code": "sys3"])
+        try world.change(.principal, ["agency": "b", "code": "sys3"], verb: .delete)
+        let principal = world.refusal(.principal, ["agency": "b", "code": "sys3"], verb: .delete)
+        #expect(principal?.message == "no such principal")
+        #expect(world.refusal(.agreement, ["code": "g"], verb: .delete)?.message == "no such agreement")
+        #expect(world.refusal(.agreement, ["code": "i"], verb: .delete)?.message.hasSuffix("mean \"h\"?") == true)
+    }
+
     @Test(arguments: [Document.null, "approved", "proposed", "suspended", "ended", "revoked"])
     func aRevokedCodeIsNeverInForceAgain(word: Document) throws {
         var world = try world()
