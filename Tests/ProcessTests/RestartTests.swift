@@ -81,15 +81,15 @@ extension ProcessTests {
         #expect(stuck.status == 2 && stuck.errors.contains("n4 is not back after 2s"), "\(stuck.errors)")
         #expect(stuck.errors.contains("not restarted: n1"))
         #expect(followers.allSatisfy(cluster.isRunning))
+        try await expectAReservationKeepsOthersFromStoppingVoters(supervised)
         supervised.abandoned = ["n1"]
         cluster.kill("n1")
         let missing = try await supervised.run(["cluster", "restart", "n2", "--timeout", "2s"])
         #expect(missing.status == 2 && missing.errors.contains("not every voter follows"), "\(missing.errors)")
     }
 
-    @Test func aReservedRestartKeepsOtherCommandsFromStoppingVoters() async throws {
-        let supervised = try await SupervisedCluster(queryNodes: 1)
-        defer { supervised.end() }
+    /// Leaves n1 reserved.
+    private func expectAReservationKeepsOthersFromStoppingVoters(_ supervised: SupervisedCluster) async throws {
         let cluster = supervised.cluster
         let before = cluster.nodes.map { cluster.pid($0.name) }
         let other = try AdminClient(endpoints: [cluster.storageNodes[0].adminAddress], tls: supervised.tls("admin"))
