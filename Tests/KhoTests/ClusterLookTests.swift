@@ -120,6 +120,25 @@ import Testing
         #expect(look.statusReport.body["nodes"]?.array?[2]["alarmText"] == "DEAF, no answer")
     }
 
+    @Test func aNodeThatDoesNotKnowTheLevelNeedsTheNewRelease() throws {
+        func at(_ level: Int64, _ role: String, _ more: [Document.Member] = []) -> Result<Document, KhoError> {
+            let levels: [Document.Member] = [.init("level", .int(level)), .init("knownLevel", .int(level))]
+            return .success(.object((Self.status(role, applied: 184_211).members ?? []) + levels + more))
+        }
+        let leader = at(3, "leader", [.init("followers", [Self.follower(2), Self.follower(3, isDeaf: true)])])
+        let look = Self.look([leader, at(3, "follower"), at(2, "follower")])
+        let remedy = "install the new release on s3, then systemctl restart khod there"
+        #expect(look.checks.filter { !$0.holds && $0.finding.contains(remedy) }.map(\.name) == ["members", "alarms"])
+        #expect(look.statusReport.heading?.contains(remedy) == true)
+        let refusal = #expect(throws: CommandError.self) { try look.checkLevelIsKnown(by: look.voters) }
+        #expect(refusal?.remedy?.description == remedy)
+        let obstacle = #expect(throws: Obstacle.self) { try look.checkTransfer(to: "s3") }
+        #expect(obstacle?.error.message.description.contains(remedy) == true)
+        // Before the level is raised, an older release takes part.
+        let mixed = Self.look([at(2, "leader"), at(2, "follower")])
+        try mixed.checkLevelIsKnown(by: mixed.nodes)
+    }
+
     @Test func aNodeThatDoesNotAnswerIsShownWithTheReason() {
         let look = Self.look([.success(Self.status("leader", applied: 184_211)), Self.refused, .success(Self.status("follower", applied: 184_211))])
         let row = look.statusReport.body["nodes"]?.array?[1]

@@ -5,6 +5,13 @@ import Testing
 @testable import kho
 
 @Suite struct ErrorMappingTests {
+    @Test func aBusyNodeSaysHowLongAKilledBackupLasts() {
+        func remedy(_ code: ErrorCode) -> String {
+            BegunBackup.failure(.node(WireError(code)), node: "n1").remedy?.description ?? ""
+        }
+        #expect(remedy(.throttled).hasSuffix("up to 30 s") && !remedy(.unavailable).contains("30 s"))
+    }
+
     /// Every error of a node has the status that a script expects.
     @Test func statuses() {
         let expected: [ErrorCode: Console.ExitStatus] = [

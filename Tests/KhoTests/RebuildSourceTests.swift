@@ -51,6 +51,10 @@ import Testing
         let empty = try look()
         #expect(empty.refusal(ofDirectoryOf: empty.nodes[0])?.headline == "s1 has an empty data directory")
         #expect(empty.refusal(ofDirectoryOf: empty.nodes[1]) == nil)
+        let again = "kho member add --learner 10.0.0.1:7402"
+        #expect(!empty.membership.finding.contains(again), "a voter cannot be added again")
+        second.replica?.members[0].isVoter = false
+        #expect(try look().membership.finding.contains(again))
         first.identity.name = "s9"
         #expect(try !look().nodes[0].hasEmptyDirectory, "another node answers at its address")
     }

@@ -86,6 +86,9 @@ import Testing
         #expect(remedy(.success(RestartAnswer())) == nil)
         #expect(remedy(.failure(refused(path: "")))?.hasPrefix("systemctl restart") == true)
         #expect(remedy(.failure(refused(path: RestartRequest.startCheckPath)))?.hasPrefix("correct the files") == true)
+        for silence in [KhoError.unreachable(["why"]), .timedOut, .node(WireError(.unavailable))] {
+            #expect(remedy(.failure(silence))?.contains("whether another restart is running") == true)
+        }
         // An older release agrees, and raises its alarm.
         var status = try node.status.get()
         status.identity.certificateFault = "why"

@@ -14,7 +14,16 @@ struct BegunBackup {
         do throws(KhoError) {
             _ = try await client.node()
             start = try await client.call(.nodeBackup, BackupRequest(confirms: true))
-        } catch { throw CommandError(error, target: .verbatim(node)) }
+        } catch { throw Self.failure(error, node: node) }
+    }
+
+    /// Why no backup begins. A node keeps that of a killed command for 30 s, since its client may connect again.
+    static func failure(_ error: KhoError, node: String) -> CommandError {
+        var failure = CommandError(error, target: .verbatim(node))
+        if case .node(let wire) = error, wire.code == .throttled {
+            failure.remedy = "repeat the command when that backup has ended; if it was killed, that takes up to 30 s"
+        }
+        return failure
     }
 
     /// Why the backup lacks what the cluster has written since; nil if it does not, or the node is too old to say.

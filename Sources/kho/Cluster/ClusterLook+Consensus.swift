@@ -44,7 +44,7 @@ extension ClusterLook {
     var isUnsettled: Bool {
         guard hasQuorum || (leader ?? silentLeader) != nil else { return false }
         return nodes.contains { node in
-            guard !isRefusedAsCopy(node) else { return false }
+            guard !isRefusedAsCopy(node), !lacksLevel(node) else { return false }
             return (node.answer != nil) != takesPart(node) || node.replica?.leader == 0
         }
     }
@@ -80,6 +80,8 @@ extension ClusterLook {
             if isRefusedAsCopy(node) {
                 let refused = "\(node.name) is refused because its data directory was copied or put back"
                 findings.append("\(refused): \(Self.renewal(of: node))")
+            } else if let finding = levelFinding(of: node) {
+                findings.append("\(node.name) is refused (\(finding))")
             } else if commits, node.replica?.leader == 0 {
                 findings.append("\(node.name) follows no leader")
             }

@@ -1,5 +1,6 @@
 import Console
 import KhoClient
+import Messages
 
 /// The cluster's level: what entries of its log make, and so which releases can run its nodes.
 extension ClusterLook {
@@ -11,6 +12,26 @@ extension ClusterLook {
 
     /// Members that answer and do not know the newest level.
     var behindNewestLevel: [Node] { nodes.filter { $0.identity.map { $0.newestLevel < newestLevel } == true } }
+
+    /// Whether it answers with a release that does not know the cluster's level, so that the leader refuses it.
+    func lacksLevel(_ node: Node) -> Bool { node.identity.map { $0.newestLevel < level } == true }
+
+    /// What is wrong with such a node and the way on; nil for any other node.
+    func levelFinding(of node: Node) -> Message? {
+        guard lacksLevel(node) else { return nil }
+        return
+            "its release does not know level \(level): install the new release on \(node.name), then systemctl restart khod there"
+    }
+
+    /// Throws if one of these members does not know the cluster's level: waiting for it is of no use.
+    func checkLevelIsKnown(by members: [Node]) throws(CommandError) {
+        let old = members.filter(lacksLevel), names = old.map(\.name).joined(separator: ", ")
+        guard !old.isEmpty else { return }
+        throw .checkFailed(
+            "not every member knows level \(level)",
+            details: old.map { "\($0.name) runs khod \($0.identity?.version ?? "?")" },
+            remedy: "install the new release on \(names), then systemctl restart khod there")
+    }
 
     /// For the heading of `kho cluster status`; nil while there is only one level.
     var levelText: String? {

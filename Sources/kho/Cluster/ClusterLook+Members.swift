@@ -168,7 +168,8 @@ extension ClusterLook {
 
     private func checkCaughtUp(_ node: Node) throws(Obstacle) {
         if let reason = unfitness(of: node) {
-            let kind: Obstacle.Kind = node.answer == nil || isRefusedAsCopy(node) ? .lasting : .passing
+            let kind: Obstacle.Kind =
+                node.answer == nil || isRefusedAsCopy(node) || lacksLevel(node) ? .lasting : .passing
             throw .unavailable(kind, "\(node.name) cannot vote: \(reason)", remedy: "kho cluster health")
         }
         guard let follower = follower(node), let committed = leader?.replica?.commitIndex else { return }
@@ -210,6 +211,7 @@ extension ClusterLook {
     /// Why the cluster cannot count on the node; nil if it can.
     private func unfitness(of node: Node) -> Message? {
         if isRefusedAsCopy(node) { return "its data directory was copied or put back" }
+        if let finding = levelFinding(of: node) { return finding }
         guard takesPart(node) else { return node.trouble.map(Message.relayed) ?? "it does not answer the leader" }
         return node.answer?.damage == nil ? nil : "its state is damaged"
     }

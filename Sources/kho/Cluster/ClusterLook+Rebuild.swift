@@ -36,7 +36,8 @@ extension ClusterLook {
             ErrorCode.refused.rawValue, "\(node.name) has an empty data directory",
             remedy: node.isVoter
                 ? "mount its disk and restart khod; if its data is lost, kho member replace \(node.name) --by NEW"
-                : "mount its disk and restart khod; if its data is lost, kho member add --learner \(node.member.admin)")
+                : "mount its disk and restart khod; if it is new or its data is lost, kho member add --learner \(node.member.admin)"
+        )
     }
 
     /// A node takes only a state that is as new as its own. A source that follows the leader's log gets there.

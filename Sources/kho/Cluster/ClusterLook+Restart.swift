@@ -50,33 +50,49 @@ extension ClusterLook {
     /// - Parameter answers: to a dry run, in the order of the nodes.
     static func checkRestart(of nodes: [Node], answers: [Result<RestartAnswer, KhoError>]) throws(CommandError) {
         let refusals = zip(nodes, answers).compactMap { refusal(of: $0, $1) }
-        guard !refusals.isEmpty else { return }
+        guard let cause = refusals.map(\.cause).max() else { return }
         throw .checkFailed(
-            "not every node can be restarted", details: refusals.map { .relayed($0.text) },
-            remedy: refusals.contains { $0.cannotStart }
-                ? "correct the files on these nodes until khod --check finds no error, then repeat the command"
-                : "systemctl restart khod on these nodes, one after the other, or name the others: kho cluster restart NODE…"
-        )
+            "not every node can be restarted", details: refusals.map { .relayed($0.text) }, remedy: cause.remedy)
+    }
+
+    /// Why a node is not restarted. Of several causes the last one here decides the remedy, since a restart by hand
+    /// does harm if another voter is down or the node does not start again.
+    private enum Cause: Comparable {
+        case needsRestartByHand, silent, cannotStart
+
+        var remedy: Message {
+            switch self {
+            case .needsRestartByHand:
+                "systemctl restart khod on these nodes, one after the other, or name the others: kho cluster restart NODE…"
+            case .silent:
+                "kho audit --since 1h shows whether another restart is running; wait until that has ended, or start the nodes that are down, or name the others: kho cluster restart NODE…"
+            case .cannotStart:
+                "correct the files on these nodes until khod --check finds no error, then repeat the command"
+            }
+        }
     }
 
     private static func refusal(
         of node: Node, _ answer: Result<RestartAnswer, KhoError>
-    ) -> (text: String, cannotStart: Bool)? {
+    ) -> (text: String, cause: Cause)? {
         if case .failure(.node(let wire)) = answer, wire.path == RestartRequest.startCheckPath {
-            return ("\(node.name): \(wire.detail)", true)
+            return ("\(node.name): \(wire.detail)", .cannotStart)
         }
         // Release 0.3.0 agrees without a look at its files.
         if node.identity?.version == "0.3.0", let fault = node.identity?.certificateFault {
-            return ("\(node.name) does not use its new files: \(fault)", true)
+            return ("\(node.name) does not use its new files: \(fault)", .cannotStart)
         }
         guard case .failure(let error) = answer else { return nil }
+        var cause = Cause.silent
         if case .node(let wire) = error {
+            // A node that starts or stops answers too, but only that it cannot serve.
+            if ![.unavailable, .sessionEnded].contains(wire.errorClass) { cause = .needsRestartByHand }
             if wire.code == .unsupported {
-                return ("\(node.name): khod \(node.identity?.version ?? "?") does not know this command", false)
+                return ("\(node.name): khod \(node.identity?.version ?? "?") does not know this command", cause)
             }
-            if !wire.detail.isEmpty { return ("\(node.name): \(wire.detail)", false) }
+            if !wire.detail.isEmpty { return ("\(node.name): \(wire.detail)", cause) }
         }
-        return ("\(node.name): \(node.trouble ?? CommandError(error).headline.description)", false)
+        return ("\(node.name): \(node.trouble ?? CommandError(error).headline.description)", cause)
     }
 
     /// Of these members the one that restarts next: query nodes first, then learners, then voters, and the leader last.

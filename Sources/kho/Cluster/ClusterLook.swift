@@ -85,7 +85,11 @@ struct ClusterLook: Sendable {
     fileprivate static func checked(_ status: Result<NodeStatus, KhoError>, _ member: ClusterMember, _ clusterID: String) -> Result<NodeStatus, KhoError> {
         guard let answer = try? status.get() else { return status }
         guard answer.identity.name == member.name else { return .failure(.invalid("node \(answer.identity.name) answers at its address")) }
-        guard let cluster = answer.identity.place?.clusterID else { return .failure(.invalid("it has an empty data directory; is its disk mounted?")) }
+        guard let cluster = answer.identity.place?.clusterID else {
+            if member.isVoter { return .failure(.invalid("it has an empty data directory; is its disk mounted?")) }
+            // A `kho member add` that ended early leaves the same as a lost disk.
+            return .failure(.invalid("it has an empty data directory: mount its disk, or if it is new repeat kho member add --learner \(member.admin)"))
+        }
         return cluster == clusterID ? status : .failure(.invalid("it belongs to cluster \(cluster)"))
     }
 

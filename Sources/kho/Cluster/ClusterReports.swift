@@ -21,6 +21,7 @@ extension ClusterLook {
         let tolerance =
             commits ? "tolerates \(Self.counted(tolerated, "failure"))" : hasQuorum ? "NO LEADER: \(answering)" : "NO QUORUM: \(answering)\(newest)"
         let objection = sightings.objection.map { ([$0.message] + $0.details).map { "\n\($0)" }.joined() } ?? ""
+        let refused = nodes.compactMap { node in levelFinding(of: node).map { "\n\(node.name) is refused (\($0))" } }.joined()
         let size = ([Self.counted(voters.count, "voter")] + (learners > 0 ? [Self.counted(learners, "learner")] : []) + [Self.counted(queries, "query node")])
             .joined(separator: ", ")
         return Report(
@@ -31,7 +32,7 @@ extension ClusterLook {
                 .init("APPLIED", "appliedIndex", .count), .init("LAG", "lag", .count), .init("SYNC p99", "syncMilliseconds99", .milliseconds),
                 .init("DATA", "dataBytes", .bytes),
             ] + loadColumns(isWatched: before != nil) + [.init("ALARMS", "alarmText", .words)],
-            heading: "Cluster \(clusterName)  \(clusterID.prefix(4))…  \(size)  \(tolerance)" + (levelText.map { "  \($0)" } ?? "") + objection,
+            heading: "Cluster \(clusterName)  \(clusterID.prefix(4))…  \(size)  \(tolerance)" + (levelText.map { "  \($0)" } ?? "") + objection + refused,
             emphasis: { member, value in
                 switch (member, value.string) {
                 case ("state", "healthy"?): .good
@@ -144,7 +145,8 @@ extension ClusterLook {
     private func detail(of alarm: String, _ node: Node) -> String {
         switch alarm {
         case "TOKENS": Self.refused(node)
-        case "DEAF" where node.answer != nil && !isRefusedAsCopy(node): " (answers here, but not the leader: is \(node.member.peer) open?)"
+        case "DEAF" where node.answer != nil && !isRefusedAsCopy(node):
+            levelFinding(of: node).map { " (\($0))" } ?? " (answers here, but not the leader: is \(node.member.peer) open?)"
         default: ""
         }
     }

@@ -3,9 +3,11 @@ import KhoClient
 import Messages
 
 extension CommandError {
-    /// 8007: nobody answers.
+    static let unreachableNumber: UInt16 = 8007
+
+    /// Nobody answers.
     static func unreachable(_ message: Message, details: [Message], remedy: Message? = nil) -> CommandError {
-        CommandError(8007, message, details: details, remedy: remedy, status: .unreachable)
+        CommandError(unreachableNumber, message, details: details, remedy: remedy, status: .unreachable)
     }
 
     /// What a failed call means for who typed the command. `target` says what it was about, as a file's line or an object.

@@ -22,6 +22,16 @@ struct RollingRestart {
     /// - Throws: before anything has happened, if a voter does not follow or a node cannot be restarted this way; later, if a
     ///   node is not back in time. The others go on as they are then.
     func run(_ names: [String]) async throws -> [Row] {
+        do { return try await round(names) } catch var error as CommandError {
+            // The only node that was asked may be the one that another command restarts.
+            if error.number == CommandError.unreachableNumber {
+                error.details.append("another kho cluster restart may be running")
+            }
+            throw error
+        }
+    }
+
+    private func round(_ names: [String]) async throws -> [Row] {
         let begin = ContinuousClock.now
         var look = try await whole(until: administration.end(), naming: names)
         // Another command may have waited for the same voter. It goes first, and the next look shows that.
@@ -60,6 +70,7 @@ struct RollingRestart {
             let look = try await ClusterLook.take(administration)
             try look.checkOneCluster()
             for name in names { _ = try look.member(name) }
+            try look.checkLevelIsKnown(by: look.voters)
             if ContinuousClock.now >= end { try look.checkVotersFollow() }
             if look.missingVoters.isEmpty { return look }
             try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
@@ -84,6 +95,8 @@ struct RollingRestart {
     private func checkAll(_ names: [String], _ look: ClusterLook) async throws {
         let nodes = look.nodes.filter { names.contains($0.name) }
         let answers = await administration.askAll(try nodes.map(endpoint), .nodeRestart, RestartRequest(isDryRun: true))
+        // Such a node may agree, and then starts with the release that is installed.
+        try look.checkLevelIsKnown(by: zip(nodes, answers).filter { (try? $1.get()) == nil }.map(\.0))
         try ClusterLook.checkRestart(of: nodes, answers: answers)
     }
 

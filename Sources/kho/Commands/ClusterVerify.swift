@@ -26,6 +26,7 @@ extension ClusterCommand {
             let administration = try cluster.administration()
             let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
             let look = try await everyNode(administration, until: end)
+            try look.checkLevelIsKnown(by: look.nodes)
             let addresses = look.nodes.compactMap(\.endpoint)
             var result = VerifyReport(comparison: try await compared(look.nodes.map(\.name), addresses, administration, until: end))
             if !quick { result.rescans = await rescanned(look.nodes.map(\.name), addresses, administration) }
