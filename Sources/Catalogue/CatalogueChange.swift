@@ -200,7 +200,8 @@ extension Catalogue {
         let reader = try DocumentReader(document, level: level, allowed: ["code"])
         let code = try reader.text("code")
         guard var agreement = agreement(code: code) else {
-            throw CatalogueError(path: "code", message: "no such agreement\(NearestName.hint(code, among: agreements.map(\.code)))")
+            let hint = wasDeleted(.agreement, code) ? "" : NearestName.hint(code, among: agreements.map(\.code))
+            throw CatalogueError(path: "code", message: "no such agreement\(hint)")
         }
         let old = agreement
         guard agreement.state != .revoked || verb == .revoke else {
