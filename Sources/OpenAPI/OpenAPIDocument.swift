@@ -60,7 +60,8 @@ package struct OpenAPIDocument: Sendable {
     package func document(_ edition: Edition) -> Document {
         let common = [Self.problem] + (actions.write ? Self.uploadSchemas : [])
         return Self.document(
-            edition, title: name.isEmpty ? code : name, url: url, tokenHeader: tokenHeader, paths: paths,
+            edition, title: name.isEmpty ? code : name, url: url, tokenHeader: tokenHeader,
+            paths: paths(csvIsText: true),
             schemas: schemas(edition) + common)
     }
 
@@ -105,7 +106,7 @@ package struct OpenAPIDocument: Sendable {
         let allowsOthers = Document.bool(code == Self.anyCode)
         let shown: Document = [
             "type": "object", "description": "A field that is withheld is missing here.",
-            "properties": .object(readable.map { .init($0.name, values.schema($0, mayBeNull: !$0.required)) }),
+            "properties": .object(readable.map { .init($0.name, values.shown($0)) }),
         ]
         var schemas: [Document.Member] = [
             .init("Fields", code == Self.anyCode ? ["type": "object", "additionalProperties": true] : shown),
@@ -139,8 +140,9 @@ package struct OpenAPIDocument: Sendable {
                 ]),
             .init("FieldName", fieldName),
         ]
-        schemas += questions + postedQuestions
+        schemas += questions(edition) + postedQuestions(edition)
         if actions.write {
+            let written = Document.object(fields.map { .init($0.name, values.written($0)) })
             schemas.append(
                 .init(
                     "Change",
@@ -149,15 +151,14 @@ package struct OpenAPIDocument: Sendable {
                         "properties": [
                             "fields": [
                                 "type": "object", "additionalProperties": allowsOthers,
-                                "properties": .object(
-                                    fields.map { .init($0.name, values.schema($0, mayBeNull: !$0.required)) }),
+                                "properties": written,
                             ]
                         ],
                     ]))
             let required = fields.filter(\.required).map { Document.string($0.name) }
             var whole: [Document.Member] = [
                 .init("type", "object"), .init("additionalProperties", allowsOthers),
-                .init("properties", .object(fields.map { .init($0.name, values.schema($0, mayBeNull: !$0.required)) })),
+                .init("properties", written),
             ]
             // An empty list is not allowed in 3.0.
             if !required.isEmpty { whole.append(.init("required", .array(required))) }

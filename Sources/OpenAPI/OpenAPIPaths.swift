@@ -3,7 +3,9 @@ import Records
 
 // What can be asked for, by the actions that the reader has.
 extension OpenAPIDocument {
-    var paths: [Document.Member] {
+    /// - Parameter csvIsText: CSV is a string, not a file. Clients made of a dataset's document rely on that, but some
+    ///   generators parse such an answer as JSON.
+    func paths(csvIsText: Bool) -> [Document.Member] {
         let base = "/datasets/\(code)"
         var paths: [Document.Member] = []
         var record: [Document.Member] = [.init("parameters", [Self.key])]
@@ -13,10 +15,9 @@ extension OpenAPIDocument {
         if actions.scan {
             paths.append(.init("\(base)/records", ["get": records]))
             for (end, type, words) in Self.files {
-                // Generated clients decode a plain string, and only that of a type that they know as text.
-                let schema: Document = end == "csv" ? ["type": "string"] : ["type": "string", "format": "binary"]
-                let response = Self.answer("All records", type, schema)
                 let isCSV = end == "csv"
+                let response =
+                    isCSV && csvIsText ? Self.answer("All records", type, ["type": "string"]) : Self.bytes(type)
                 let options = isCSV ? Self.dialect.map { Self.parameter($0.name, $0.words, $0.schema) } : []
                 let get = Self.operation("getRecords\(end.uppercased())", words, Self.selection + options, response)
                 let post = Self.posted(
@@ -28,6 +29,13 @@ extension OpenAPIDocument {
         if actions.count { paths.append(.init("\(base)/count", count)) }
         if actions.write { paths.append(.init("\(base)/files", ["post": Self.upload])) }
         return paths
+    }
+
+    /// A file as an answer. The general type comes first, since generators take that one, and may know no other.
+    private static func bytes(_ type: String) -> Document {
+        let binary: Document = ["schema": ["type": "string", "format": "binary"]]
+        let content = Document.object(["application/octet-stream", type].map { .init($0, binary) })
+        return ["200": ["description": "All records", "content": content]]
     }
 
     /// The options of a CSV file.
@@ -77,9 +85,9 @@ extension OpenAPIDocument {
     }
 
     /// The bodies of those.
-    var postedQuestions: [Document.Member] {
+    func postedQuestions(_ edition: Edition) -> [Document.Member] {
         func question(_ name: String, _ properties: Document) -> Document.Member {
-            .init(name, ["type": "object", "additionalProperties": false, "properties": properties])
+            .init(name, Self.question(properties, edition))
         }
         let text: Document = ["type": "string"]
         let file: Document = [
@@ -90,8 +98,13 @@ extension OpenAPIDocument {
             + (actions.count ? [question("CountQuestion", ["where": text, "prefix": Self.partOfKey])] : [])
     }
 
+    private static func question(_ properties: Document, _ edition: Edition) -> Document {
+        ["type": "object", "additionalProperties": false, "properties": .object(edition.optional(properties))]
+    }
+
     private var query: Document {
-        let kinds = questions.map { Self.reference($0.name) }
+        // Their names are the same in each edition.
+        let kinds = questions(.three1).map { Self.reference($0.name) }
         let body = kinds.count == 1 ? kinds[0] : ["oneOf": .array(kinds)]
         return Self.operation(
             "queryRecords",
@@ -101,20 +114,20 @@ extension OpenAPIDocument {
     }
 
     /// What a question in a body is.
-    var questions: [Document.Member] {
+    func questions(_ edition: Edition) -> [Document.Member] {
         var all: [Document.Member] = []
         if actions.scan {
             let properties: Document = [
                 "where": ["type": "string"], "prefix": Self.partOfKey, "after": Self.partOfKey, "limit": Self.most,
                 "fields": Self.fieldNames,
             ]
-            all.append(.init("Question", ["type": "object", "additionalProperties": false, "properties": properties]))
+            all.append(.init("Question", Self.question(properties, edition)))
         }
         if actions.get {
             let keys: Document = [
                 "type": "array", "items": Self.wholeKey, "minItems": 1, "maxItems": .int(Int64(Limits.multigetKeys)),
             ]
-            let properties: Document = ["keys": keys, "fields": Self.fieldNames]
+            let properties = Document.object(edition.optional(["keys": keys, "fields": Self.fieldNames]))
             all.append(
                 .init(
                     "Keys",
@@ -143,7 +156,7 @@ extension OpenAPIDocument {
     private var writes: [Document.Member] {
         let match = Self.parameter(
             "If-Match", "Only if the record has this ETag; * if there is one",
-            ["type": "string", "pattern": #"^(\*|(W/)?"[0-9]+")$"#], place: "header")
+            Self.tag, place: "header")
         let none = Self.parameter(
             "If-None-Match", "* only if there is none", ["type": "string", "enum": ["*"]], place: "header")
         let done: Document = ["204": ["description": "Done", "headers": ["ETag": ["schema": ["type": "string"]]]]]
@@ -188,6 +201,7 @@ extension OpenAPIDocument {
         ["name": .string(name), "in": .string(place), "description": .string(words), "schema": schema]
     }
 
+    static let tag: Document = ["type": "string", "pattern": #"^(\*|(W/)?"[0-9]+")$"#]
     private static let partOfKey: Document = ["type": "string", "maxLength": .int(Int64(Limits.recordKeyBytes))]
     static let wholeKey: Document = [
         "type": "string", "minLength": 1, "maxLength": .int(Int64(Limits.recordKeyBytes)),

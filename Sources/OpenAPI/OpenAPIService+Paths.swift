@@ -75,7 +75,7 @@ extension OpenAPIService {
         return .init("/batch", ["post": operation])
     }
 
-    static var batchSchemas: [Document.Member] {
+    static func batchSchemas(_ edition: OpenAPIDocument.Edition) -> [Document.Member] {
         let operations: Document = [
             "type": "array", "items": OpenAPIDocument.reference("Operation"), "minItems": 1,
             "maxItems": .int(Int64(Limits.batchOperations)),
@@ -85,17 +85,38 @@ extension OpenAPIService {
             "properties": ["operations": operations],
         ]
         let key = OpenAPIDocument.wholeKey
-        // One object and no `oneOf`, of which generators make classes that are hard to use.
+        let version: Document = ["type": "integer", "format": "int64", "minimum": 1]
+        let match: Document = [
+            "anyOf": [version, edition.nullable(OpenAPIDocument.tag)],
+            "description": "Only if the record has this version or ETag; * if there is one",
+        ]
+        let optional = edition.optional([
+            "put": key, "patch": key, "delete": key, "fields": ["type": "object", "additionalProperties": true],
+            "ifNoneMatch": ["type": "string", "enum": ["*"], "description": "Only if there is no such record"],
+        ])
         let operation: Document = [
             "type": "object", "required": ["dataset"], "additionalProperties": false,
             "description": "Has exactly one of put, patch and delete, with the record's key. A delete has no fields.",
-            "properties": [
-                "dataset": described("The dataset's code"), "put": key, "patch": key, "delete": key,
-                "fields": ["type": "object", "additionalProperties": true],
-                "ifMatch": ["description": "Only if the record has this version or ETag; * if there is one"],
-                "ifNoneMatch": ["type": "string", "enum": ["*"], "description": "Only if there is no such record"],
-            ],
+            "properties": .object([.init("dataset", datasetCode)] + optional + [.init("ifMatch", match)]),
+            "not": wrongOperation,
         ]
         return [.init("Batch", batch), .init("Operation", operation)]
+    }
+
+    /// Members that do not go together. Validators read `not` and generators ignore it, whereas of a `oneOf` they would
+    /// make classes that are hard to use.
+    private static var wrongOperation: Document {
+        func has(_ names: String...) -> Document {
+            let given: Document = ["not": ["enum": [.null]]]
+            return [
+                "required": .array(names.map { .string($0) }), "properties": .object(names.map { .init($0, given) }),
+            ]
+        }
+        func notOne(of names: String...) -> Document { ["not": ["oneOf": .array(names.map { has($0) })]] }
+        return [
+            "anyOf": [
+                notOne(of: "put", "patch", "delete"), notOne(of: "fields", "delete"), has("ifMatch", "ifNoneMatch"),
+            ]
+        ]
     }
 }

@@ -32,27 +32,29 @@ package struct OpenAPIService: Sendable {
         var schemas = [Part.problem] + Self.catalogueSchemas
         if datasets.contains(where: \.actions.write) {
             paths.append(Self.batchPath)
-            schemas += Part.uploadSchemas + Self.batchSchemas
+            schemas += Part.uploadSchemas + Self.batchSchemas(edition)
         }
         for dataset in datasets {
-            let own = dataset.schemas(edition)
+            let own = dataset.schemas(edition), ownPaths = dataset.paths(csvIsText: false)
             guard dataset.code != Part.anyCode else {
-                paths += dataset.paths.map { .init($0.name, Self.withDatasetParameter($0.value)) }
+                paths += ownPaths.map { .init($0.name, Self.withDatasetParameter($0.value)) }
                 schemas += own
                 continue
             }
             let names = Names(code: dataset.code, schemas: own.map(\.name))
-            paths += dataset.paths.map { .init($0.name, names.qualified($0.value)) }
+            paths += ownPaths.map { .init($0.name, names.qualified($0.value)) }
             schemas += own.map { .init(names.qualified(name: $0.name), names.qualified($0.value)) }
         }
         return Part.document(edition, title: "Kho", url: url, tokenHeader: tokenHeader, paths: paths, schemas: schemas)
     }
 
+    static let datasetCode: Document = ["type": "string", "pattern": "^[a-z0-9._-]+$"]
+
     /// A path's item, with `{dataset}` declared.
     static func withDatasetParameter(_ item: Document) -> Document {
         let dataset: Document = [
             "name": "dataset", "in": "path", "required": true, "description": "The dataset's code",
-            "schema": ["type": "string", "pattern": "^[a-z0-9._-]+$"],
+            "schema": datasetCode,
         ]
         let parameters = Document.Member("parameters", .array([dataset] + (item["parameters"]?.array ?? [])))
         return .object([parameters] + (item.members ?? []).filter { $0.name != "parameters" })

@@ -1,20 +1,44 @@
 import Core
 import Records
 
+extension OpenAPIDocument.Edition {
+    /// The schema, with null as a further value.
+    func nullable(_ schema: Document) -> Document {
+        let members = (schema.members ?? []).map { member -> Document.Member in
+            switch member.name {
+            case "type" where self == .three1: .init("type", [member.value, "null"])
+            case "enum": .init("enum", .array((member.value.array ?? []) + [.null]))
+            default: member
+            }
+        }
+        return .object(self == .three1 ? members : members + [.init("nullable", true)])
+    }
+
+    /// The members of a request's body that may be left out, for which null stands too.
+    ///
+    /// A generated Java client sends an empty list or object for an unset member, unless it may be null.
+    func optional(_ properties: Document) -> [Document.Member] {
+        (properties.members ?? []).map { .init($0.name, nullable($0.value)) }
+    }
+}
+
 /// Schemas of fields' values, as they stand in JSON.
 struct OpenAPIValues {
     let edition: OpenAPIDocument.Edition
     let codeLists: [DatasetID: String]
 
-    func schema(_ field: FieldDefinition, mayBeNull: Bool) -> Document {
+    /// Of a value that is written.
+    ///
+    /// A decimal has no format here. For that, generated Java clients take `BigDecimal`, and send it as a number.
+    func written(_ field: FieldDefinition) -> Document {
+        let members = shown(field).members ?? []
+        return .object(members.filter { field.kind != .decimal || $0.name != "format" })
+    }
+
+    /// Of a value in an answer.
+    func shown(_ field: FieldDefinition) -> Document {
         var members = kind(field)
-        if mayBeNull, let place = members.firstIndex(where: { $0.name == "type" }) {
-            if edition == .three1 {
-                members[place].value = [members[place].value, "null"]
-            } else {
-                members.append(.init("nullable", true))
-            }
-        }
+        if !field.required { members = edition.nullable(.object(members)).members ?? [] }
         var words = field.title
         if let list = field.codeList.flatMap({ codeLists[$0] }) { words += words.isEmpty ? "→ \(list)" : " → \(list)" }
         if !words.isEmpty { members.append(.init("description", .string(words))) }

@@ -49,9 +49,48 @@ import Testing
     }
 
     @Test(arguments: OpenAPIDocument.Edition.allCases)
-    func aWorkbookIsBinary(_ edition: OpenAPIDocument.Edition) {
+    func aFileIsBinary(_ edition: OpenAPIDocument.Edition) {
         let paths = OpenAPIService(url: Self.url, tokenHeader: nil).document(edition)["paths"]
         let formats = all("format", in: paths?["/datasets/{dataset}/records.xlsx"] ?? [])
-        #expect(formats == ["binary", "binary"], "by GET and by POST")
+        #expect(formats == Array(repeating: "binary", count: 4), "by GET and by POST, with two types")
+        for end in ["xlsx", "ndjson", "csv"] {
+            let content = paths?["/datasets/{dataset}/records.\(end)"]?["get"]?["responses"]?["200"]?["content"]
+            #expect(content?.members?.count == 2 && content?.members?.first?.name == "application/octet-stream")
+        }
+    }
+
+    @Test(
+        arguments: OpenAPIDocument.Edition.allCases,
+        ["Question", "Keys", "CSVQuestion", "FileQuestion", "CountQuestion", "Operation"])
+    func whatMayBeLeftOutMayBeNull(_ edition: OpenAPIDocument.Edition, _ name: String) throws {
+        func allowsNull(_ schema: Document) -> Bool {
+            if let choices = schema["anyOf"]?.array { return choices.contains(where: allowsNull) }
+            let isTyped = edition == .three1 ? schema["type"]?.array?.last == "null" : schema["nullable"] == true
+            return isTyped && schema["enum"]?.array?.contains(.null) != false
+        }
+        let document = OpenAPIService(url: Self.url, tokenHeader: nil).document(edition)
+        let schema = try #require(document["components"]?["schemas"]?[name])
+        for member in try #require(schema["properties"]?.members) {
+            #expect(allowsNull(member.value) == (member.name != "dataset"), "\(member.name)")
+        }
+    }
+
+    @Test func aDecimalIsWrittenAsPlainText() {
+        let money = FieldDefinition(id: FieldID(1), name: "money", title: "", kind: .decimal)
+        let document = OpenAPIDocument(code: "a", name: "", keyName: "key", fields: [money], url: Self.url)
+        let schemas = document.document(.three0)["components"]?["schemas"]
+        #expect(all("format", in: schemas?["Fields"] ?? []) == ["decimal"])
+        for name in ["Change", "NewRecord"] {
+            #expect(
+                all("format", in: schemas?[name] ?? []).isEmpty && all("pattern", in: schemas?[name] ?? []).count == 1)
+        }
+    }
+
+    @Test func anOperationOfABatchSaysWhichMembersGoTogether() throws {
+        let operation = Self.service(write: true).document(.three1)["components"]?["schemas"]?["Operation"]
+        let faults = try #require(operation?["not"]?["anyOf"]?.array)
+        let choices = faults.compactMap { $0["not"]?["oneOf"]?.array?.compactMap { $0["required"] } }
+        #expect(choices == [[["put"], ["patch"], ["delete"]], [["fields"], ["delete"]]])
+        #expect(faults.last?["required"] == ["ifMatch", "ifNoneMatch"])
     }
 }
