@@ -43,6 +43,20 @@ import Testing
             #expect(throws: Problem.self) { try RecordVersion.condition(ifMatch: tag) }?.status.code == UInt(status))
     }
 
+    @Test(arguments: [("82", 400), (#""82""#, 412)])
+    func aWrongTagIsReportedBeforeConditionsThatContradict(_ tag: String, _ status: UInt) throws {
+        let both = try request("/", ["If-Match": tag, "If-None-Match": "*"])
+        #expect(#expect(throws: Problem.self) { try WriteCondition(both) }?.status.code == status)
+    }
+
+    @Test(arguments: [("a\u{D0000}", "the key may have only characters of Unicode 15.0"), ("đ😀", nil)])
+    func aRefusedKeyIsExplained(_ key: String, _ detail: String?) {
+        var refused = Problem(.invalidRequest), other = Problem(.conflict)
+        RecordKey.explain(&refused, key: Array(key.utf8))
+        RecordKey.explain(&other, key: Array(key.utf8))
+        #expect(refused.detail == detail && other.detail == nil)
+    }
+
     @Test func trackingParametersAreLeftOut() throws {
         let shared = try request("/?fbclid=a&limit=2&utm_source=b&utm_source=c&zarsrc=1")
         #expect(try shared.parameters(["limit"]) == ["limit": "2"])

@@ -91,4 +91,13 @@ enum RecordKey {
                 "\(name) must be in Unicode normalisation form C: write ế as one character, not as e with marks")
         }
     }
+
+    /// Says why the cluster has refused a key. It is not refused here, because that depends on the cluster's level.
+    static func explain(_ problem: inout Problem, key: [UInt8]) {
+        guard problem.number == Problem(.invalidRequest).number, problem.detail == nil,
+            !TextRules.isStorable(String(decoding: key, as: UTF8.self), at: .newest)
+        else { return }
+        let (major, minor) = TextRules.newestCharacters
+        problem.detail = "the key may have only characters of Unicode \(major).\(minor)"
+    }
 }

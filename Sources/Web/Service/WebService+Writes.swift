@@ -37,12 +37,10 @@ extension WebService {
     ) async throws(Problem) -> WebResponse {
         try RecordKey.check(key, "the key")
         _ = try request.parameters([])
-        let condition = try WriteCondition(request)
         var options = WriteOptions(context: try request.context())
         // Names of fields mean what they mean now.
         let view = try await caller.freshView(code)
-        var operation = WriteOperation(
-            kind: .delete, dataset: view.description.id, key: Array(key.utf8), condition: condition)
+        var operation = WriteOperation(kind: .delete, dataset: view.description.id, key: Array(key.utf8))
         if method != .DELETE {
             let isPut = method == .PUT
             let types = isPut ? ["application/json"] : ["application/merge-patch+json", "application/json"]
@@ -59,6 +57,8 @@ extension WebService {
         } else if request.body.readableBytes > 0 {
             throw .invalid("DELETE has no body")
         }
+        // Last, because a request that is wrong in itself is not answered with 412 (RFC 9110, 13.2.1).
+        operation.condition = try WriteCondition(request)
         (options.describedAt, options.deadline) = (view.policy, attempts.timeLeft)
         let version: RecordVersion
         do throws(KhoError) {
@@ -66,6 +66,7 @@ extension WebService {
         } catch {
             var problem = caller.problem(error, view)
             problem.operation = nil
+            RecordKey.explain(&problem, key: operation.key)
             throw problem
         }
         var response = WebResponse(status: .noContent)
@@ -108,11 +109,11 @@ extension WebService {
             index = try await caller.client.batch(operations, options).value
         } catch {
             // The field that an error names is one of the operation's dataset.
-            var view: DatasetView?
-            if case let .node(error) = error, let place = error.operation, operations.indices.contains(place) {
-                view = views.values.first { $0.description.id == operations[place].dataset }
-            }
-            throw caller.problem(error, view)
+            guard case let .node(refusal) = error, let place = refusal.operation, operations.indices.contains(place)
+            else { throw caller.problem(error) }
+            var problem = caller.problem(error, views.values.first { $0.description.id == operations[place].dataset })
+            RecordKey.explain(&problem, key: operations[place].key)
+            throw problem
         }
         return try WebResponse.json { json in
             json.begin()
@@ -183,7 +184,9 @@ extension WriteCondition {
         case let (match?, nil): self = try RecordVersion.condition(ifMatch: match)
         case (nil, "*"?): self = .absent
         // No record is there and is not.
-        case (_?, "*"?): throw Problem(.conflict)
+        case let (match?, "*"?):
+            _ = try RecordVersion.condition(ifMatch: match)
+            throw Problem(.conflict)
         default: throw .invalid("a write has If-Match with one ETag or *, or If-None-Match: *")
         }
     }
