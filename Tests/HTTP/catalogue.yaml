@@ -1,4 +1,4 @@
-# A dataset with every kind of value, a system that writes it and one that sees some of it. The issuer's key follows.
+# A dataset with every kind of value, an open one, a system that writes and one that reads. The issuer's key follows.
 kind: agency
 code: province
 name: Province
@@ -22,12 +22,17 @@ agency: district
 code: reader
 identities: {bus: reader}
 ---
-kind: codeList
-code: codes
-name: Codes
+kind: dataset
+code: open
+name: Open data
 owner: province
 class: open
-fields: [{name: name, kind: string, sensitivity: public}]
+fields:
+  - {name: text, kind: string, sensitivity: public}
+  - {name: truth, kind: bool, sensitivity: public}
+  - {name: money, kind: decimal, scale: 2, sensitivity: public}
+  - {name: secret, kind: string, sensitivity: sensitive}
+about: {licence: "https://creativecommons.org/licenses/by/4.0/", contact: data@example.vn, frequency: daily}
 ---
 kind: dataset
 code: all

@@ -1,7 +1,89 @@
+"""The findings of schemathesis that are no faults. All its checks stay on; the last lines count what was excused."""
+
+import atexit
+import collections
+import re
+
 import schemathesis
+
+INVALID_BUT_TAKEN, VALID_BUT_REFUSED, UNDECLARED_METHOD, OTHER_METHODS_ALLOWED = "ST201", "ST202", "ST204", "ST205"
+WRITES = {"PUT", "PATCH", "DELETE"}
+REPEATED = re.compile(
+    r"body - violates `type` at /properties/(decimal|dates|lists|digits) \(was string, became array\)$"
+)
+excused = collections.Counter()
 
 
 @schemathesis.hook
 def filter_query(context, query):
     """In a URL, a list of one empty name looks like an empty list, which is allowed."""
     return not query or query.get("fields") not in ("", [""])
+
+
+@schemathesis.hook
+def before_call(context, case, kwargs):
+    """The coverage phase takes If-Match: 0 for valid, against the pattern. No body would get past that."""
+    if case.meta and getattr(case.meta.phase.data, "parameter", None) == "X-JWT-Assertion":
+        return  # A changed case would get back the token that it leaves out.
+    if case.headers and case.headers.get("If-Match") == "0":
+        del case.headers["If-Match"]
+        if case.headers.get("If-None-Match") == "*":
+            del case.headers["If-None-Match"]
+
+
+@schemathesis.hook
+def filter_failure(context, failure, case, response):
+    reason = excuse(failure, case, response)
+    if reason:
+        excused[reason] += 1
+    return not reason
+
+
+@atexit.register
+def report():
+    for reason, count in excused.most_common():
+        print(f"excused {count}: {reason}")
+
+
+def excuse(failure, case, response):
+    is_by_nginx = b"<center>nginx" in response.content
+    if response.status_code == 414 and len(response.request.url) > 8192:
+        is_expected = failure.code in (INVALID_BUT_TAKEN, VALID_BUT_REFUSED) or is_by_nginx
+        return "a URL has at most 8 KiB" if is_expected else None
+    if failure.code == VALID_BUT_REFUSED and "application/problem+json" in response.headers.get("content-type", []):
+        return beyond_schemas(response.json(), case)
+    if failure.code == UNDECLARED_METHOD and failure.method == "TRACE" and is_by_nginx:
+        return "nginx itself refuses TRACE, without Allow"
+    if failure.code == INVALID_BUT_TAKEN and case.path.endswith("/files") and REPEATED.search(failure.message):
+        return "an option for columns may be repeated"
+    is_forbidden = (
+        failure.code == UNDECLARED_METHOD and failure.method in WRITES and response.status_code in (400, 403, 415)
+    )
+    is_offered = (
+        failure.code == OTHER_METHODS_ALLOWED
+        and not failure.missing_methods
+        and set(failure.undocumented_methods) == WRITES
+    )
+    if (is_forbidden or is_offered) and case.path.endswith("/records/{key}"):
+        return "a reader's document has no writes, but they exist and are not refused with 405"
+    return None
+
+
+def beyond_schemas(problem, case):
+    """Why a request that fits its schema is rightly refused."""
+    code, words = problem["code"], problem.get("detail", "") + problem.get("rule", "")
+    if code == "KHO-3001":
+        return "the condition of a write is false"
+    if code == "KHO-3003":
+        return "a filter has a syntax"
+    if code == "KHO-3007" and case.path.endswith("/files"):
+        return "random bytes are no table"
+    if "normalisation form C" in words or "characters of Unicode" in words:
+        return "texts have assigned characters only, in normalisation form C"
+    if "longer than the field allows" in words or "must have 1 to 507 bytes" in words:
+        return "maxLength counts characters, and limits count bytes"
+    if case.path == "/batch" and (code == "KHO-3002" or "more than 64 bits" in words):
+        return "the fields of a batch depend on each operation's dataset"
+    if case.path == "/batch" and "name the same record" in words:
+        return "a batch names a record once"
+    return None
