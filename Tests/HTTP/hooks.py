@@ -8,9 +8,6 @@ import schemathesis
 
 INVALID_BUT_TAKEN, VALID_BUT_REFUSED, UNDECLARED_METHOD, OTHER_METHODS_ALLOWED = "ST201", "ST202", "ST204", "ST205"
 WRITES = {"PUT", "PATCH", "DELETE"}
-REPEATED = re.compile(
-    r"body - violates `type` at /properties/(decimal|dates|lists|digits) \(was string, became array\)$"
-)
 excused = collections.Counter()
 
 
@@ -54,8 +51,10 @@ def excuse(failure, case, response):
         return beyond_schemas(response.json(), case)
     if failure.code == UNDECLARED_METHOD and failure.method == "TRACE" and is_by_nginx:
         return "nginx itself refuses TRACE, without Allow"
-    if failure.code == INVALID_BUT_TAKEN and case.path.endswith("/files") and REPEATED.search(failure.message):
-        return "an option for columns may be repeated"
+    if failure.code == INVALID_BUT_TAKEN and case.path.endswith("/files"):
+        broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
+        is_lost = broken and all(rule == "type" or place == "/properties/file" for rule, place in broken)
+        return "a form has no types: a number is text, and a list is a repeated option" if is_lost else None
     is_forbidden = (
         failure.code == UNDECLARED_METHOD and failure.method in WRITES and response.status_code in (400, 403, 415)
     )
