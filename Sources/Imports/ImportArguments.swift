@@ -90,9 +90,9 @@ private struct Option {
         return value
     }
 
-    /// The name alone says yes.
+    /// The name alone says yes. Python and .NET write `True`.
     func truth() throws(ImportArguments.Fault) -> Bool {
-        try value("is true or false") { ["": true, "true": true, "false": false][$0] }
+        try value("is true or false") { ["": true, "true": true, "false": false][$0.lowercased()] }
     }
 
     /// `comma` for all columns, or `dien_tich=comma` for one.

@@ -28,12 +28,23 @@ enum Comparison: String {
             }
             return old.flatMap { member -> [String] in
                 if self == .log, member.name == "index" { return [] }
+                // With this format, generated Java clients wrote a number, which was always refused.
+                if self == .among, member.name == "format", member.value == "decimal",
+                    path.contains(".schemas.Change.") || path.contains(".schemas.NewRecord.")
+                {
+                    return []
+                }
                 guard let value = new.first(where: { $0.name == member.name })?.value else {
                     return ["\(path).\(member.name) is missing"]
                 }
                 return of(member: member.name).differences(from: member.value, to: value, at: "\(path).\(member.name)")
             }
         case let (.array(old), .array(new)): return elements(old, new, path)
+        // A member of a query's body may come to allow null.
+        case (.string, _)
+        where self == .among && new == [old, "null"] && path.hasSuffix(".type")
+            && (path.contains(".schemas.Question.") || path.contains(".schemas.Keys.")):
+            return []
         case (.null, _) where self == .kinds, (_, .null) where self == .kinds: return []
         default:
             let isKept = self == .kinds ? Self.kind(old) == Self.kind(new) : old == new

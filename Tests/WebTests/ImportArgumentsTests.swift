@@ -13,6 +13,11 @@ import Testing
         return arguments
     }
 
+    @Test func aTruthIsTakenAsPythonWritesIt() throws {
+        let read = try read([("dry-run", "True"), ("whole", "False")])
+        #expect(read.isDryRun && !read.isWhole)
+    }
+
     @Test func wordsAreHints() throws {
         let read = try read([
             ("decimal", "comma"), ("decimal", "dien_tich=point"), ("dates", "ngay_cap=mdy"), ("lists", "semicolon"),
