@@ -85,6 +85,11 @@ import Testing
         ("ten", "1.5", #""CS-"0"#, "!wrongKind"), ("lao_dong", "5", #"00" người""#, "5"),
         ("dien_tich", "0.15", "0%", "0.15"), ("dien_tich", "0.5", "h:mm", "!wrongKind"),
         ("nganh", "3100.433", "General", "!wrongKind"), ("von", "0.333333333333333", "0.00", "!wrongKind"),
+        ("ten", "1.1", "0.00", "1.10"), ("ten", "1.1", "2", "1.10"), ("ten", "-3", "0.00", "-3.00"),
+        ("ten", "2.5", #"0.0 "ha""#, "2.5 ha"), ("ten", "2.345", "0.0", "2.3"), ("ten", "9.96", "0.0", "10.0"),
+        ("ten", "1.1", "00.00", "01.10"), ("ten", "1.5", "0.0#", "1.5"), ("ten", "1E-30", "0.0", "0.0"),
+        ("ten", "1500000", #"#,##0 "đ""#, "!wrongKind"), ("ten", "1500000", "#,##0", "1500000"),
+        ("von", "1500000", #"#,##0 "đ""#, "1500000.00"), ("dien_tich", "2.345", #"0.0 "ha""#, "2.345"),
         ("von", "5.5511151231257827E-17", "General", "0.00"), ("lao_dong", "2.99999999999909", "General", "3"),
     ])
     func aNumberIsWhatItsFormatShows(_ field: String, _ number: String, _ format: String, _ expected: String) throws {

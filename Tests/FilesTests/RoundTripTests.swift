@@ -30,6 +30,8 @@ import Testing
             let records = RandomRecords(&random)
             var assumed = try records.read(try records.written(form), note: "seed \(seed)")
             if form == .marked { assumed.replace(#/(, )?without the apostrophe before digits and formulas/#, with: "") }
+            // Among random keys and numbers, some may look like a total by chance.
+            assumed.replace(#/(, )?line \d+ as a record although it looks like a total or a heading/#, with: "")
             let isPlain = assumed.isEmpty || assumed.hasPrefix("line breaks") && assumed.hasSuffix("splits there)")
             #expect(isPlain || form == .semicolons || form == .workbook, "seed \(seed): \(assumed)")
         }

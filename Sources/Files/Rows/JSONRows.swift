@@ -34,6 +34,12 @@ package final class JSONRows: RowReader {
     /// Of the last object.
     private var number = 0
 
+    private var objects = 0
+    /// The text before the list.
+    private var head: [UInt8] = []
+    /// After the last object: the member around the list that speaks of further pages.
+    private(set) var pageMember: String?
+
     package var names: [String] { cells.names }
 
     /// - Parameter dataset: tells further records behind a list from other objects, such as links.
@@ -104,6 +110,7 @@ package final class JSONRows: RowReader {
             let isKeyed = list?.isKeyed == true
             if let list, buffer[position] == (isKeyed ? UInt8(ascii: "}") : UInt8(ascii: "]")) {
                 try checkEnd(depth: list.depth)
+                pageMember = JSONPage.member(in: head + buffer[position...], records: objects)
                 return false
             }
             guard buffer[position] == (isKeyed ? 0x22 : UInt8(ascii: "{")) else {
@@ -116,6 +123,7 @@ package final class JSONRows: RowReader {
             }
             // A whole list may stand in one line. Each object has a number of its own, by which an import knows how far it is.
             number = max(line, number + 1)
+            objects += 1
             row.reset(line: number)
             try read(object, member: list?.member, into: &row)
             line += buffer[position..<object.upperBound].reduce(0) { $1 == 0x0A ? $0 + 1 : $0 }
@@ -203,6 +211,7 @@ package final class JSONRows: RowReader {
     private func skip(_ start: Int) throws(FileRefusal) {
         while buffer.count < start, !isEnded { try fill() }
         position = min(start, buffer.count)
+        head = Array(buffer[..<position])
         line += buffer[..<position].reduce(0) { $1 == 0x0A ? $0 + 1 : $0 }
     }
 }

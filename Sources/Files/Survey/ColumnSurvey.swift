@@ -39,6 +39,11 @@ struct ColumnSurvey {
     /// The first line with a text that is written as an export writes it, and loses white space or `="…"`.
     private(set) var shortenedLine = 0
 
+    /// The first line with a number of JSON like `500.000`, in a field that has no third place.
+    private(set) var groupedLine = 0
+    /// The first line with a day whose number is a year from 1900 to 2100, as if that was typed into a cell for dates.
+    private(set) var yearLine = 0
+
     init(_ column: Reading.Column, codeDigits: Int) {
         self.column = column
         self.codeDigits = codeDigits
@@ -63,8 +68,11 @@ struct ColumnSurvey {
             case .text, .quoted, .string: add(text, kind, field, line)
             case .roundedNumber where field.kind == .string: texts.addRounded(line: line)
             case .number where field.kind == .string: add(text: text, kind, line)
-            case .date: dateCells += 1
-            case .bool, .number: if field.kind == .bool { add(truth: text) }
+            case .date:
+                dateCells += 1
+                if yearLine == 0, Self.mayBeYear(text) { yearLine = line }
+            case .bool where field.kind == .bool, .number where field.kind == .bool: add(truth: text)
+            case .number: if groupedLine == 0, !field.takesThreePlaces, Self.looksGrouped(text) { groupedLine = line }
             default: break
             }
         }
@@ -101,6 +109,16 @@ struct ColumnSurvey {
             add(text: text, kind, line)
         case .bytes: break
         }
+    }
+
+    private static func mayBeYear(_ day: UnsafeRawBufferPointer) -> Bool {
+        day.starts(with: "1905-".utf8)
+            && ("1905-03-14"..."1905-09-30").contains(String(decoding: day.prefix(10), as: UTF8.self))
+    }
+
+    private static func looksGrouped(_ number: UnsafeRawBufferPointer) -> Bool {
+        (5...7).contains(number.count) && number[number.count - 4] == UInt8(ascii: ".") && number.last == 0x30
+            && number.first != 0x30
     }
 
     private mutating func add(truth text: UnsafeRawBufferPointer) {

@@ -48,10 +48,12 @@ struct DecimalDecision {
         }
         for (place, field) in open {
             let numbers = numbers(place)
-            guard let sign = decimal(numbers, field, others: settled.count == 1 ? settled.first : nil) else {
+            let others = settled.count == 1 ? settled.first : nil
+            guard let sign = decimal(numbers, field, others: others) else {
                 throw ambiguous(place, field, numbers.ambiguousSign ?? .point, line: numbers.ambiguousLine)
             }
             columns[place].decimal = sign
+            if sign == others { sayTaken(sign, numbers, field) }
         }
         if columns.contains(where: { $0.decimal == .comma }), options.decimal.all == nil { say("decimal comma") }
     }
@@ -89,7 +91,7 @@ struct DecimalDecision {
         let looksGrouped = numbers.looksGrouped && numbers.zeroLine > 0
         if others ?? provenSign == sign {
             guard hasAllPlaces || !looksGrouped && !numbers.areWholeThousands else { return nil }
-            if sign == .point, !numbers.isOwn(.point) { say("decimal point (\(option: "decimal"))") }
+            if sign == .point, others == nil, !numbers.isOwn(.point) { say("decimal point (\(option: "decimal"))") }
             return sign
         }
         if let others {
@@ -103,6 +105,16 @@ struct DecimalDecision {
         guard hasAllPlaces else { return nil }
         say("decimal \(sign.rawValue) (\(option: "decimal"))")
         return sign
+    }
+
+    /// Says that other columns have decided between two readings that both fit the field.
+    private mutating func sayTaken(_ sign: DecimalSign, _ numbers: NumberEvidence, _ field: FieldDefinition) {
+        let mayBeExport = numbers.isOwn(survey.ownSign) && (survey.layout.isJSON || survey.hasOwnValues)
+        // Nothing else could be meant by "decimal comma", which is said anyway.
+        guard field.takesThreePlaces, !mayBeExport, sign == .point || numbers.ambiguousSign != .comma else { return }
+        let other: OptionText = "\(option: "decimal", "\(field.name)=\(sign.other.rawValue)")"
+        let line = String(numbers.ambiguousLine)
+        say("the decimal \(sign.rawValue) of other columns for \(field.name) in line \(line) (or \(options: [other]))")
     }
 
     /// Assumes that the sign groups thousands, and returns the decimal sign.
@@ -130,5 +142,5 @@ struct DecimalDecision {
 }
 
 extension FieldDefinition {
-    fileprivate var takesThreePlaces: Bool { kind == .double || kind == .decimal && scale >= 3 }
+    var takesThreePlaces: Bool { kind == .double || kind == .decimal && scale >= 3 }
 }

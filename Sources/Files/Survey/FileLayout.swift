@@ -15,6 +15,8 @@ package struct FileLayout {
     var skippedRows = 0
     /// The line of the first record, or one behind the header.
     var firstLine = 1
+    /// The line of the header, or of its lower row; 0 without one.
+    var headerLine = 0
     package var columns: [Reading.Column] = []
     /// What the row that numbers the columns has in the key's column; nil without such a row.
     var numberingKey: String?
@@ -43,6 +45,7 @@ package struct FileLayout {
     mutating func take(_ header: HeaderSearch.Header, _ rows: [FileRow]) {
         skippedRows = header.rows
         firstLine = header.rows < rows.count ? rows[header.rows].line : (rows.last?.line ?? 0) + 1
+        headerLine = header.line + (header.isSplit ? 1 : 0)
         columns = header.columns
         (numberingKey, doubtfulLine, hasSplitHeader) = (header.numberingKey, header.doubtfulLine, header.isSplit)
     }
@@ -181,6 +184,12 @@ struct LayoutSearch {
     /// Takes the header, and notes what it leaves out that may be records.
     func take(_ header: HeaderSearch.Header, _ rows: [FileRow], into layout: inout FileLayout) {
         layout.take(header, rows)
+        if header.columns.contains(where: { FilledCell.Kind($0.target) == .number }),
+            let unit = rows.prefix(while: { $0.line < header.line })
+                .first(where: { HeaderSearch.texts($0).contains(where: FormWords.namesMultiple) })
+        {
+            layout.notes.append("numbers not multiplied by the unit in line \(String(unit.line))")
+        }
         guard options.header == nil else {
             if header.numberingKey != nil { layout.notes.append("without the row of column numbers") }
             return

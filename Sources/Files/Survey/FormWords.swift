@@ -54,6 +54,18 @@ enum FormWords {
         return officesAndNotes.contains { words.starts(with: $0) }
     }
 
+    /// Whether a title says that numbers count thousands or more: `Đơn vị tính: nghìn người`, `(triệu đồng)`.
+    static func namesMultiple(_ title: String) -> Bool {
+        let words: [Substring] = title.lowercased().split { $0.isWhitespace || ":(),/".contains($0) }
+        return zip(words, words.dropFirst()).contains { first, second in
+            unitLabels.contains(first) && multiples.contains(second)
+                || multiples.contains(first) && currencies.contains(second)
+        }
+    }
+
+    private static let unitLabels: Set<Substring> = ["vị", "tính", "đvt"]
+    private static let multiples: Set<Substring> = ["nghìn", "ngàn", "triệu", "tỷ", "tỉ", "1000", "1.000", "1.000đ"]
+    private static let currencies: Set<Substring> = ["đồng", "đ", "vnd", "vnđ"]
     private static let captions = phrases("nguoi lap,thu truong don vi,xac nhan cua,ky ghi ro,ky ten,noi nhan")
     private static let officesAndNotes = phrases(
         "thu truong,giam doc,pho giam doc,chu tich,pho chu tich,ke toan,truong phong,can bo,nguoi kiem tra,nguoi duyet,"

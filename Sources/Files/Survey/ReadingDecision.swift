@@ -60,7 +60,7 @@ struct ReadingDecision {
             if column.target.isNamed, let other = columns.first(where: { $0.target == column.target }) {
                 throw FileRefusal(
                     "the columns \"\(other.name)\" and \"\(column.name)\" are the same field", column: column.name,
-                    remedy: "\(option: "ignore", column.name), or rename one of them")
+                    remedy: remedy(forSecond: column, other))
             }
             columns.append(column)
         }
@@ -72,6 +72,24 @@ struct ReadingDecision {
         }
         guard let name = named.min() else { return columns }
         throw FileRefusal("an option is for the column \"\(name)\", which the file does not have")
+    }
+
+    /// A name leaves out every column that has it, and a second key begins a second list.
+    private func remedy(forSecond column: Reading.Column, _ first: Reading.Column) -> OptionText {
+        guard !survey.layout.isJSON, options.columns == nil, column.target == .key || column.name == first.name else {
+            return "\(option: "ignore", column.name), or rename one of them"
+        }
+        let targets = survey.columns.map(\.column.target)
+        let end = targets.indices.filter { targets[$0] == .key }.dropFirst().first ?? targets.count
+        let names = targets.indices.map { place in
+            place < end && !targets[..<place].contains(targets[place]) ? survey.name(of: targets[place]) : ""
+        }
+        let given: OptionText = """
+            \(option: "columns", names.joined(separator: ",")) \(option: "header", String(survey.layout.headerLine))
+            """
+        return end < targets.count
+            ? "move the second list below the first; \(options: [given]) reads only the first"
+            : "rename one of them; \(options: [given]) reads only the first"
     }
 
     /// Left out if nothing is in it or it counts the rows; anything else may be a field whose name is misspelt.
@@ -223,6 +241,11 @@ struct ReadingDecision {
             let moments = survey.columns[place].moments
             if settled.count == 1, let order = settled.first, order != .ymd {
                 columns[place].dates = order
+                guard order == .mdy, options.dates.all == nil else { continue }
+                let (name, line) = (survey.name(of: columns[place].target), String(moments.ambiguousLine))
+                assumptions.append(
+                    "the date order of other columns for \(name) in line \(line) (or \(option: "dates", name + "=dmy"))"
+                )
             } else if moments.looksDayFirst {
                 columns[place].dates = .dmy
             } else {

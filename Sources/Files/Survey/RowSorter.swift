@@ -70,6 +70,9 @@ struct RowSorter {
         return aside
     }
 
+    /// Passes a row that is known to be no record, and says nothing of those below it.
+    mutating func skip(to end: Int) { nextLine = end }
+
     /// Whether a column of row numbers before the key has something else.
     private func startsWithWords(_ row: FileRow) -> Bool {
         keyColumn > 0 && !layout.columns[0].target.isNamed && row.withText(at: 0) { FormWords.mayBeTotal($0) }

@@ -32,6 +32,14 @@ struct Survey {
     /// How many rows have as many cells as the header, one more, two more, and so on.
     private var widths: [Int] = []
     private var lastRecordLine = 0
+    /// The first line of CSV that lacks the cell of a field, and the first with a cell whose lines look like records.
+    private(set) var shortLine = 0
+    private(set) var swallowingLine = 0
+    /// The member by which JSON says that its list has further pages.
+    private(set) var pageMember: String?
+    private(set) var oddRows: OddRows?
+    /// The rows ahead whose values have shown an earlier reading that they are no records.
+    private var rejected: ArraySlice<OddRows.Finding> = []
     /// Nil while other rows are told from records.
     private var order: KeyOrder?
     /// The rows ahead that an earlier reading took for no records, and what this one says of those that it has passed.
@@ -47,13 +55,19 @@ struct Survey {
         self.codeDigits = codeDigits
         columns = []
         for column in layout.columns { add(column) }
+        oddRows = OddRows(columns.map(\.column))
     }
 
     /// Reads the whole file. An export has only records, whatever their keys look like, so a file that may be one and
-    /// has other rows is read once more.
+    /// has other rows is read once more. So is any other file in which only the values show such rows.
     mutating func run() throws(FileRefusal) {
         var whole = self
         try read()
+        if !hasOwnValues, let odd = oddRows?.findings.filter(\.isCertain), !odd.isEmpty {
+            self = whole
+            rejected = odd[...]
+            return try read()
+        }
         var doubted = asides
         if totalLine > 0 { doubted.insert((totalLine, .total), at: asides.count { $0.line < totalLine }) }
         guard !doubted.isEmpty, options.columns == nil, hasOwnValues, !asides.contains(where: { $0.kind == .header })
@@ -92,13 +106,22 @@ struct Survey {
                 }
                 comparison.add(row, end: end)
             }
-            if let aside = try sorter?.sort(row, end: end) { asides.append((row.line, aside)) } else { add(row) }
+            if rejected.first?.line == row.line {
+                asides.append((row.line, rejected.removeFirst().isSum ? .total : .footer))
+                sorter?.skip(to: end)
+            } else if let aside = try sorter?.sort(row, end: end) {
+                asides.append((row.line, aside))
+            } else {
+                add(row)
+                if end > row.line + 1 { addSwallowedKeys(row) }
+            }
         }
         // That the row only numbers the columns is a guess, for which no record may be removed.
         if rows > 0, let key = layout.numberingKey, !key.isEmpty { keys.insert(Array(key.utf8)) }
         keys.sort()
         lastRecordLine = sorter?.lastRecordLine ?? lastLine
         if let csv { isCut = rows > 1 && shortRows == 1 && endsShort && csv.endsWithoutLineEnd }
+        pageMember = (reader as? JSONRows)?.pageMember
         guard let sheet = reader as? WorkbookRows else { return }
         hiddenRows = sheet.hiddenRows
         try check(sheet)
@@ -146,6 +169,8 @@ struct Survey {
         endsShort = row.cells.count < columns.count
         if endsShort {
             shortRows += 1
+            let lacksField = shortLine == 0 && columns[row.cells.count...].contains { $0.column.target.field != nil }
+            if lacksField, layout.separator != nil { shortLine = row.line }
         } else {
             let more = row.cells.count - columns.count
             while widths.count <= more { widths.append(0) }
@@ -164,6 +189,18 @@ struct Survey {
                 columns[place].add(cell.kind, text, line: row.line)
                 if place == keyColumn { add(key: cell.kind, text) }
             }
+        }
+        if totalLine == 0 { oddRows?.add(row) }
+    }
+
+    /// That the lines of a cell are no records is a guess, for which no record may be removed.
+    private mutating func addSwallowedKeys(_ row: FileRow) {
+        guard let keyColumn, keyColumn < row.cells.count, let separator = layout.separator,
+            let lines = row.swallowedLines(separator: separator)
+        else { return }
+        if swallowingLine == 0 { swallowingLine = row.line }
+        for line in lines {
+            if let key = line[keyColumn].withUnsafeBytes({ try? keyText.key(.text, $0) }) { keys.insert(key) }
         }
     }
 
@@ -265,9 +302,7 @@ package struct CodeDigits: Equatable, Sendable {
 
 extension ColumnSurvey {
     /// Whether it only counts the rows, under no name or a usual one.
-    var numbersRows: Bool {
-        countsRows && (column.name.isEmpty || ["stt", "tt", "no", "so tt", "so thu tu"].contains(column.name.folded))
-    }
+    var numbersRows: Bool { countsRows && column.mayNumberRows }
 }
 
 extension FileRow {
@@ -308,7 +343,7 @@ extension Survey {
     }
 
     /// Whether nothing in the header and the values of a table speaks against an own export.
-    private var hasOwnValues: Bool {
+    var hasOwnValues: Bool {
         let isCSV = layout.separator == UInt8(ascii: ",") || layout.separator == UInt8(ascii: ";")
         guard layout.skippedRows == 1, layout.isExportedSheet || isCSV && layout.hasExactNames(names) else {
             return false

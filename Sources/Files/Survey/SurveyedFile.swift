@@ -18,6 +18,7 @@ package struct SurveyedFile {
     private let names: ColumnNames
     private let asides: [(line: Int, kind: RowSorter.Aside)]
     private let widthMax: Int
+    private let omission: FileRefusal?
 
     /// Reads the whole file once.
     ///
@@ -31,8 +32,8 @@ package struct SurveyedFile {
         try survey.run()
         var decision = ReadingDecision(survey, options)
         reading = try decision.reading()
-        assumptions = layout.notes + decision.assumptions
-        (asides, widthMax) = (survey.asides, survey.widthMax)
+        assumptions = layout.notes + decision.assumptions + survey.doubts
+        (asides, widthMax, omission) = (survey.asides, survey.widthMax, survey.omission)
         let columns = reading.columns
         missing = names.schema.fields.filter { field in !columns.contains { $0.target.field?.id == field.id } }
         let mayBeOwn = layout.encoding == .utf8 && columns.allSatisfy { names.exactTarget(of: $0.name) != .unknown }
@@ -48,7 +49,7 @@ package struct SurveyedFile {
     package func records(requiresAll: Bool) throws(FileRefusal) -> FileRecords {
         let mapping = RecordMapping(reading, names: names, requiresAll: requiresAll, repeated: keys.repeated)
         let records = FileRecords(try layout.open(), mapping)
-        (records.asides, records.widthMax, records.omission) = (asides[...], widthMax, layout.omission)
+        (records.asides, records.widthMax, records.omission) = (asides[...], widthMax, omission)
         return records
     }
 }

@@ -14,9 +14,11 @@ enum CellFormat: Equatable, Sendable {
     case code(zeros: UInt8, digits: UInt8)
     /// Digits among other characters.
     case pattern(NumberPattern)
+    /// So many places, or words beside a number with separators.
+    case decimal(DecimalStyle)
     /// Hours, minutes or seconds that go on beyond a day.
     case duration
-    /// A percentage, a fraction, or a pattern that depends on the number.
+    /// A percentage, a fraction, a currency, or a pattern that depends on the number.
     case other
 }
 
@@ -35,6 +37,8 @@ enum CellFormats {
     static func builtIn(_ number: Int) -> CellFormat {
         switch number {
         case 49: .text
+        case 2: .decimal(DecimalStyle(places: 2...2))
+        case 4, 39, 40: .decimal(DecimalStyle(places: 2...2, groups: true))
         case 9, 10, 12, 13: .other
         case 46: .duration
         case 14...17, 27...31, 36, 50...54, 57, 58, 71...74: .day

@@ -40,6 +40,12 @@ private struct FormatCode {
     private var pattern = NumberPattern()
     private var isScaled = false
     private var hasCondition = false
+    /// How many parts of the pattern come before the decimal point, and before the last comma.
+    private var point: Int?
+    private var comma: Int?
+    private var hasExponent = false
+    /// It shows characters that the pattern does not have, such as the sign of a currency.
+    private var hasOtherSigns = false
 
     init(_ code: [UInt8]) { self.code = code }
 
@@ -47,7 +53,7 @@ private struct FormatCode {
     mutating func section() -> CellFormat?? {
         guard !isAtEnd else { return nil }
         (hasDay, hasTime, hasNumber, isNumber, isCode, zeros, digits) = (false, false, false, false, true, 0, 0)
-        (pattern, isScaled) = (NumberPattern(), false)
+        (pattern, isScaled, point, comma, hasExponent, hasOtherSigns) = (NumberPattern(), false, nil, nil, false, false)
         while let byte = next(), byte != UInt8(ascii: ";") {
             if byte == UInt8(ascii: "[") {
                 if isElapsedTime() { return .some(.duration) }
@@ -66,10 +72,22 @@ private struct FormatCode {
         guard hasNumber else { return .some(nil) }
         // A code of Excel has at most 255 characters.
         if isScaled || pattern.parts.count > 1_024 { return .some(.other) }
-        guard isCode else { return .some(.number) }
+        guard isCode else { return .some(decimal) }
         if hasLiterals { return .some(hasCondition ? .other : .pattern(pattern)) }
         guard zeros > 0 || digits > 1 else { return .some(.number) }
         return .some(.code(zeros: UInt8(clamping: zeros), digits: UInt8(clamping: digits)))
+    }
+
+    /// The format of a section that has more than the digits of a code.
+    private var decimal: CellFormat {
+        guard !hasExponent else { return .number }
+        let parts = pattern.parts
+        // A comma after the last digit divides by a thousand.
+        let divides = comma.map { parts[$0...].allSatisfy { $0.literal != nil } } ?? false
+        guard !hasOtherSigns, !hasCondition, !divides,
+            let style = DecimalStyle(parts, point: point ?? parts.count, groups: comma != nil)
+        else { return .other }
+        return style.hasWords || style.places.upperBound > 0 ? .decimal(style) : .number
     }
 
     /// Whether it shows more than digits, zeros before them, and spaces around them.
@@ -113,8 +131,16 @@ private struct FormatCode {
         case UInt8(ascii: "%"): isScaled = true
         case UInt8(ascii: "/") where hasNumber: isScaled = true
         // What follows a digit's place is no day: `0.00E+00`.
-        case _ where hasNumber && !hasDay && !hasTime: isCode = false
+        case _ where hasNumber && !hasDay && !hasTime:
+            isCode = false
+            switch byte {
+            case UInt8(ascii: ".") where point == nil: point = pattern.parts.count
+            case UInt8(ascii: ","): comma = pattern.parts.count
+            case UInt8(ascii: "E"), UInt8(ascii: "e"): hasExponent = true
+            default: hasOtherSigns = true
+            }
         default:
+            hasOtherSigns = true
             switch byte | 0x20 {
             case UInt8(ascii: "h"), UInt8(ascii: "s"): hasTime = true
             // Years of eras and of Buddha, names of weekdays.
@@ -138,6 +164,7 @@ private struct FormatCode {
         var isTime = true
         while let byte = next(), byte != UInt8(ascii: "]") {
             if letters == 0, "<=>".utf8.contains(byte) { hasCondition = true }
+            if letters == 1, code[place - 2] == UInt8(ascii: "$"), byte != UInt8(ascii: "-") { hasOtherSigns = true }
             letters += 1
             let letter = byte | 0x20
             isTime =

@@ -100,6 +100,11 @@ struct SheetCell {
         // A time without a day, which no field takes.
         case .time, .duration: return .date
         case .other: return .formattedNumber
+        case let .decimal(style):
+            guard style.hasWords || style.groups || style.digitsMin > 1 || !style.places.contains(-rounded.exponent)
+            else { return .number }
+            style.show(rounded, in: &bytes)
+            return .formattedNumber
         case let .pattern(pattern) where !rounded.isNegative:
             if rounded.exponent >= 0 {
                 let shown = pattern.shown(Array(bytes[start...]))

@@ -52,10 +52,14 @@ struct SheetNumber: Equatable {
     }
 
     /// As Excel shows it, without zeros at the end.
-    func rounded() -> SheetNumber {
+    ///
+    /// - Parameter places: it has at most so many after the point.
+    func rounded(places: Int? = nil) -> SheetNumber {
         var number = self
-        let surplus = count - Self.digitsMax
-        if surplus > 0 {
+        let surplus = max(count - Self.digitsMax, places.map { -exponent - $0 } ?? 0)
+        if surplus >= Self.powers.count {
+            number.digits = 0
+        } else if surplus > 0 {
             let power = Self.powers[surplus]
             number.digits = (digits + power / 2) / power
             number.exponent += surplus
@@ -71,6 +75,9 @@ struct SheetNumber: Equatable {
     /// Whether it is a whole number of which Excel has lost the last digits, or may have. To ask of a rounded one.
     var hasLostDigits: Bool { exponent >= 0 && count + exponent > Self.digitsMax }
 
+    /// The digits before the point; 0 or less for a number below 1.
+    var wholeDigits: Int { count + exponent }
+
     /// How many digits it has.
     private var count: Int {
         var count = 1
@@ -84,8 +91,7 @@ struct SheetNumber: Equatable {
     ///
     /// - Parameter digits: zeros fill up a whole number that has fewer.
     func write(to bytes: inout [UInt8], digits width: Int = 1) {
-        // Digits before the point.
-        let whole = count + exponent
+        let whole = wholeDigits
         let (isLarge, isSmall) = (whole > 21, whole < -17)
         // The longest number has 21 digits before the point, or 18 zeros behind it, and 15 digits.
         bytes.append(addingCapacity: width + 40) { (output: inout OutputSpan<UInt8>) in

@@ -61,7 +61,7 @@ struct ExportCommand: AsyncParsableCommand {
             throw CommandError.usage("--bom and --separator are for CSV", remedy: "the command without them, or with --format csv")
         }
         guard format != .xlsx || file != nil || !Terminal.current().outputIsTerminal else {
-            throw CommandError.usage("a workbook is not for a terminal", remedy: "kho export \(dataset) -f \(workbookName)")
+            throw CommandError.usage("a workbook is not for a terminal", remedy: "kho export \(arguments) -f \(workbookName)")
         }
         try transfer.protect(from: file)
         let client = try await transfer.client()
@@ -99,8 +99,8 @@ struct ExportCommand: AsyncParsableCommand {
             var failure = error
             if let file, format == .xlsx, output.isStream {
                 failure.details.append("\(file) is not whole")
-            } else if let file, output.isResumable, error.number != ErrorCode.invalidToken.rawValue {
-                failure.remedy = "kho export \(dataset.code) -f \(shell: file) --resume, with the same --where and --fields"
+            } else if output.isResumable, error.number != ErrorCode.invalidToken.rawValue {
+                failure.remedy = "kho export \(RepeatedArguments().without(flags: ["--resume"])) --resume"
             }
             throw failure
         }
@@ -112,12 +112,13 @@ struct ExportCommand: AsyncParsableCommand {
         StandardStreams.note(file.map { "\(count) records in \($0), \(speed)/s" } ?? "\(count) records, \(speed)/s")
         if writer.formulas > 0 {
             StandardStreams.warn("texts that a spreadsheet would take for formulas, as they begin with =, +, - or @: \(HumanText.grouped(writer.formulas))")
-            StandardStreams.note("for a spreadsheet add --bom, or write a workbook: kho export \(dataset.code) -f \(workbookName)")
+            StandardStreams.note("for a spreadsheet add --bom, or write a workbook: kho export \(arguments) -f \(workbookName)")
         } else if format == .csv, file != nil, Terminal.current().errorsAreTerminal {
-            StandardStreams.note("Excel takes the zeros away from codes in CSV; for Excel: kho export \(dataset.code) -f \(workbookName)")
+            StandardStreams.note("Excel takes the zeros away from codes in CSV; for Excel: kho export \(arguments) -f \(workbookName)")
         }
     }
 
+    private var arguments: String { RepeatedArguments().ofAnyFormat }
     private var workbookName: String { ProtectedFiles.unusedName(dataset, ".xlsx") }
 
     private func recordFormat(_ format: ExportFormat, _ dataset: DatasetDescription) -> RecordFormat {

@@ -161,7 +161,7 @@ struct ImportCommand: AsyncParsableCommand {
             return error
         }
         error.details.append("the records written so far are kept, and the progress is saved")
-        error.remedy = "kho import \(dataset) -f \(shell: file) --resume\(rejects.map { " --rejects \($0)" } ?? "")"
+        error.remedy = "kho import \(RepeatedArguments().without(flags: ["--resume"])) --resume"
         return error
     }
 

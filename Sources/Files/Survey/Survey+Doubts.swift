@@ -1,0 +1,66 @@
+/// What is read as it stands, though its writer may have meant something else. A refusal would hit files that are right,
+/// so each doubt is said, with its first line.
+extension Survey {
+    var doubts: [OptionText] {
+        var doubts: [OptionText] = []
+        // An export has only records, and its texts may be anything.
+        let isExport = isOwn || layout.isExportedSheet
+        let odd = (oddRows?.findings ?? []).filter { !isExport || $0.isSum && $0.isCertain }
+        for row in odd.prefix(Self.oddRowsSaidMax) {
+            doubts.append("line \(String(row.line)) as a record although it looks like a total or a heading")
+        }
+        if shortLine > 0, longLine == 0, !isCut {
+            doubts.append("null for the missing cells of lines that are too short (first in line \(String(shortLine)))")
+        }
+        if swallowingLine > 0, !isOwn {
+            doubts.append(
+                "several lines that look like records as one quoted cell (first in line \(String(swallowingLine)))")
+        }
+        for found in columns {
+            let name = found.column.name
+            if found.groupedLine > 0 {
+                let line = String(found.groupedLine)
+                doubts.append("JSON numbers like 500.000 as 500 in column \"\(name)\" (first in line \(line))")
+            }
+            if found.yearLine > 0 {
+                let line = String(found.yearLine)
+                doubts.append("dates of 1905 that may be years alone in column \"\(name)\" (first in line \(line))")
+            }
+        }
+        if let pageMember { doubts.append("what may be one page of a longer list (member \"\(pageMember)\")") }
+        return doubts
+    }
+
+    private static let oddRowsSaidMax = 10
+
+    /// Why the rows may not be all of the file's records, and what settles it.
+    var omission: FileRefusal? {
+        layout.omission
+            ?? pageMember.map {
+                FileRefusal(
+                    "the member \"\($0)\" says that the file is one page of a longer list",
+                    remedy: "put the records of all pages into one list, and remove this member")
+            }
+    }
+}
+
+extension FileRow {
+    /// The lines of a row of CSV, each as its cells, if each would be a whole row without the quotation marks. Two stray
+    /// marks, such as those for inches, make one cell of all that is between them.
+    func swallowedLines(separator: UInt8) -> [[ArraySlice<UInt8>]]? {
+        func isLineEnd(_ byte: UInt8) -> Bool { byte == 0x0A || byte == 0x0D }
+        var lines: [[ArraySlice<UInt8>]] = [[]]
+        for cell in cells {
+            let text = bytes[cell.start..<cell.end]
+            guard text.contains(where: isLineEnd) else {
+                lines[lines.count - 1].append(text)
+                continue
+            }
+            for (place, line) in text.split(whereSeparator: isLineEnd).enumerated() {
+                if place > 0 { lines.append([]) }
+                lines[lines.count - 1] += line.split(separator: separator, omittingEmptySubsequences: false)
+            }
+        }
+        return cells.count > 1 && lines.count > 1 && lines.allSatisfy { $0.count == cells.count } ? lines : nil
+    }
+}
