@@ -46,7 +46,7 @@ let package = Package(
         .executableTarget(
             name: "kho",
             dependencies: [
-                "Console", "Messages", "OpenAPI", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Wire", "Catalogue", "Records", "DemoData", "Cryptography", "JSON", "Core", "CKhoPlatform", arguments,
+                "Console", "Messages", "OpenAPI", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Wire", "Access", "Catalogue", "Records", "DemoData", "Cryptography", "JSON", "Core", "CKhoPlatform", arguments,
             ],
             // Commands wait for nodes and people; their loops over records are in lower rooms. Optimising them would take a tenth of a first build.
             swiftSettings: common + [.unsafeFlags(["-Onone"], .when(configuration: .release))]),

@@ -38,8 +38,8 @@ final class HTTPConnection: ChannelDuplexHandler {
     private var phase = Phase.idle
     /// When the phase began; when the reader last took something.
     private var since = MonotonicTime.now()
-    private var headCame = MonotonicTime.now()
-    private var hadRequest = false
+    /// When the head of the latest request came; nil before the first.
+    private var headCame: MonotonicTime?
     private var head: HTTPRequestHead?
     /// NIO's parser reads nothing behind a request for another protocol, such as Java's client makes of its first ones.
     private var isLastRead: Bool { head?.method == .CONNECT || head?.headers.contains(name: "Upgrade") == true }
@@ -133,7 +133,6 @@ final class HTTPConnection: ChannelDuplexHandler {
         guard phase == .idle else { return }
         enter(.receiving)
         headCame = since
-        hadRequest = true
         self.head = head
         guard head.uri.utf8.count <= Limits.webURLBytes else { return refuse(.urlTooLong) }
         if head.version.minor > 0, responder.needsHost {
@@ -167,7 +166,7 @@ final class HTTPConnection: ChannelDuplexHandler {
                 method: head.method, target: try RequestTarget(head.uri), headers: head.headers, body: body,
                 began: since)
         } catch { return write(responder.refuse(Problem(error))) }
-        request.bodySeconds = since.nanoseconds(since: headCame) / 1_000_000_000
+        request.bodySeconds = since.nanoseconds(since: headCame ?? since) / 1_000_000_000
         if incoming != nil { request.incoming = BodyReader(connection: own) }
         task = Task { [responder, request] in
             let response = await responder.respond(to: request)
@@ -386,7 +385,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
         switch phase {
         case .idle:
-            let most = hadRequest ? settings.patience.idleMilliseconds : settings.patience.requestMilliseconds
+            let most = headCame != nil ? settings.patience.idleMilliseconds : settings.patience.requestMilliseconds
             if silent > Double(most) { return close() }
         case .receiving:
             let waited = incoming?.milliseconds ?? silent
