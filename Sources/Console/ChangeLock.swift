@@ -24,7 +24,9 @@ package enum ChangeLock {
     package static func take(of file: String) -> Held? {
         let path = SymbolicLinks.file(at: file) + ".kho-lock"
         while true {
-            let descriptor = open(path, O_RDONLY | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0o644)
+            // NFS locks only a file that is open for writing. Another user's file can be opened only for reading.
+            var descriptor = open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0o644)
+            if descriptor < 0, errno == EACCES { descriptor = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC) }
             guard descriptor >= 0 else { return nil }
             // Other users may share the file, whatever the umask.
             fchmod(descriptor, 0o644)

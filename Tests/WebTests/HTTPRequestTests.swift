@@ -51,6 +51,15 @@ import Testing
         try PageQuery(WebRequest(method: .GET, target: try RequestTarget("/?" + query), headers: [:]))
     }
 
+    @Test func aSlowBodyKeepsItsTokenOnlyWhereItIsUsedAndForABoundedTime() throws {
+        func age(_ method: HTTPMethod, _ seconds: UInt64) throws -> UInt64 {
+            var request = WebRequest(method: method, target: try RequestTarget("/"), headers: [:])
+            request.bodySeconds = seconds
+            return request.tokenAgeSeconds
+        }
+        #expect(try [age(.PUT, 40), age(.POST, 40_000), age(.GET, 40), age(.DELETE, 40)] == [40, 960, 0, 0])
+    }
+
     /// A page begins with the first key that there can be behind `after`.
     @Test func aPageBeginsBehindAKey() throws {
         #expect(try page("").selection.from.isEmpty)

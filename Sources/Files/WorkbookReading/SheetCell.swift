@@ -101,8 +101,9 @@ struct SheetCell {
         case .time, .duration: return .date
         case .other: return .formattedNumber
         case let .decimal(style):
-            guard style.hasWords || style.groups || style.digitsMin > 1 || !style.places.contains(-rounded.exponent)
-            else { return .number }
+            // A whole number is the same code in Excel's format Number as in General.
+            let isPlain = rounded.exponent >= 0 || !style.groups && style.places.contains(-rounded.exponent)
+            guard style.hasWords || style.digitsMin > 1 || !isPlain else { return .number }
             style.show(rounded, in: &bytes)
             return .formattedNumber
         case let .pattern(pattern) where !rounded.isNegative:

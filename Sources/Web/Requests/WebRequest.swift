@@ -16,6 +16,12 @@ package struct WebRequest: Sendable {
     /// Whole seconds between its header fields and the end of a body that is not taken while it comes.
     package var bodySeconds: UInt64 = 0
 
+    /// The longest that a body may take: 8 MiB at the lowest rate.
+    static let bodySecondsMax: UInt64 = 960
+
+    /// How long ago the token must have been valid. A body that the method does not use gains no time.
+    var tokenAgeSeconds: UInt64 { [.POST, .PUT, .PATCH].contains(method) ? min(bodySeconds, Self.bodySecondsMax) : 0 }
+
     package init(
         method: HTTPMethod, target: RequestTarget, headers: HTTPHeaders, body: ByteBuffer = ByteBuffer(),
         began: MonotonicTime = .now()

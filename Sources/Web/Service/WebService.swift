@@ -49,7 +49,7 @@ package final class WebService: Responder {
             if request.method == .OPTIONS { return options(route) }
             let method = request.method == .HEAD ? .GET : request.method
             guard route.methods.contains(method) else { throw .method(allowed: route.allowed) }
-            let caller = try await callers.caller(of: request, lateSeconds: request.bodySeconds)
+            let caller = try await callers.caller(of: request, lateSeconds: request.tokenAgeSeconds)
             var note = AnswerNote()
             note.principal = caller.principal
             do throws(Problem) {
