@@ -1,6 +1,11 @@
 import Core
 import Records
 
+extension Level {
+    /// Whether a dataset's key can have a title.
+    package var knowsKeyTitles: Bool { self >= .withdrawals }
+}
+
 extension Catalogue {
     private static let fieldMembers = [
         "name", "title", "kind", "scale", "required", "sensitivity", "codeList", "maxBytes", "renamedFrom",
@@ -11,11 +16,9 @@ extension Catalogue {
     mutating func applyDataset(_ document: Document) throws(CatalogueError) -> CatalogueResult {
         var members = ["code", "name", "owner", "class", "kind", "key", "fields"]
         if level.keepsWithdrawals { members.append("removed") }
-        if document["about"] != nil, !level.knowsAbout {
-            throw CatalogueError(
-                path: "about",
-                message: "datasets have it from level \(Level.completedDocuments) on; kho cluster upgrade raises the level")
-        }
+        if level.knowsKeyTitles { members.append("keyTitle") }
+        if document["about"] != nil, !level.knowsAbout { throw Self.tooEarly("about", for: .completedDocuments) }
+        if document["keyTitle"] != nil, !level.knowsKeyTitles { throw Self.tooEarly("keyTitle", for: .withdrawals) }
         let reader = try DocumentReader(
             document, level: level, allowed: level.correctsRights ? members + ["keySensitivity", "about"] : members)
         let code = try reader.code("code")
@@ -57,6 +60,8 @@ extension Catalogue {
         guard !fields.contains(where: { $0.name == keyName }) else {
             throw CatalogueError(path: "key", message: "the key's name is a field's name too")
         }
+        // A title that is only the name follows the name, as a field's does.
+        let keyTitle = try reader.optionalText("keyTitle").flatMap { $0.utf8.elementsEqual(keyName.utf8) ? nil : $0 }
         let largest = Schema(version: 0, fields: fields).recordBytesMax
         guard largest <= Limits.recordBytes else {
             throw CatalogueError(
@@ -68,11 +73,15 @@ extension Catalogue {
         let name = try reader.optionalText("name") ?? code
         let dataset = Dataset(
             id: DatasetID(try freshID(keeping: old?.id.rawValue, datasets.count)), code: code, name: name, owner: owner.id, sharing: sharing, kind: kind,
-            keyName: keyName, keySensitivity: keySensitivity, schema: Schema(version: version, fields: sorted),
+            keyName: keyName, keyTitle: keyTitle, keySensitivity: keySensitivity, schema: Schema(version: version, fields: sorted),
             nextField: nextField, told: try about(reader).map { .about($0) })
         let result = try result(dataset, replacing: old, code: code)
         put(dataset)
         return result
+    }
+
+    private static func tooEarly(_ member: String, for level: Level) -> CatalogueError {
+        CatalogueError(path: member, message: "datasets have it from level \(level) on; kho cluster upgrade raises the level")
     }
 
     /// A name that a field was renamed from is neither a field of the document nor the former name of two: which of them keeps the number, and

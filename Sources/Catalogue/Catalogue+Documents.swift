@@ -25,6 +25,7 @@ extension Catalogue {
             .init("class", .string(dataset.sharing.rawValue)), .init("kind", .string(dataset.kind.rawValue)),
             .init("key", .string(dataset.keyName)),
         ]
+        if let title = dataset.keyTitle { members.append(.init("keyTitle", .string(title))) }
         // A cluster of the first level does not know the member.
         if dataset.keySensitivity != .public {
             members.append(.init("keySensitivity", .string(dataset.keySensitivity.name)))

@@ -11,7 +11,8 @@ protocol CatalogueObject: Equatable {
 }
 
 // An object's bytes in the store. Each begins with a format byte, 1; a dataset whose keys are not public has 2, one with
-// something about it 3, a principal with identities 2, and an agreement with tagged members 2. Strings have a length of 2 bytes, texts of 4.
+// something about it 3, one with tagged members 4, a principal with identities 2, and an agreement with tagged members 2.
+// Strings have a length of 2 bytes, texts of 4.
 
 extension Agency: CatalogueObject {
     static var kind: ObjectKind { .agency }
@@ -97,7 +98,9 @@ extension Dataset: CatalogueObject {
     func encoded() -> [UInt8] {
         var out = ByteWriter()
         // States of the first level have public keys alone, and are read by builds that know no others.
-        out.write(UInt8(about != nil ? 3 : keySensitivity == .public ? 1 : 2))
+        let tagged = taggedMembers
+        let format: UInt8 = !tagged.isEmpty ? 4 : about != nil ? 3 : keySensitivity == .public ? 1 : 2
+        out.write(format)
         out.write(id.rawValue)
         out.write(owner.rawValue)
         out.write16(sharing.rawValue)
@@ -119,15 +122,37 @@ extension Dataset: CatalogueObject {
             out.write(field.codeList?.rawValue ?? 0)
             out.write(UInt32(field.maxBytes ?? 0))
         }
-        if about != nil || keySensitivity != .public { out.write(keySensitivity.rawValue) }
+        if format > 1 { out.write(keySensitivity.rawValue) }
+        if format == 4 { out.write(about != nil) }
         about?.encode(into: &out)
+        if format == 4 { out.write(tagged: tagged) }
         return out.bytes
+    }
+
+    /// The tagged members in which format 4 ends.
+    private enum Tag: UInt8 { case keyTitle = 1 }
+
+    private var taggedMembers: [(tag: Tag, value: [UInt8])] {
+        guard let keyTitle else { return [] }
+        return [(.keyTitle, Array(keyTitle.utf8))]
+    }
+
+    private mutating func readTaggedMembers(from reader: inout ByteReader) throws(DecodingError) {
+        for (tag, value) in try reader.readTagged(Tag.self) {
+            switch tag {
+            case .keyTitle:
+                guard !value.isEmpty, let title = String(validating: value, as: UTF8.self) else {
+                    throw .invalid(at: reader.position, "a title is a text in UTF-8")
+                }
+                keyTitle = title
+            }
+        }
     }
 
     init(decoding bytes: [UInt8]) throws(DecodingError) {
         self = try bytes.reading { reader throws(DecodingError) in
             let format = try reader.readUInt8()
-            guard (1...3).contains(format) else { throw .invalid(at: 0, "unknown format of an object") }
+            guard (1...4).contains(format) else { throw .invalid(at: 0, "unknown format of an object") }
             let id = DatasetID(try reader.readUInt32())
             let owner = AgencyID(try reader.readUInt32())
             let sharing: DatasetClass = try reader.readName()
@@ -157,10 +182,13 @@ extension Dataset: CatalogueObject {
                         codeList: codeList == 0 ? nil : DatasetID(codeList), maxBytes: most == 0 ? nil : Int(most)))
             }
             let keySensitivity = format == 1 ? Sensitivity.public : try reader.readSensitivity()
-            return Dataset(
+            let hasAbout = format == 4 ? try reader.readBool() : format == 3
+            var dataset = Dataset(
                 id: id, code: code, name: name, owner: owner, sharing: sharing, kind: kind, keyName: keyName,
                 keySensitivity: keySensitivity, schema: Schema(version: version, fields: fields), nextField: nextField,
-                told: format < 3 ? nil : .about(try AboutDataset(from: &reader)))
+                told: hasAbout ? .about(try AboutDataset(from: &reader)) : nil)
+            if format == 4 { try dataset.readTaggedMembers(from: &reader) }
+            return dataset
         }
     }
 }
@@ -192,16 +220,11 @@ extension Agreement: CatalogueObject {
         out.write(from?.milliseconds ?? .min)
         out.write(until?.milliseconds ?? .max)
         out.write16(state.rawValue)
-        guard !tagged.isEmpty else { return out.bytes }
-        out.write(UInt8(tagged.count))
-        for (tag, value) in tagged {
-            out.write(tag.rawValue)
-            out.write16(value)
-        }
+        if !tagged.isEmpty { out.write(tagged: tagged) }
         return out.bytes
     }
 
-    /// Format 2 ends in the members that are set: count u8, then tag u8 and value bytes16 of each, by ascending tags.
+    /// The tagged members in which format 2 ends.
     private enum Tag: UInt8 { case starBound = 1 }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
@@ -212,16 +235,7 @@ extension Agreement: CatalogueObject {
     }
 
     private mutating func readTaggedMembers(from reader: inout ByteReader) throws(DecodingError) {
-        let count = try reader.readUInt8()
-        guard count > 0 else { throw .invalid(at: reader.position - 1, "tagged members are at least one") }
-        var previous: UInt8 = 0
-        for _ in 0..<count {
-            // An unknown member may narrow the agreement, so it is never skipped.
-            guard let tag = Tag(rawValue: try reader.readUInt8()), tag.rawValue > previous else {
-                throw .invalid(at: reader.position - 1, "unknown or repeated tag")
-            }
-            previous = tag.rawValue
-            let value = try reader.copiedBytes16()
+        for (tag, value) in try reader.readTagged(Tag.self) {
             switch tag {
             case .starBound:
                 guard value.count == 2 else { throw .invalid(at: reader.position, "a field's number has 2 bytes") }
@@ -262,7 +276,34 @@ extension Agreement: CatalogueObject {
     }
 }
 
+extension ByteWriter {
+    /// The members that are set: count u8, then tag u8 and value bytes16 of each, by ascending tags.
+    fileprivate mutating func write<Tag: RawRepresentable<UInt8>>(tagged: [(tag: Tag, value: [UInt8])]) {
+        write(UInt8(tagged.count))
+        for (tag, value) in tagged {
+            write(tag.rawValue)
+            write16(value)
+        }
+    }
+}
+
 extension ByteReader {
+    fileprivate mutating func readTagged<Tag: RawRepresentable<UInt8>>(
+        _: Tag.Type
+    ) throws(DecodingError) -> [(tag: Tag, value: [UInt8])] {
+        let count = try readUInt8()
+        guard count > 0 else { throw .invalid(at: position - 1, "tagged members are at least one") }
+        var members: [(tag: Tag, value: [UInt8])] = []
+        for _ in 0..<count {
+            // An unknown member may narrow a right, so it is never skipped.
+            guard let tag = Tag(rawValue: try readUInt8()), tag.rawValue > members.last?.tag.rawValue ?? 0 else {
+                throw .invalid(at: position - 1, "unknown or repeated tag")
+            }
+            members.append((tag, try copiedBytes16()))
+        }
+        return members
+    }
+
     mutating func expectFormat() throws(DecodingError) {
         guard try readUInt8() == 1 else { throw .invalid(at: position - 1, "unknown format of an object") }
     }

@@ -95,6 +95,8 @@ package struct Dataset: Equatable, Sendable {
     package var kind: DatasetKind
     /// What the record's key is called in files and tables.
     package var keyName: String
+    /// The key's heading for people; nil where that is its name.
+    package var keyTitle: String?
     /// How carefully the keys are to be handled: who sees a record sees its key.
     package var keySensitivity = Sensitivity.public
     package var schema: Schema

@@ -9,6 +9,8 @@ extension ColumnNames {
             if dataset.knowsItsRecords, dataset.writeOnly.contains(field.id) { field.required = false }
             return field
         }
-        self.init(schema: Schema(version: dataset.schema.version, fields: fields), keyName: dataset.keyName)
+        self.init(
+            schema: Schema(version: dataset.schema.version, fields: fields), keyName: dataset.keyName,
+            keyTitle: dataset.keyTitle)
     }
 }

@@ -9,6 +9,7 @@ package struct ImportArguments: Equatable, Sendable {
     /// Fields that the file does not name are cleared.
     package private(set) var isWhole = false
     private var given: Set<String> = []
+    private var keyTexts: [String] = []
 
     /// Why an option is not taken.
     package struct Fault: Error, Equatable {
@@ -18,11 +19,11 @@ package struct ImportArguments: Equatable, Sendable {
     }
 
     package static let names = [
-        "dry-run", "whole", "encoding", "decimal", "dates", "columns", "ignore", "sheet", "header", "separator",
-        "lists", "digits", "zone", "null", "format", "exact", "normalise",
+        "dry-run", "whole", "encoding", "decimal", "dates", "columns", "ignore", "key-from", "sheet", "header",
+        "separator", "lists", "digits", "zone", "null", "format", "exact", "normalise",
     ]
     /// These hold for several columns or words.
-    private static let repeatable = ["decimal", "dates", "ignore", "lists", "digits", "null"]
+    private static let repeatable = ["decimal", "dates", "ignore", "key-from", "lists", "digits", "null"]
     private static let signs: [String: UInt8] = [
         ",": UInt8(ascii: ","), ";": UInt8(ascii: ";"), "|": UInt8(ascii: "|"), "tab": 9, "\t": 9, "\\t": 9,
         "comma": UInt8(ascii: ","), "semicolon": UInt8(ascii: ";"), "bar": UInt8(ascii: "|"),
@@ -52,6 +53,13 @@ package struct ImportArguments: Equatable, Sendable {
             }
         case "columns": hints.columns = Self.columns(text)
         case "ignore": hints.ignored.append(text)
+        case "key-from":
+            // Repeated, each text is one name, which may have commas.
+            keyTexts.append(text)
+            hints.keyColumns = keyTexts.count == 1 ? Self.columns(text) : keyTexts
+            guard Self.columns(text).contains(where: { !$0.isEmpty }), !hints.keyColumns.contains("") else {
+                throw option.fault("takes names of columns, such as tinh,ma")
+            }
         case "sheet": hints.sheet = text
         case "zone": hints.zone = try option.value("is an offset such as +07:00", ZoneText.minutes)
         case "null": hints.nulls.append(text)

@@ -46,6 +46,8 @@ package struct ImportSummary: Sendable {
     /// Records that this run wrote.
     package var writtenNow: Int
     package var rejects: RejectGroups
+    /// Of a dry run: the first records that are not rejected.
+    package var sample: [MappedRecord] = []
 
     package var recordsPerSecond: Double { milliseconds > 0 ? Double(writtenNow) * 1_000 / milliseconds : 0 }
 }

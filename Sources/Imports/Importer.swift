@@ -31,8 +31,11 @@ package final class Importer {
     private var waiting = 0
     private var writtenNow = 0
     private var rejects = RejectGroups()
+    private var sample: [MappedRecord] = []
     private var savedAt = MonotonicTime.now()
 
+    /// Records that a dry run shows.
+    private static let sampleRecords = 5
     private static let batchBytes = 1 << 20
     private static let saveMilliseconds: UInt64 = 500
     /// Bytes of held records, and of rejects that wait for them, with which they are sent before the end of the file.
@@ -73,7 +76,7 @@ package final class Importer {
         if let failure { throw failure }
         return ImportSummary(
             progress: progress, milliseconds: MonotonicTime.now().milliseconds(since: begun), writtenNow: writtenNow,
-            rejects: rejects)
+            rejects: rejects, sample: sample)
     }
 
     // MARK: Sending
@@ -184,6 +187,7 @@ package final class Importer {
             switch row.outcome {
             case let .rejected(rejects): batch.rejects += rejects
             case let .record(record):
+                if options.isDryRun, sample.count < Self.sampleRecords { sample.append(record) }
                 if !options.isDryRun, held.hold(record) {
                     firstHeld = firstHeld ?? batch.number
                     waiting += 1

@@ -49,6 +49,11 @@ package struct OpenedFile {
         exact text: consuming TextBlocks, _ format: FileFormat, _ hints: ReadingHints, for dataset: DatasetDescription,
         isWhole: Bool
     ) throws(FileRefusal) {
+        guard hints.keyColumns.isEmpty else {
+            throw FileRefusal(
+                "an exact import takes the keys as an export writes them",
+                remedy: "leave out \(option: "exact") or \(option: "key-from")")
+        }
         records = try FileRecords.exact(
             text, format, names: ColumnNames(dataset), normalises: hints.normalises,
             requiresAll: dataset.takesWholeRecords(isWhole))

@@ -30,6 +30,8 @@ package struct OpenAPIDocument: Sendable {
 
     /// The dataset's code, its name, and what its key is called.
     package var code: String, name: String, keyName: String
+    /// The key's heading for people; nil where that is its name.
+    package var keyTitle: String?
     package var fields: [FieldDefinition]
     /// Those of them that may be written and never read.
     package var writeOnly: [FieldID]
@@ -42,12 +44,14 @@ package struct OpenAPIDocument: Sendable {
     package var tokenHeader: String?
 
     package init(
-        code: String, name: String, keyName: String, fields: [FieldDefinition], writeOnly: [FieldID] = [],
-        codeLists: [DatasetID: String] = [:], actions: Actions = Actions(), url: String, tokenHeader: String? = nil
+        code: String, name: String, keyName: String, keyTitle: String? = nil, fields: [FieldDefinition],
+        writeOnly: [FieldID] = [], codeLists: [DatasetID: String] = [:], actions: Actions = Actions(), url: String,
+        tokenHeader: String? = nil
     ) {
         self.code = code
         self.name = name
         self.keyName = keyName
+        self.keyTitle = keyTitle
         self.fields = fields
         self.writeOnly = writeOnly
         self.codeLists = codeLists
@@ -108,6 +112,8 @@ package struct OpenAPIDocument: Sendable {
             "type": "object", "description": "A field that is withheld is missing here.",
             "properties": .object(readable.map { .init($0.name, values.shown($0)) }),
         ]
+        var key: [Document.Member] = [.init("type", "string"), .init("description", .string(keyName))]
+        if let keyTitle { key.append(.init("title", .string(keyTitle))) }
         var schemas: [Document.Member] = [
             .init("Fields", code == Self.anyCode ? ["type": "object", "additionalProperties": true] : shown),
             .init(
@@ -115,7 +121,7 @@ package struct OpenAPIDocument: Sendable {
                 [
                     "type": "object", "required": ["key", "fields", "withheld"],
                     "properties": [
-                        "key": ["type": "string", "description": .string(keyName)], "fields": Self.reference("Fields"),
+                        "key": .object(key), "fields": Self.reference("Fields"),
                         "withheld": [
                             "type": "array", "items": ["type": "string"],
                             "description":

@@ -44,7 +44,8 @@ extension OpenAPIService {
             "type": "object", "required": ["code", "name", "owner", "key", "class", "actions", "fields"],
             "properties": [
                 "code": text, "name": text, "owner": described("The agency's code"),
-                "key": described("What the records' key is called"), "class": text,
+                "key": described("What the records' key is called"),
+                "keyTitle": described("The key's heading for people, if it has one"), "class": text,
                 "actions": ["type": "array", "items": text, "description": "What the caller may do"],
                 "fields": list(of: "Field"),
             ],

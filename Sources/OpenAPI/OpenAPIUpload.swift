@@ -58,6 +58,9 @@ extension OpenAPIDocument {
         option(
             "columns", text, "Names of the columns in their order, separated by commas, for a file without a header"),
         option("ignore", ["type": "array", "items": text], "Columns to leave out"),
+        option(
+            "key-from", ["type": "array", "items": text],
+            "Columns whose values are joined by ~ to make the key: one text with commas, or one text for each"),
         option("sheet", text, "Sheet of the workbook"),
         option("header", ["type": "integer", "minimum": 1, "maximum": 1000], "Line of the header"),
         option("separator", choice([",", ";", "|", "tab", "comma", "semicolon", "bar"]), "Sign between the cells"),

@@ -74,12 +74,14 @@ extension Answering {
             if let list = field.codeList, self.plan(list, view, &plans)?.actions.isEmpty != false { field.codeList = nil }
             return field
         }
-        return DatasetDescription(
+        var description = DatasetDescription(
             id: dataset.id, code: dataset.code, name: dataset.name, owner: view.catalogue.agency(dataset.owner)?.code ?? "",
             keyName: dataset.keyName, sharing: sharing, actions: DatasetActions(rawValue: plan.actions.rawValue),
             // The plan's: no version where fields are hidden, which would tell that they change.
             schema: Schema(version: plan.schema.version, fields: fields),
             writeOnly: fields.map(\.id).filter { !plan.visible.contains($0) }, summary: summary(of: dataset, plan, view))
+        description.keyTitle = dataset.keyTitle
+        return description
     }
 
     private func summary(of dataset: Dataset, _ plan: AccessPlan, _ view: borrowing ReadView) -> DatasetSummary {

@@ -63,6 +63,8 @@ public struct DatasetDescription: Equatable, Sendable {
     public var owner: String
     /// What the record's key is called.
     public var keyName: String
+    /// The key's heading for people; nil where that is its name. Sent after the datasets, from release 0.4.0 on.
+    public var keyTitle: String?
     public var sharing: SharingClass
     public var actions: DatasetActions
     /// The visible schema with the fields that may only be written, ascending by field number.
@@ -77,7 +79,7 @@ public struct DatasetDescription: Equatable, Sendable {
     public static func == (a: DatasetDescription, b: DatasetDescription) -> Bool {
         (a.id, a.code, a.name, a.owner, a.keyName) == (b.id, b.code, b.name, b.owner, b.keyName)
             && (a.sharing, a.actions, a.schema) == (b.sharing, b.actions, b.schema)
-            && a.writeOnly == b.writeOnly && a.summary == b.summary
+            && a.writeOnly == b.writeOnly && a.summary == b.summary && a.keyTitle == b.keyTitle
     }
 
     public init(
@@ -128,7 +130,7 @@ public struct DatasetDescription: Equatable, Sendable {
         var out = ByteWriter(capacity: 1_024)
         encode(into: &out)
         summary?.encode(into: &out)
-        return out.count + 16 + 2 * writeOnly.count
+        return out.count + 16 + 2 * writeOnly.count + (keyTitle.map { 8 + $0.utf8.count } ?? 0)
     }
 }
 
@@ -150,14 +152,15 @@ extension Description {
     fileprivate func encodeRest(into out: inout ByteWriter) {
         let partial = datasets.filter { !$0.writeOnly.isEmpty }
         let summed = datasets.filter { $0.summary != nil }
-        guard !partial.isEmpty || !summed.isEmpty else { return }
+        let titled = datasets.filter { $0.keyTitle != nil }
+        guard !partial.isEmpty || !summed.isEmpty || !titled.isEmpty else { return }
         out.write(UInt16(partial.count))
         for dataset in partial {
             out.write(dataset.id.rawValue)
             out.write(UInt16(dataset.writeOnly.count))
             for field in dataset.writeOnly { out.write(field.rawValue) }
         }
-        guard !summed.isEmpty else { return }
+        guard !summed.isEmpty || !titled.isEmpty else { return }
         out.write(UInt16(summed.count))
         for dataset in summed {
             out.write(dataset.id.rawValue)
@@ -165,6 +168,12 @@ extension Description {
             dataset.summary?.encode(into: &summary)
             // With its length, so that a later release can tell more.
             out.write32(summary.bytes)
+        }
+        guard !titled.isEmpty else { return }
+        out.write(UInt16(titled.count))
+        for dataset in titled {
+            out.write(dataset.id.rawValue)
+            out.write16(dataset.keyTitle ?? "")
         }
     }
 
@@ -180,6 +189,11 @@ extension Description {
                 try DatasetSummary(from: &reader)
             }
             if let place = place(dataset) { datasets[place].summary = summary }
+        }
+        guard !reader.isAtEnd else { return }
+        for _ in 0..<(try reader.readCount16(minimumSize: 6)) {
+            let (dataset, title) = (DatasetID(try reader.readUInt32()), try reader.readString16())
+            if let place = place(dataset) { datasets[place].keyTitle = title }
         }
     }
 }

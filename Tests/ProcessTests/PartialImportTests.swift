@@ -45,6 +45,29 @@ extension ProcessTests {
         #expect(try await keys(code, world) == 2)
     }
 
+    @Test func aKeyIsJoinedOrFoundByItsTitleAndADryRunShowsIt() async throws {
+        let world = try await World.ready()
+        let code = try await places(world)
+        let file = "\(world.folder)/\(code).csv"
+        func run(_ options: String...) async throws -> String {
+            try await world.succeed(["import", code, "-f", file] + options, as: Self.owner)
+        }
+        try Files.write("area,name\n" + (1...7).map { "x,a\($0)\n" }.joined(), to: file)
+        let table = try await run("--key-from", "area,name", "--dry-run")
+        #expect(table.contains("x~a5") && !table.contains("x~a6") && !table.contains("secret"), "\(table)")
+        #expect(try await run("--key-from", "area,name", "--dry-run", "-o", "json").contains("\"key\": \"x~a1\""))
+        #expect(try await !run("--key-from", "area,name", "--dry-run", "-o", "csv").contains("sample"))
+        _ = try await run("--key-from", "area,name")
+        try Files.write("area,name\nx,a1\nx,a2\n", to: file)
+        _ = try await run("--key-from", "area,name", "--mirror", "--remove-at-most", "5")
+        #expect(try await keys(code, world) == 2)
+
+        try await world.apply("dataset", ["code": .string(code), "keyTitle": "Số hiệu"])
+        try Files.write("Số hiệu,name\nx~a1,b\u{1B}[2J\n", to: file)
+        let titled = try await run("--dry-run")
+        #expect(titled.contains("x~a1") && !titled.utf8.contains(0x1B), "\(titled)")
+    }
+
     /// Who writes every field and sees the records of one area replaces and removes none of another.
     @Test func aRecordThatTheWriterDoesNotSeeIsLeftAlone() async throws {
         let world = try await World.ready(), partner = DemoCatalogue.tax

@@ -18,6 +18,12 @@ import Testing
         #expect(read.isDryRun && !read.isWhole)
     }
 
+    @Test func aRepeatedKeyColumnMayHaveCommas() throws {
+        #expect(try read([("key-from", "xa, Năm")]).hints.keyColumns == ["xa", "Năm"])
+        #expect(try read([("key-from", "Tên, họ"), ("key-from", "xa")]).hints.keyColumns == ["Tên, họ", "xa"])
+        for text in ["", "xa,", " "] { #expect(throws: ImportArguments.Fault.self) { try read([("key-from", text)]) } }
+    }
+
     @Test func wordsAreHints() throws {
         let read = try read([
             ("decimal", "comma"), ("decimal", "dien_tich=point"), ("dates", "ngay_cap=mdy"), ("lists", "semicolon"),

@@ -60,6 +60,21 @@ import Testing
         #expect(try Description(decoding: body).datasets == [dataset])
     }
 
+    @Test(arguments: [nil, DatasetSummary(ownerName: "A")])
+    func keyTitlesFollowWhatReleasesRead(_ summary: DatasetSummary?) throws {
+        var datasets = [7, 8, 9].map { number in
+            DatasetDescription(
+                id: DatasetID(number), code: "d", name: "D", owner: "a", keyName: "key", sharing: .open, actions: .get,
+                schema: Schema(version: 0, fields: []), summary: summary)
+        }
+        let info = ReplyInfo(appliedIndex: LogIndex(1), policyIndex: LogIndex(1))
+        let before = encoded(Description(info: info, datasets: datasets))
+        (datasets[0].keyTitle, datasets[2].keyTitle) = ("Mã số", "Số hiệu")
+        let body = encoded(Description(info: info, datasets: datasets))
+        #expect(body.starts(with: before))
+        #expect(try Description(decoding: body).datasets == datasets)
+    }
+
     /// Programs that were written against an earlier release meet no case that they do not know.
     @Test func aLaterNumberIsTheGeneralErrorOfItsClass() {
         for general in ErrorClass.allCases {

@@ -4,24 +4,40 @@
 import Core
 import Records
 
-/// Finds what a column is for by what a file calls it: the field's name or title, however it is written.
+/// Finds what a column is for by what a file calls it: the name or title of the key or a field, however it is written.
 package struct ColumnNames: Sendable {
     package let schema: Schema
-    package let keyName: String
+    package private(set) var keyName: String
+    package let keyTitle: String?
     /// By name or title without case, accents, blanks and signs. Nil where two fields have the same.
     private var byFoldedName: [String: Reading.Target?] = [:]
     /// The letters of a title with its accents, by the same name.
     private var accents: [String: [Unicode.Scalar]] = [:]
 
-    package init(schema: Schema, keyName: String) {
+    package init(schema: Schema, keyName: String, keyTitle: String? = nil) {
         self.schema = schema
         self.keyName = keyName
+        self.keyTitle = keyTitle
         add(keyName, .key)
+        if let keyTitle {
+            add(keyTitle, .key)
+            accents[Self.folded(keyTitle)] = Self.letters(keyTitle)
+        }
         for field in schema.fields { add(field.name, .field(field)) }
         for field in schema.fields where !field.title.isEmpty {
             add(field.title, .field(field))
             accents[Self.folded(field.title)] = Self.letters(field.title)
         }
+    }
+
+    /// The names as they were before the key got its title.
+    var withoutKeyTitle: ColumnNames { ColumnNames(schema: schema, keyName: keyName) }
+
+    /// The same names, with the key called as this header calls it: so the header is known when it comes again.
+    func callingKey(as header: [Reading.Column]) -> ColumnNames {
+        var names = self
+        if keyTitle != nil, let key = header.first(where: { $0.target == .key }) { names.keyName = key.name }
+        return names
     }
 
     private mutating func add(_ name: String, _ target: Reading.Target) {

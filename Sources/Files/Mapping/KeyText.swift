@@ -13,6 +13,7 @@ package struct KeyText {
         package var message: String
 
         static let missing = Failure(rule: .missingKey, message: "the record has no key")
+        static let tooLong = Failure(rule: .keyTooLong, message: "the key has more than \(Limits.recordKeyBytes) bytes")
     }
 
     /// A key that somebody types: without white space at its ends and in NFC.
@@ -68,9 +69,7 @@ package struct KeyText {
                 string = String(repeating: "0", count: digits - string.utf8.count) + string
             }
         }
-        guard string.utf8.count <= Limits.recordKeyBytes else {
-            throw Failure(rule: .keyTooLong, message: "the key has more than \(Limits.recordKeyBytes) bytes")
-        }
+        guard string.utf8.count <= Limits.recordKeyBytes else { throw .tooLong }
         return Array(string.utf8)
     }
 }

@@ -31,6 +31,8 @@ package struct RecordMapping: Sendable {
 
     package let names: ColumnNames
     package private(set) var reading: Reading
+    /// Makes the key where no column has it.
+    var joinedKey: JoinedKey?
     private var cells: CellReader
     /// Fields that a record must have although the file lacks their column.
     private let required: [FieldDefinition]
@@ -60,6 +62,9 @@ package struct RecordMapping: Sendable {
         if reading.totalLine > 0, row.line == reading.totalLine {
             draft.reject(names.keyName, .missingKey, "the row looks like the total of the others")
             return .rejected(draft.rejects)
+        }
+        do throws(KeyText.Failure) { draft.key = try joinedKey?.key(of: row) } catch {
+            draft.reject(names.keyName, error.rule, error.message)
         }
         row.bytes.withUnsafeBytes { bytes in
             for (place, column) in reading.columns.enumerated() {

@@ -20,6 +20,7 @@ extension ReadingHints {
         add("header", header.map { .int(Int64($0)) })
         add("columns", columns.map { .array($0.map { .string($0) }) })
         add("ignore", texts(ignored))
+        add("key_from", texts(keyColumns))
         add("sheet", sheet.map { .string($0) })
         add("decimal", decimal, \.rawValue)
         add("dates", dates, \.rawValue)
@@ -48,6 +49,7 @@ extension ReadingHints {
         header = document["header"]?.int.map { Int(clamping: $0) }
         columns = texts("columns")
         ignored = texts("ignore") ?? []
+        keyColumns = texts("key_from") ?? []
         sheet = document["sheet"]?.string
         decimal = option("decimal", DecimalSign.init)
         dates = option("dates", DateOrder.init)

@@ -43,6 +43,8 @@ package struct ReadingHints: Equatable, Sendable {
     /// What the columns are, in their order; one without a name is left out.
     package var columns: [String]?
     package var ignored: [String] = []
+    /// The columns that the key is made of, in its order (`JoinedKey`). Empty if the file has a column for the key.
+    package var keyColumns: [String] = []
     package var sheet: String?
     package var decimal = ColumnOption<DecimalSign>()
     package var dates = ColumnOption<DateOrder>()

@@ -8,7 +8,12 @@ struct Survey {
     let options: ReadingHints
     let codeDigits: CodeDigits
     let names: ColumnNames
+    /// Nil if the file has a column for the key.
+    let keyParts: KeyParts?
     private(set) var columns: [ColumnSurvey]
+    /// The columns as rows are told from records by them: the first part of a joined key is the key here.
+    private var roles: [Reading.Column] = []
+    /// Of a joined key only the first part, since the notation of the others is not known yet.
     private(set) var keys = KeyHashes()
     /// Rows with something in them.
     private(set) var rows = 0
@@ -48,14 +53,15 @@ struct Survey {
     private var keyColumn: Int?
     private var keyText = KeyText(reading: Reading(columns: []), digits: 0)
 
-    init(_ layout: FileLayout, names: ColumnNames, options: ReadingHints, codeDigits: CodeDigits) {
+    init(_ layout: FileLayout, names: ColumnNames, options: ReadingHints, codeDigits: CodeDigits, keyParts: KeyParts?) {
+        self.keyParts = keyParts
         self.layout = layout
         self.names = names
         self.options = options
         self.codeDigits = codeDigits
         columns = []
         for column in layout.columns { add(column) }
-        oddRows = OddRows(columns.map(\.column))
+        oddRows = OddRows(roles)
     }
 
     /// Reads the whole file. An export has only records, whatever their keys look like, so a file that may be one and
@@ -92,8 +98,8 @@ struct Survey {
         let reader = try layout.open()
         var row = FileRow()
         let csv = reader as? CSVRows
-        var sorter = order == nil ? RowSorter(layout, names: names, options: options) : nil
-        var comparison = RowComparison(columns.map(\.column))
+        var sorter = order == nil ? RowSorter(layout, names: names.callingKey(as: roles), options: options) : nil
+        var comparison = RowComparison(roles)
         while try reader.next(&row) {
             lastLine = row.line
             guard row.fault == nil else { continue }
@@ -142,7 +148,8 @@ struct Survey {
 
     private mutating func add(_ column: Reading.Column) {
         var column = column
-        if isIgnored(column.name) { column.target = .none }
+        if isIgnored(column.name), keyParts?.contains(column.target) != true { column.target = .none }
+        roles.append(column)
         if column.target == .key, keyColumn == nil {
             keyColumn = columns.count
             // As the second pass makes the keys, so that both find the same ones.
@@ -151,12 +158,24 @@ struct Survey {
             reading.dropsApostrophes = layout.dropsApostrophes(names)
             keyText = KeyText(reading: reading, digits: options.digits.value(column.name, names.keyName) ?? 0)
         }
-        columns.append(ColumnSurvey(column, codeDigits: codeDigits.of(column.target)))
+        var digits = codeDigits.of(column.target)
+        if column.target == .key, let keyParts {
+            column.target = .field(keyParts.fields[0])
+            if keyParts.fields.count > 1 || digits == 0 { digits = codeDigits.of(column.target) }
+        }
+        columns.append(ColumnSurvey(column, codeDigits: digits))
+    }
+
+    /// The survey with a last column for the joined key, which has no cells in the file.
+    var withJoinedKey: Survey {
+        var survey = self
+        survey.columns.append(ColumnSurvey(.init(names.keyName, .key), codeDigits: 0))
+        return survey
     }
 
     /// Whether somebody leaves the column out. Written otherwise than in the file, the name holds for a column only where no
     /// other one is called just so.
-    private func isIgnored(_ name: String) -> Bool {
+    func isIgnored(_ name: String) -> Bool {
         options.ignored.contains { ignored in
             ignored == name
                 || !layout.columns.contains { $0.name == ignored } && !layout.isJSON
@@ -211,8 +230,8 @@ struct Survey {
         }
         guard !layout.isJSON, let keyColumn, keyColumn < row.cells.count, Words.isTotal(text(row.cells[keyColumn]))
         else { return false }
-        return !zip(columns, row.cells).contains { column, cell in
-            guard let kind = column.column.target.field?.kind, ![.int64, .double, .decimal].contains(kind) else {
+        return !zip(roles, row.cells).contains { column, cell in
+            guard let kind = column.target.field?.kind, ![.int64, .double, .decimal].contains(kind) else {
                 return false
             }
             return text(cell).first.map { kind != .string || $0 &- 0x30 >= 10 || !text(cell).contains(0x20) } ?? false

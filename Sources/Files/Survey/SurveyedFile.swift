@@ -18,6 +18,7 @@ package struct SurveyedFile {
     private let names: ColumnNames
     private let asides: [(line: Int, kind: RowSorter.Aside)]
     private let widthMax: Int
+    private let joinedKey: JoinedKey?
     private let omission: FileRefusal?
 
     /// Reads the whole file once.
@@ -27,30 +28,51 @@ package struct SurveyedFile {
         _ file: InputFile, names: ColumnNames, _ options: ReadingHints = ReadingHints(),
         codeDigits: CodeDigits = CodeDigits()
     ) throws(FileRefusal) {
-        let layout = try LayoutSearch(file: file, names: names, options: options).layout()
-        var survey = Survey(layout, names: names, options: options, codeDigits: codeDigits)
+        let parts = options.keyColumns.isEmpty ? nil : try KeyParts(options.keyColumns, of: names)
+        let sought = parts?.names ?? names
+        var layout = try LayoutSearch(file: file, names: sought, options: options).layout()
+        layout.findTitlesOlderThanTheKeys(sought)
+        var survey = Survey(layout, names: sought, options: options, codeDigits: codeDigits, keyParts: parts)
         try survey.run()
-        var decision = ReadingDecision(survey, options)
-        reading = try decision.reading()
+        let places = try parts?.places(in: survey) ?? []
+        var decision = ReadingDecision(parts == nil ? survey : survey.withJoinedKey, options)
+        var reading = try decision.reading()
+        let joinedKey = parts?.finish(&reading, at: places, survey)
+        (self.reading, self.joinedKey) = (reading, joinedKey)
         assumptions = layout.notes + decision.assumptions + survey.doubts
         (asides, widthMax, omission) = (survey.asides, survey.widthMax, survey.omission)
         let columns = reading.columns
         missing = names.schema.fields.filter { field in !columns.contains { $0.target.field?.id == field.id } }
-        let mayBeOwn = layout.encoding == .utf8 && columns.allSatisfy { names.exactTarget(of: $0.name) != .unknown }
+        let mayBeOwn =
+            parts == nil && layout.encoding == .utf8
+            && columns.allSatisfy { names.exactTarget(of: $0.name) != .unknown }
         shortenedLine = mayBeOwn ? survey.columns.map(\.shortenedLine).filter { $0 > 0 }.min() : nil
         self.layout = layout
         self.names = names
-        (rows, lastLine, keys) = (survey.rows, survey.lastLine, survey.keys)
+        (rows, lastLine) = (survey.rows, survey.lastLine)
+        keys = try survey.rows > 0 ? joinedKey?.keys(in: layout) ?? survey.keys : survey.keys
     }
 
     /// The records, from the first on.
     ///
     /// - Parameter requiresAll: a record without a value for a required field is rejected.
     package func records(requiresAll: Bool) throws(FileRefusal) -> FileRecords {
-        let mapping = RecordMapping(reading, names: names, requiresAll: requiresAll, repeated: keys.repeated)
+        var mapping = RecordMapping(reading, names: names, requiresAll: requiresAll, repeated: keys.repeated)
+        mapping.joinedKey = joinedKey
         let records = FileRecords(try layout.open(), mapping)
         (records.asides, records.widthMax, records.omission) = (asides[...], widthMax, omission)
         return records
+    }
+}
+
+extension FileLayout {
+    /// An export keeps its meaning if the key gets a title later that one of its columns has too.
+    fileprivate mutating func findTitlesOlderThanTheKeys(_ names: ColumnNames) {
+        guard isExportedSheet, names.keyTitle != nil else { return }
+        let earlier = names.withoutKeyTitle
+        for place in columns.indices where columns[place].target == .unknown {
+            columns[place].target = earlier.target(of: columns[place].name)
+        }
     }
 }
 

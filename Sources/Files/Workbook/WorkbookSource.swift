@@ -14,12 +14,14 @@ package struct WorkbookSource: Equatable, Sendable {
     package var time: Int64
     /// All fields that the reader sees: a title that could mean two of them is no column's name.
     package var fields: [FieldDefinition]
+    package var keyTitle: String?
 
     /// - Parameters:
     ///   - owner: the owning agency's code, for when its name is not known.
     ///   - summary: what its owner says of the dataset.
     package init(
-        name: String, code: String, owner: String, summary: DatasetSummary?, time: Int64, fields: [FieldDefinition]
+        name: String, code: String, owner: String, summary: DatasetSummary?, time: Int64, fields: [FieldDefinition],
+        keyTitle: String? = nil
     ) {
         self.name = name
         self.code = code
@@ -27,20 +29,20 @@ package struct WorkbookSource: Equatable, Sendable {
         licence = summary?.about?.licence
         self.time = time
         self.fields = fields
+        self.keyTitle = keyTitle
     }
 
-    /// The names of the columns, the key's first: a field's title, if it leads back to that field alone; else its name.
+    /// The names of the columns, the key's first: the title, if it leads back to that column alone; else the name.
     func header(_ columns: RecordColumns) -> [String] {
         // As people type them: capitals, accents, blanks and signs make no difference.
         func plain(_ text: String) -> String { String(text.folded.filter { $0 != " " }) }
-        var uses = [plain(columns.keyName): 1]
-        for field in fields {
-            for name in Set([plain(field.name), plain(field.title)]) { uses[name, default: 0] += 1 }
+        let key = [(columns.keyName, keyTitle ?? "")]
+        var uses: [String: Int] = [:]
+        for (name, title) in key + fields.map({ ($0.name, $0.title) }) {
+            for text in Set([plain(name), plain(title)]) { uses[text, default: 0] += 1 }
         }
-        return [columns.keyName]
-            + columns.fields.map { field in
-                let title = plain(field.title)
-                return title.isEmpty || uses[title] != 1 ? field.name : field.title
-            }
+        return (key + columns.fields.map { ($0.name, $0.title) }).map { name, title in
+            plain(title).isEmpty || uses[plain(title)] != 1 ? name : title
+        }
     }
 }

@@ -96,7 +96,7 @@ extension OpenDataPages {
         return """
             <p>\(words.more)</p>
             <div class="wide" role="region" aria-labelledby="records" tabindex="0"><table>
-            <thead><tr><th scope="col">\(isolated: dataset.keyName)</th>\(head)</tr></thead>
+            <thead><tr><th scope="col">\(isolated: dataset.keyTitle ?? dataset.keyName)</th>\(head)</tr></thead>
             <tbody>\(rows)</tbody></table></div>
             """
     }
@@ -114,11 +114,13 @@ extension OpenDataPages {
 
                 """
         }
+        var key: HTML = "\(words.key)"
+        if let title = dataset.keyTitle { key = "\(isolated: title) (\(key))" }
         return """
             <div class="wide" role="region" aria-labelledby="fields" tabindex="0"><table>
             <thead><tr><th scope="col">\(words.field)</th><th scope="col">\(words.meaning)</th>\
             <th scope="col">\(words.kind)</th></tr></thead>
-            <tbody><tr><th scope="row"><code>\(dataset.keyName)</code></th><td>\(words.key)</td>\
+            <tbody><tr><th scope="row"><code>\(dataset.keyName)</code></th><td>\(key)</td>\
             <td>\(Words.kind(.string, in: language))</td></tr>
             \(rows)</tbody></table></div>
             """

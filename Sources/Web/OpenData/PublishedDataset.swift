@@ -18,6 +18,8 @@ package struct PublishedDataset: Equatable, Sendable {
     package var publisher: Publisher
     /// What the records' key is called.
     package var keyName: String
+    /// Its heading for people; nil where that is its name.
+    package var keyTitle: String?
     /// The fields that everybody sees.
     package var schema: Schema
     /// Nil where something is hidden from everybody, since the figures would tell of it.
@@ -39,7 +41,8 @@ extension PublishedDataset {
         self.init(
             id: dataset.id, code: dataset.code, name: dataset.name, about: dataset.summary?.about ?? AboutDataset(),
             publisher: Publisher(code: dataset.owner, name: dataset.summary?.ownerName ?? dataset.owner),
-            keyName: dataset.keyName, schema: dataset.schema, figures: dataset.summary?.figures)
+            keyName: dataset.keyName, keyTitle: dataset.keyTitle, schema: dataset.schema,
+            figures: dataset.summary?.figures)
     }
 }
 

@@ -54,6 +54,7 @@ extension JSONText {
         member("name", dataset.name)
         member("owner", dataset.owner)
         member("key", dataset.keyName)
+        if let title = dataset.keyTitle { member("keyTitle", title) }
         member("class", "\(dataset.sharing)")
         name("actions")
         beginArray()

@@ -139,7 +139,7 @@ private struct FileDownload: Sendable {
             .workbook(
                 WorkbookSource(
                     name: dataset.name, code: dataset.code, owner: dataset.owner, summary: dataset.summary,
-                    time: WallClock.now(), fields: dataset.schema.fields))
+                    time: WallClock.now(), fields: dataset.schema.fields, keyTitle: dataset.keyTitle))
         }
     }
 }

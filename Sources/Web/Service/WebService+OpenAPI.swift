@@ -34,8 +34,8 @@ extension WebService {
 
     private func openAPI(of dataset: DatasetDescription, codeLists: [DatasetID: String]) -> OpenAPIDocument {
         OpenAPIDocument(
-            code: dataset.code, name: dataset.name, keyName: dataset.keyName, fields: dataset.schema.fields,
-            writeOnly: dataset.writeOnly, codeLists: codeLists,
+            code: dataset.code, name: dataset.name, keyName: dataset.keyName, keyTitle: dataset.keyTitle,
+            fields: dataset.schema.fields, writeOnly: dataset.writeOnly, codeLists: codeLists,
             actions: .init(
                 get: dataset.actions.contains(.get), scan: dataset.actions.contains(.scan),
                 count: dataset.actions.contains(.count), write: dataset.actions.contains(.write)),

@@ -58,7 +58,7 @@ struct DatasetOpenAPI: AsyncParsableCommand {
                     sensitivity: .public, codeList: list, maxBytes: member["maxBytes"]?.int.map { Int($0) }))
         }
         return OpenAPIDocument(
-            code: code, name: object["name"]?.string ?? "", keyName: object["key"]?.string ?? "key", fields: fields,
-            codeLists: codes, url: url, tokenHeader: tokenHeader)
+            code: code, name: object["name"]?.string ?? "", keyName: object["key"]?.string ?? "key",
+            keyTitle: object["keyTitle"]?.string, fields: fields, codeLists: codes, url: url, tokenHeader: tokenHeader)
     }
 }

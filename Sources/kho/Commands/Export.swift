@@ -129,7 +129,7 @@ struct ExportCommand: AsyncParsableCommand {
             .workbook(
                 WorkbookSource(
                     name: dataset.name, code: dataset.code, owner: dataset.owner, summary: dataset.summary, time: WallClock.now(),
-                    fields: dataset.schema.fields))
+                    fields: dataset.schema.fields, keyTitle: dataset.keyTitle))
         }
     }
 

@@ -30,7 +30,7 @@ struct ImportCommand: AsyncParsableCommand {
     var dataset: String
     @Option(name: .shortAndLong, help: ArgumentHelp("File to import, or - for standard input.", valueName: "file"), completion: .file())
     var file: String
-    @Flag(help: "Show the detected format and the records that would be rejected. Write nothing.")
+    @Flag(help: "Show the detected format, the first records, and those that would be rejected. Write nothing.")
     var dryRun = false
     @Option(help: ArgumentHelp("List the rejected records in this CSV file: line, column, rule, message.", valueName: "file"), completion: .file())
     var rejects: String?
@@ -201,6 +201,14 @@ struct ImportCommand: AsyncParsableCommand {
         }
         if let removed { members.append(.init("removed", .int(Int64(removed)))) }
         if dryRun, let removal { members.append(.init("surplus", removal.keys)) }
+        let sample = ImportSample(summary.sample, of: dataset, cleared: input.cleared)
+        switch output.output {
+        case .table where !summary.sample.isEmpty:
+            output.print(sample.report)
+            StandardStreams.write("\n")
+        case .json, .yaml: if dryRun { members.append(.init("sample", sample.document)) }
+        case .table, .csv: break
+        }
         self.output.print(Report(schema: "kho.import/1", body: .object(members)))
     }
 }

@@ -3,7 +3,7 @@ import Files
 import Imports
 
 /// What somebody says of a file that is read. Each is asked for by name where the file leaves it open, so `--help-hidden`
-/// alone shows them.
+/// alone shows them, except for `--key-from`.
 struct ReadingArguments: ParsableArguments {
     @Option(
         help: ArgumentHelp(
@@ -27,6 +27,11 @@ struct ReadingArguments: ParsableArguments {
     var columns: String?
     @Option(help: ArgumentHelp("Column to skip; may be repeated.", valueName: "name", visibility: .hidden))
     var ignore: [String] = []
+    @Option(
+        help: ArgumentHelp(
+            "Make the key of these comma-separated columns, joined by ~. If repeated, each names one column.",
+            valueName: "columns"))
+    var keyFrom: [String] = []
     @Option(
         help: ArgumentHelp(
             "Sheet to import, if several sheets of the workbook have records.", valueName: "name", visibility: .hidden))
@@ -80,8 +85,8 @@ struct ReadingArguments: ParsableArguments {
     private func read() throws(ImportArguments.Fault) -> ReadingHints {
         let given: [(String, [String])] = [
             ("encoding", one(encoding?.rawValue)), ("decimal", decimal), ("dates", dates), ("columns", one(columns)),
-            ("ignore", ignore), ("sheet", one(sheet)), ("header", one(header)), ("separator", one(separator)),
-            ("lists", lists), ("digits", digits), ("zone", one(zone)), ("null", nulls),
+            ("ignore", ignore), ("key-from", keyFrom), ("sheet", one(sheet)), ("header", one(header)),
+            ("separator", one(separator)), ("lists", lists), ("digits", digits), ("zone", one(zone)), ("null", nulls),
             ("exact", exact ? ["true"] : []), ("normalise", normalise ? ["true"] : []),
         ]
         var arguments = ImportArguments()
