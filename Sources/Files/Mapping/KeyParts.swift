@@ -30,7 +30,9 @@ struct KeyParts {
                     "two fields of the dataset are called so", column: column,
                     remedy: "\(option: "key-from") takes names of fields")
             }
-            let field = target.field ?? (target == .key ? ownKey : Self.text(column, title: column))
+            // Typed without accents, it names a heading with any.
+            let heading = Self.text(column, title: column.utf8.allSatisfy { $0 < 0x80 } ? "" : column)
+            let field = target.field ?? (target == .key ? ownKey : heading)
             guard !fields.contains(field) else {
                 throw FileRefusal(
                     "the key has this column twice", column: column, remedy: "name it once in \(option: "key-from")")
