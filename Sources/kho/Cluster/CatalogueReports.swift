@@ -30,13 +30,14 @@ enum CatalogueReports {
             return report
         }
         func text(_ name: String) -> String { document[name]?.string ?? "" }
+        let title = document["keyTitle"] == nil ? "" : "\ntitle of the key: \(text("keyTitle"))"
         return Report(
             schema: "kho.dataset/1", body: document, rows: "fields",
             columns: [
                 .init("FIELD", "name"), .init("KIND", "kind"), .init("REQUIRED", "required"), .init("SENSITIVITY", "sensitivity"),
                 .init("CODE LIST", "codeList"), .init("TITLE", "title"),
             ],
-            heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))")
+            heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))\(title)")
     }
 
     /// What changes did: `{kind, code, effect, index}` each, with `place` where it came from a file.
