@@ -15,12 +15,14 @@ from __future__ import annotations
 
 import base64
 import contextlib
+import copy
 import datetime
 import decimal
 import enum
 import functools
 import hashlib
 import itertools
+import math
 import os
 import random
 import re
@@ -36,6 +38,8 @@ from collections import deque
 from collections.abc import Callable, Iterable, Iterator, Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Final, Literal, NoReturn, TypeVar
+
+__version__ = "0.4.0"
 
 __all__ = [
     "Action",
@@ -54,11 +58,14 @@ __all__ = [
     "OutcomeUnknown",
     "Put",
     "Record",
+    "Sensitivity",
+    "Sharing",
     "Unauthenticated",
     "Unavailable",
     "Update",
     "Value",
     "WITHHELD",
+    "quote",
 ]
 
 # --- Values -----------------------------------------------------------------------------------------------------------
@@ -66,13 +73,20 @@ __all__ = [
 
 class Hidden(enum.Enum):
     """Stands in the place of a value that the caller is not shown. It says neither that there is a value nor that there
-    is none."""
+    is none.
+
+    It is false, so `if record["licensed"]:` holds only for a value that was shown. `not record["licensed"]` therefore
+    does not say that the value is false or missing: ask `is False` or `is None`.
+    """
 
     WITHHELD = "withheld"
     MASKED = "masked"
 
     def __str__(self) -> str:
         return f"‹{self.value}›"
+
+    def __bool__(self) -> Literal[False]:
+        return False
 
 
 WITHHELD: Final = Hidden.WITHHELD
@@ -112,6 +126,40 @@ class Record(dict[str, Value]):
         """When it was last changed; None if the caller is not shown every field."""
         return _moment(self._time) if self.index else None
 
+    def copy(self) -> Record:
+        """A shallow copy, with the same `key`, `index` and `changed`."""
+        return copy.copy(self)
+
+    def __repr__(self) -> str:
+        # One that a program has made itself may have no key.
+        return f"Record(key={getattr(self, 'key', None)!r}, fields={super().__repr__()})"
+
+    def __bool__(self) -> bool:
+        """True also without fields, so that `if client.get(…, fields=[]):` says whether there is a record."""
+        return True
+
+    def __missing__(self, name: str) -> NoReturn:
+        error = KeyError(name)
+        error.add_note(f"the record has the fields {list(self)}; its key is record.key")
+        raise error
+
+
+class Sharing(enum.IntEnum):
+    """A dataset's class: who sees it without an agreement."""
+
+    OPEN = 1
+    SHARED_BY_DEFAULT = 2
+    SHARED_ON_REQUEST = 3
+
+
+class Sensitivity(enum.IntEnum):
+    """How much a field says about people."""
+
+    PUBLIC = 1
+    INTERNAL = 2
+    PERSONAL = 3
+    SENSITIVE = 4
+
 
 class Action(enum.IntFlag):
     """What a caller may do with records of a dataset."""
@@ -136,7 +184,7 @@ class Field:
     #: Decimal places of a decimal.
     scale: int
     required: bool
-    #: 1 public, 2 internal, 3 personal, 4 sensitive.
+    #: A `Sensitivity`, or the plain number of one that is newer than this client.
     sensitivity: int
     #: The number of the dataset whose keys the values must be; 0 for none, or one that the caller does not see.
     code_list: int
@@ -157,7 +205,7 @@ class Dataset:
     owner: str
     #: What the record's key is called.
     key_name: str
-    #: 1 open, 2 shared by default, 3 shared on request.
+    #: Its class: a `Sharing`, or the plain number of one that is newer than this client.
     sharing: int
     #: What the caller may do for some records at least.
     actions: Action
@@ -192,6 +240,48 @@ class Delete:
     dataset: str
     key: str
     condition: Condition = None
+
+
+def quote(value: Value | Iterable[Value]) -> str:
+    """A value as a literal for `where`, so that what somebody typed stays a value: `f"name = {kho.quote(typed)}"`.
+
+    Takes what a write takes. A list, tuple or set becomes the parenthesised values of `IN`.
+    """
+    if isinstance(value, str | bytes | bytearray | memoryview) or not isinstance(value, Iterable):
+        return _literal(value)
+    literals = [_literal(each) for each in value]
+    if not literals:
+        raise Invalid("IN needs at least one value: no record matches an empty list, so leave the call out")
+    return f"({', '.join(literals)})"
+
+
+def _literal(value: object) -> str:
+    if isinstance(value, str):
+        return "'" + str.replace(value, "'", "''") + "'"
+    if isinstance(value, bool):
+        return "TRUE" if value else "FALSE"
+    if isinstance(value, int) and -(1 << 63) <= value < 1 << 63:
+        return str(int(value))
+    if isinstance(value, float) and math.isfinite(value):
+        return repr(float(value))
+    if isinstance(value, decimal.Decimal) and value.is_finite() and abs(value.adjusted()) < 400:
+        # A filter counts zeros at the end as places; a write does not.
+        text = format(value, "f")
+        return text.rstrip("0").removesuffix(".") if "." in text else text
+    if isinstance(value, int | float | decimal.Decimal):
+        raise Invalid("a number is outside the range of its kind")
+    if isinstance(value, datetime.datetime):
+        # In UTC and cut to milliseconds, as a write stores it.
+        return f"'{_moment(_milliseconds(value)).replace(tzinfo=None).isoformat(timespec='milliseconds')}Z'"
+    if isinstance(value, datetime.date):
+        return f"'{value.isoformat()}'"
+    if isinstance(value, bytes | bytearray | memoryview):
+        return f"'{value.hex()}'"
+    if value is None:
+        raise Invalid("nothing is equal to None in a filter: write IS NULL")
+    if isinstance(value, Hidden):
+        raise Invalid("a withheld or masked value cannot be compared: test for kho.WITHHELD first")
+    raise Invalid(f"a value cannot be of the type {type(value).__name__}")
 
 
 # --- Errors -----------------------------------------------------------------------------------------------------------
@@ -567,6 +657,13 @@ def _utf8(text: str, most: int, what: str) -> bytes:
     return data
 
 
+def _texts(texts: Iterable[str], what: str) -> list[str]:
+    """Refuses a single text, which Python would take for a list of its characters."""
+    if isinstance(texts, str) and texts:
+        raise Invalid(f"{what} must be a list of texts, not one text: write {what}=[…]")
+    return list(texts)
+
+
 def _bytes16(data: bytes) -> bytes:
     return len(data).to_bytes(2, "big") + data
 
@@ -731,6 +828,13 @@ class _Info(tuple[int, int, int, int, int]):
 _KINDS: Final = ("", "bool", "int64", "double", "decimal", "date", "timestamp", "string", "bytes", "list")
 
 
+def _member(names: type[enum.IntEnum], number: int) -> int:
+    try:
+        return names(number)
+    except ValueError:
+        return number
+
+
 def _description(data: bytes) -> tuple[_Info, list[Dataset], bool]:
     """DESCRIPTION: info, datasets, and whether the list goes on."""
     info = _Info.decoded(data)
@@ -744,7 +848,7 @@ def _description(data: bytes) -> tuple[_Info, list[Dataset], bool]:
             body.text(),
             body.text(),
             body.text(),
-            body.number(1),
+            _member(Sharing, body.number(1)),
             Action(body.number(1)),
         )
         body.number(4)
@@ -760,7 +864,7 @@ def _description(data: bytes) -> tuple[_Info, list[Dataset], bool]:
                     kind_name,
                     scale,
                     body.truth(),
-                    body.number(1),
+                    _member(Sensitivity, body.number(1)),
                     body.number(4),
                     body.number(4) or 4096,
                     False,
@@ -874,6 +978,12 @@ def _moment(milliseconds: int) -> datetime.datetime:
     return _EPOCH + datetime.timedelta(milliseconds=milliseconds)
 
 
+def _milliseconds(moment: datetime.datetime) -> int:
+    if moment.tzinfo is None:
+        raise Invalid("a time needs its time zone: datetime.now(timezone.utc)")
+    return (moment - _EPOCH) // datetime.timedelta(milliseconds=1)
+
+
 def _read_bool(data: bytes) -> bool:
     return (False, True)[data[0]]
 
@@ -969,9 +1079,7 @@ def _content(value: Value, kind: str, scale: int) -> tuple[int, bytes | None]:
     except OverflowError:
         raise Invalid("a number is outside the range of its kind") from None
     if isinstance(value, datetime.datetime):
-        if value.tzinfo is None:
-            raise Invalid("a time needs its time zone: datetime.now(timezone.utc)")
-        return 6, ((value - _EPOCH) // datetime.timedelta(milliseconds=1)).to_bytes(8, "big", signed=True)
+        return 6, _milliseconds(value).to_bytes(8, "big", signed=True)
     if isinstance(value, datetime.date):
         return 5, (value.toordinal() - _DAYS).to_bytes(4, "big", signed=True)
     if isinstance(value, str):
@@ -1626,14 +1734,14 @@ class Caller:
         deadline: float | None = None,
     ) -> list[Record | None]:
         """The records of any number of keys, in their order. Up to 1,024 that fit a frame are of one moment."""
-        return self._records(dataset, list(keys), fields, max_age, deadline)
+        return self._records(dataset, _texts(keys, "keys"), fields, max_age, deadline)
 
     def _records(
         self, code: str, keys: list[str], fields: Iterable[str] | None, max_age: float | None, deadline: float | None
     ) -> list[Record | None]:
         attempt = self._attempt(deadline)
         encoded = [_key(key) for key in keys]
-        wanted = None if fields is None else list(fields)
+        wanted = None if fields is None else _texts(fields, "fields")
         records: list[Record | None] = []
 
         def ask(known: _Known) -> tuple[list[Record | None], _Info]:
@@ -1670,7 +1778,8 @@ class Caller:
         deadline: float | None = None,
     ) -> int:
         """How many records there are for the caller: whose key begins with `prefix`, is at least `start` and below
-        `stop`, and for which `where` is true, a condition as in SQL: `"district = '220' AND capital > 0"`."""
+        `stop`, and for which `where` is true, a condition as in SQL: `"district = '220' AND capital > 0"`.
+        `quote` puts a value into a condition."""
         attempt = self._attempt(deadline)
         selection = _selection(prefix, start, stop, where)
 
@@ -1716,7 +1825,7 @@ class Caller:
             raise Invalid("a limit is a number from 0 to 4294967295")
         selection = functools.partial(_selection, prefix, start, stop, where)
         selection()
-        wanted = None if fields is None else list(fields)
+        wanted = None if fields is None else _texts(fields, "fields")
         return self._scan(dataset, selection, where, limit, wanted, max_age, deadline)
 
     def _scan(
@@ -1970,7 +2079,10 @@ class Caller:
     def _newest(self, code: str, max_age: float | None, attempt: _Attempt) -> _Known:
         known = self._describe(code, max_age, attempt)
         if known is None:
-            raise Denied("the caller has no right to do this")
+            raise Denied(
+                f"the caller has no right to do this: there is no dataset {code!r}, or the caller sees nothing of it; "
+                "describe() lists the datasets that it sees"
+            )
         return known
 
 

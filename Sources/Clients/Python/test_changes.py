@@ -52,6 +52,12 @@ class Scripted(AtANode):
         ]
         return self.info() + head + b"".join(fields) + b"\0"
 
+    def batch(self, keys, progress):
+        table = struct.pack(">HBxiHBxi", 1, 7, 1, 2, 7, 1)
+        record = struct.pack(">BBHIQqII", 1, 0, 2, 1, 5, 0, 0, 2) + table + b"ab"
+        rows = b"".join(text(key) + struct.pack(">I", len(record)) + record for key in keys)
+        return kho._SCAN_BATCH, self.info() + struct.pack(">I", len(keys)) + rows + bytes((progress,)) + text("t")
+
     def put(self):
         return self.client.put("d", "k", {"name": "a"})
 
@@ -77,12 +83,6 @@ class Changes(Scripted):
         for _ in range(3):
             self.put()
         self.assertEqual((self.writes[2:], self.described), ([(3, 2, 11), (4, 2, 11)], 2))
-
-    def batch(self, keys, progress):
-        table = struct.pack(">HBxiHBxi", 1, 7, 1, 2, 7, 1)
-        record = struct.pack(">BBHIQqII", 1, 0, 2, 1, 5, 0, 0, 2) + table + b"ab"
-        rows = b"".join(text(key) + struct.pack(">I", len(record)) + record for key in keys)
-        return kho._SCAN_BATCH, self.info() + struct.pack(">I", len(keys)) + rows + bytes((progress,)) + text("t")
 
     def scan(self, second):
         def rest(body):

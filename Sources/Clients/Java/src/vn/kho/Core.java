@@ -47,7 +47,8 @@ final class Core {
     Known describe(String token, Context context, String code, Attempt attempt) {
         Answers.Description answer = describe(token, context, code, 0, attempt);
         if (answer.datasets().isEmpty()) {
-            throw attempt.verdict(KhoException.denied("there is no dataset " + code + ", or the caller sees nothing of it"));
+            throw attempt.verdict(KhoException.denied("there is no dataset " + code
+                    + ", or the caller sees nothing of it; describe() lists the datasets that it sees"));
         }
         Known described = new Known(answer.datasets().get(0), answer.info().policyIndex());
         known.put(requester.principal(token, attempt) + "\n" + code, described);

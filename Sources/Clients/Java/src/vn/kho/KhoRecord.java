@@ -140,7 +140,7 @@ public final class KhoRecord {
         return Json.write(new StringBuilder(), members).toString();
     }
 
-    /** Key and dataset alone: values may be personal, and texts of this kind end in logs. */
+    /** The dataset alone: keys and values may be personal, and texts of this kind end in logs. */
     @Override
     public String toString() {
         return "record of " + dataset.code();
