@@ -30,21 +30,30 @@ package final class ChildProcess {
 
     /// Starts the program with `arguments` (without the program's own name). Output goes to the end of the files; nil means
     /// /dev/null. The child dies with a SIGTERM of its own group only if it is signalled; it does not outlive `stop`.
+    ///
+    /// - Parameters:
+    ///   - descriptors: of this process, and the numbers under which the child has them, in this order.
+    ///   - hasOwnSession: whether it is parted from the terminal.
     package init(
         _ program: String, _ arguments: [String], environment: [String: String] = [:], output: String? = nil,
-        errors: String? = nil
+        errors: String? = nil, descriptors: [(own: Int32, child: Int32)] = [], hasOwnSession: Bool = false
     ) throws(HarnessError) {
         command = ([program] + arguments).joined(separator: " ")
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
         defer { posix_spawn_file_actions_destroy(&actions) }
-        posix_spawn_file_actions_addopen(&actions, 0, "/dev/null", O_RDONLY, 0)
-        posix_spawn_file_actions_addopen(&actions, 1, output ?? "/dev/null", O_WRONLY | O_CREAT | O_APPEND, 0o644)
+        func open(_ number: Int32, _ path: String?, _ flags: Int32) {
+            guard !descriptors.contains(where: { $0.child == number }) else { return }
+            posix_spawn_file_actions_addopen(&actions, number, path ?? "/dev/null", flags, 0o644)
+        }
+        open(0, nil, O_RDONLY)
+        open(1, output, O_WRONLY | O_CREAT | O_APPEND)
         if let errors, errors == output {
             posix_spawn_file_actions_adddup2(&actions, 1, 2)
         } else {
-            posix_spawn_file_actions_addopen(&actions, 2, errors ?? "/dev/null", O_WRONLY | O_CREAT | O_APPEND, 0o644)
+            open(2, errors, O_WRONLY | O_CREAT | O_APPEND)
         }
+        for (own, child) in descriptors { posix_spawn_file_actions_adddup2(&actions, own, child) }
         // A group of its own: a Ctrl-C at the terminal is the parent's to handle.
         var attributes = posix_spawnattr_t()
         posix_spawnattr_init(&attributes)
@@ -53,7 +62,9 @@ package final class ChildProcess {
         sigemptyset(&none)
         posix_spawnattr_setsigmask(&attributes, &none)
         posix_spawnattr_setpgroup(&attributes, 0)
-        posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETPGROUP | POSIX_SPAWN_SETSIGMASK))
+        // POSIX_SPAWN_SETSID, which Glibc does not export.
+        let setSession: Int32 = 0x80
+        posix_spawnattr_setflags(&attributes, Int16((hasOwnSession ? setSession : POSIX_SPAWN_SETPGROUP) | POSIX_SPAWN_SETSIGMASK))
 
         // Whoever reads the output expects English, also on a Vietnamese machine.
         var variables: [String: String] = environment.merging(["KHO_LANG": "en"]) { given, _ in given }

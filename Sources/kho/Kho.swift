@@ -30,6 +30,7 @@ struct Kho: ParsableCommand {
     /// Every command, as `kho --help` lists them.
     static let groups: [(title: String, commands: [Named])] = [
         ("Cluster", [
+            ("start", StartCommand.self), ("stop", StopCommand.self),
             ("init", InitCommand.self), ("status", ClusterCommand.Status.self), ("cluster", ClusterCommand.self), ("member", MemberCommand.self),
             ("node", NodeCommand.self), ("config", ConfigCommand.self), ("cert", CertCommand.self), ("audit", AuditCommand.self),
         ]),
@@ -54,6 +55,7 @@ struct Kho: ParsableCommand {
 @main
 enum Main {
     static func main() async {
+        Tether.becomeProgram()
         do {
             if let page = try ErrorHelp.page(for: Kho.words) { return StandardStreams.write(page) }
             var command = try Kho.parseAsRoot(Kho.words)

@@ -14,8 +14,17 @@ import Testing
         ["docs/files.md", "docs/bus.md", "docs/http.md", "docs/backup.md"],
     ]
 
+    /// The page of `kho start`, which needs no tutorial.
+    private static let firstHour = "docs/start.md"
+
+    /// The pages of each session.
+    private static let sessions = sequels.map { [tutorial] + $0 } + [[firstHour]]
+
     /// The pages whose commands are run here.
-    static let pages = [tutorial] + sequels.joined()
+    static let pages = [tutorial, firstHour] + sequels.joined()
+
+    /// A user with the programs and an empty home. It shares its line with the page's heading.
+    private static let entersHome = #"export PATH="$programs:$PATH" HOME=/tmp/kho-by-hand; cd"#
 
     /// The tutorial stops its nodes, and the other pages need them.
     private static let startsNodes = """
@@ -32,16 +41,16 @@ import Testing
         defer { scratch.remove() }
         var sessions: [(process: ChildProcess, output: String)] = []
         defer { for session in sessions { session.process.destroy() } }
-        for (number, sequel) in Self.sequels.enumerated() {
+        for (number, sequel) in Self.sessions.enumerated() {
             let folder = "\(scratch.path)/\(number)"
             try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: false)
-            let scripts = try Self.writeScripts(of: [Self.tutorial] + sequel, in: manual, to: folder)
+            let scripts = try Self.writeScripts(of: sequel, in: manual, to: folder)
             let root = manual.root.path, output = folder + "/output"
             let words = [root + "/Tests/ManualTests/session", root, try BuiltPrograms.folder, folder] + scripts
             sessions.append((try ChildProcess(Namespaces.script, words, output: output, errors: output), output))
         }
         let began = MonotonicTime.now()
-        for (sequel, session) in zip(Self.sequels, sessions) {
+        for (sequel, session) in zip(Self.sessions, sessions) {
             let left = max(0, 400_000 - MonotonicTime.now().milliseconds(since: began))
             let status = session.process.wait(atMostMilliseconds: UInt64(left))
             let said = try Files.text(session.output).suffix(4_000)
@@ -59,7 +68,8 @@ import Testing
             let page = try #require(manual.page(path))
             let script = folder + "/" + path.replacing("/", with: "-")
             scripts.append(script)
-            try Files.write(Self.script(of: page) + (path == tutorial ? startsNodes : ""), to: script)
+            let (before, after) = (path == firstHour ? entersHome : "", path == tutorial ? startsNodes : "")
+            try Files.write(before + Self.script(of: page) + after, to: script)
             for command in page.commands {
                 guard let number = command.promisedError else { continue }
                 promises += "\(script) \(command.lines.lowerBound) \(command.lines.upperBound) \(number)\n"

@@ -104,7 +104,7 @@ struct DemoScript {
     }
 
     private func serve() async throws -> DemoWeb? {
-        guard DemoWeb.isPossible(cluster) else { return nil }
+        guard DemoWeb.isPossible else { return nil }
         let web = try await report.step("HTTP: kho-http for everybody, and for the data exchange bus") {
             (try await DemoWeb(cluster, token: gateway.token(for: DemoCatalogue.tax)), [])
         }

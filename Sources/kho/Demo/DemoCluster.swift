@@ -27,30 +27,18 @@ final class DemoCluster {
         """
 
     init(stage: CommandStage, keeps: Bool) throws {
-        let programs = try Self.programs()
+        try InstalledPrograms.expect("khod")
         var template = Array(((Environment.value("TMPDIR") ?? "/tmp") + "/kho-demo-XXXXXX").utf8CString)
         guard mkdtemp(&template) != nil else { throw CommandError.file(FileError(operation: "make folder", path: "/tmp", code: errno)) }
         folder = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
         if !keeps { stage.clears(folder: folder) }
         self.stage = stage
         let authority = Authority()
-        local = LocalCluster(name: "demo", folder: folder, programs: programs) { (request, folder) throws(HarnessError) in
+        local = LocalCluster(name: "demo", folder: folder, programs: InstalledPrograms.folder) { (request, folder) throws(HarnessError) in
             try authority.issue(request, in: folder)
         }
         local.extraConfiguration = Self.configuration
         EventLoops.use(1)
-    }
-
-    /// The folder of this program, where khod must be too.
-    private static func programs() throws(CommandError) -> String {
-        var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
-        let count = readlink("/proc/self/exe", &buffer, buffer.count)
-        let own = String(decoding: buffer.prefix(max(0, count)).map { UInt8(bitPattern: $0) }, as: UTF8.self)
-        let folder = own.lastIndex(of: "/").map { String(own[..<$0]) } ?? "."
-        guard access(folder + "/khod", X_OK) == 0 else {
-            throw .file("\(folder)/khod does not exist; the demonstration needs it to start nodes", remedy: "install khod in the same directory as kho")
-        }
-        return folder
     }
 
     // MARK: Nodes

@@ -29,8 +29,7 @@ struct DemoWeb {
     private let token: String
 
     /// Whether the program is there: it may be installed apart.
-    static func isPossible(_ cluster: DemoCluster) -> Bool { access(program(cluster), X_OK) == 0 }
-    private static func program(_ cluster: DemoCluster) -> String { cluster.local.programs + "/kho-http" }
+    static var isPossible: Bool { InstalledPrograms.has("kho-http") }
 
     /// Starts both services.
     ///
@@ -82,7 +81,8 @@ struct DemoWeb {
         if let header { lines += ["[tokens]", "header = \"\(header)\"", ""] }
         try Files.write(lines.joined(separator: "\n"), to: file + ".toml")
         let process = try ChildProcess(
-            program(cluster), ["--config", file + ".toml"], output: file + ".log", errors: file + ".log")
+            InstalledPrograms.path("kho-http"), ["--config", file + ".toml"], output: file + ".log",
+            errors: file + ".log")
         cluster.clears(process: process.pid)
         return Service(process: process, port: ports[0])
     }

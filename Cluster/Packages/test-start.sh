@@ -1,0 +1,17 @@
+# Part of `test`, which sources this: the first hour of an ordinary user, on a machine of its own.
+# shellcheck shell=bash disable=SC2154 # `test` sets $base
+
+say "kho start as an ordinary user: the records outlast a reboot"
+machine desk "$base"
+expect on desk useradd --create-home an
+as_user() { on desk runuser --login an --command "$1"; }
+expect as_user 'kho start --background --port 7500'
+expect as_user 'kho dataset infer kho-data/example.csv > example.yaml'
+expect as_user 'kho apply -f example.yaml'
+expect as_user 'kho import example -f kho-data/example.csv --context owner'
+power_off desk
+boot desk
+expect as_user 'kho start --background'
+expect as_user 'kho get example 01 --context owner'
+expect as_user 'kho stop'
+power_off desk

@@ -1,0 +1,102 @@
+import Backup
+import Console
+import Core
+
+/// What the first start writes: keys, certificates, and configurations whose paths are relative, so that the folder
+/// can be moved.
+struct FirstFiles {
+    static let usualHost = "127.0.0.1"
+    static let usualPort = 7_400
+    /// Ports in a row: clients; peer, admin and metrics of n1; the same of q1; pages and their monitor.
+    static let portCount = 9
+    static let example = "example"
+
+    let host: String
+    let port: Int
+
+    /// Where the processes will listen.
+    var addresses: [Endpoint] { (0..<Self.portCount).map(address) }
+
+    /// Metrics and the monitor have no authentication, and stay on the loopback interface.
+    private func address(_ offset: Int) -> Endpoint {
+        Endpoint(host: [3, 6, 8].contains(offset) ? Self.usualHost : host, port: port + offset)
+    }
+
+    /// `kho-http` serves plain HTTP only there.
+    private var isLoopback: Bool {
+        ["localhost", "::1"].contains(host) || host.hasPrefix("127.") && host.allSatisfy { $0 == "." || $0.isNumber }
+    }
+
+    /// Writes all, over whatever an interrupted call has left.
+    func write(to folder: StartFolder) throws(CommandError) {
+        try StartCertificates(folder.certificates).make(host: host, servesHTTPS: !isLoopback)
+        try folder.write(String(decoding: BackupKey().text, as: UTF8.self), to: "backup.key")
+        try folder.write(storageNode, to: "n1.toml")
+        try folder.write(queryNode, to: "q1.toml")
+        try folder.write(pages, to: "http.toml")
+        try folder.write("Mã,Tên,Loại\n01,Hà Nội,Thành phố\n24,Bắc Ninh,Tỉnh\n", to: Self.example + ".csv")
+    }
+
+    private var storageNode: String {
+        node("n1", role: "storage", firstOffset: 1) + """
+
+            [backup]
+            key = "backup.key"
+
+            """
+    }
+
+    /// With `[peers]` it finds n1 also after the addresses of both were changed.
+    private var queryNode: String {
+        node("q1", role: "query", firstOffset: 4, more: "client = \"\(address(0))\"\n") + """
+
+            [peers]
+            n1 = "\(address(1))"
+
+            """
+    }
+
+    /// A log takes three segments at once, so the usual sizes would not fit on a disk with 300 MiB free.
+    private func node(_ name: String, role: String, firstOffset: Int, more: String = "") -> String {
+        """
+        role = "\(role)"
+        name = "\(name)"
+        data = "\(name)/data"
+
+        [listen]
+        peer = "\(address(firstOffset))"
+        admin = "\(address(firstOffset + 1))"
+        metrics = "\(address(firstOffset + 2))"
+        \(more)
+        \(tls(name))
+
+        [storage]
+        segment_size = "16 MiB"
+        low_space = "64 MiB"
+
+        """
+    }
+
+    private var pages: String {
+        """
+        nodes = ["\(address(0))"]
+        url = "\(isLoopback ? "http" : "https")://\(address(7))"
+
+        [listen]
+        address = "\(address(7))"
+        monitor = "\(address(8))"
+        \(isLoopback ? "" : pair(StartCertificates.https) + "\n")
+        \(tls("http"))
+
+        [log]
+        requests = false
+
+        """
+    }
+
+    private func tls(_ name: String) -> String { "[tls]\n\(pair(name))\nca = \"certificates/ca.crt\"" }
+
+    private func pair(_ name: String) -> String {
+        "certificate = \"certificates/\(name).crt\"\nkey = \"certificates/\(name).key\""
+    }
+}

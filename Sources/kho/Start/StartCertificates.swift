@@ -1,0 +1,109 @@
+import Console
+import Core
+import Cryptography
+import Glibc
+import Messages
+import Records
+
+/// The certificates of a folder of `kho start`: made by its first start, and renewed by each later one.
+struct StartCertificates {
+    /// The agency of the first administrator and of `kho-http`.
+    static let operators = "operations"
+    /// The certificate that browsers see. It has no name of Kho, so no node accepts it.
+    static let https = "https"
+
+    private static let cluster = "local"
+    private static let days = 365, authorityDays = 3_650
+    private static let dayMilliseconds: Int64 = 86_400_000
+    /// As for `kho cert renew`.
+    private static let dueDays: Int64 = 60
+    /// Those without which the processes cannot start.
+    private static let needed = ["n1", "q1", "admin", "http"]
+
+    private let folder: CertificateFolder
+
+    init(_ folder: CertificateFolder) { self.folder = folder }
+
+    /// Makes an authority and all certificates. Only for a folder whose files no process has used.
+    func make(host: String, servesHTTPS: Bool) throws(CommandError) {
+        let identities = [
+            (file: "n1", role: "node", agency: "-", system: "n1"), ("q1", "node", "-", "q1"),
+            ("admin", "administrator", Self.operators, "admin"), ("http", "gateway", Self.operators, "http"),
+            ("owner", "consumer", FirstAgency.code, FirstAgency.system),
+        ]
+        for name in ["ca", Self.https] + identities.map(\.file) {
+            unlink(folder.key(name))
+            unlink(folder.certificate(name))
+        }
+        let root = try CertificateAuthority.make(cluster: Self.cluster, days: Self.authorityDays)
+        try folder.write(root, name: "ca", force: false)
+        let authority = try folder.authority()
+        for (file, role, agency, system) in identities {
+            let name = try CertCommand.name(cluster: Self.cluster, role: role, agency: agency, system: system)
+            let issued = try authority.issue(name, hosts: role == "node" ? [host] : [], days: Self.days)
+            try folder.write(issued, name: file, force: false)
+            guard servesHTTPS, file == "n1" else { continue }
+            let hosts = try CertificateInfo(pem: issued.certificate, file: file)
+            try folder.write(try serverCertificate(like: hosts, authority), name: Self.https, force: false)
+        }
+    }
+
+    /// Renews what expires soon or is not valid yet. Where that is impossible it warns, or throws if the processes
+    /// could not start.
+    func renew(now: Int64 = WallClock.now()) throws(CommandError) {
+        let lock = folder.lock()
+        defer { lock?.release() }
+        let soon = now + Self.dueDays * Self.dayMilliseconds
+        let end = try folder.authorities().map(\.notAfter).max() ?? 0
+        let next = Message.verbatim(folder.command("ca --next")), time = TimestampText.write(end)
+        guard end > now else {
+            throw .certificate(
+                "the authority expired at \(time); if this machine's clock is right, it needs a successor",
+                remedy: "\(next), then repeat the command")
+        }
+        if end < soon { StandardStreams.warn("the authority expires at \(time); begin its change with \(next)") }
+        let due = try folder.all().filter { name, info in
+            (info.name != nil || name == Self.https) && (info.notAfter < min(soon, end) || info.notBefore > now)
+        }
+        guard !due.isEmpty else { return }
+        do throws(CommandError) { try renew(due) } catch {
+            guard !due.contains(where: { Self.needed.contains($0.name) && $0.info.notAfter <= now }) else {
+                throw error
+            }
+            StandardStreams.warn("certificates that expire soon were not renewed: \(error.headline)")
+        }
+    }
+
+    private func renew(_ due: [(name: String, info: CertificateInfo)]) throws(CommandError) {
+        let authority = try folder.newestAuthority(), earlier = folder.readable()
+        var renewed: [(name: String, issued: IssuedCertificate)] = []
+        for (file, info) in due {
+            guard let name = info.name else {
+                renewed.append((file, try serverCertificate(like: info, authority)))
+                continue
+            }
+            guard name.cluster == authority.cluster else { continue }
+            renewed.append((file, try authority.issue(name, hosts: info.hosts, days: Self.days, after: earlier)))
+        }
+        guard !renewed.isEmpty else { return }
+        try folder.write(renewed: renewed)
+        StandardStreams.note("certificates renewed in \(folder.path): \(renewed.map(\.name).joined(separator: ", "))")
+    }
+
+    /// A certificate for the hosts of another, without its name.
+    private func serverCertificate(
+        like other: CertificateInfo, _ authority: CertificateAuthority
+    ) throws(CommandError) -> IssuedCertificate {
+        let now = WallClock.now() / 1_000 * 1_000, key = KeyPair()
+        let template = CertificateTemplate(
+            .serverAndClient, organization: "Kho", commonName: "kho-http",
+            names: other.certificate.names.filter { if case .uri = $0 { false } else { true } },
+            notBefore: now - CertificateAuthority.toleratedClockDifference,
+            notAfter: min(now + Int64(Self.days) * Self.dayMilliseconds, authority.listed.end))
+        guard let issuer = Certificate(pem: authority.certificateText),
+            let issuerKey = CertificateFolder.readKey(folder.key("ca")),
+            let certificate = template.certificate(for: key, issuer: (issuer, issuerKey))
+        else { throw .certificate("ca.key is a kind of key that cannot sign") }
+        return IssuedCertificate(certificate: certificate.pem, key: key.privatePEM, notAfter: certificate.notAfter)
+    }
+}

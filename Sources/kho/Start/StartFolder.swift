@@ -1,0 +1,92 @@
+import Console
+import Core
+import Glibc
+import Harness
+import Messages
+
+/// The folder of `kho start`: where its files are, and how far its first start has come.
+struct StartFolder: Sendable {
+    /// The step of the first start that comes next. Each can be repeated until the next is recorded.
+    enum Stage: String {
+        /// Keys and configurations are being written; no process has used them.
+        case files
+        /// The cluster is being formed; no context names it.
+        case cluster
+        /// The cluster may hold records, and is never formed again.
+        case formed
+        /// The user has been told that it is ready.
+        case done
+    }
+
+    static let usualPath = "kho-data"
+
+    /// Absolute.
+    let path: String
+
+    init(_ given: String) { path = SymbolicLinks.resolved(given) ?? Paths.absolute(given) }
+
+    func file(_ name: String) -> String { "\(path)/\(name)" }
+    var certificates: CertificateFolder { CertificateFolder(file("certificates")) }
+
+    /// `kho start` or `kho stop` for this folder, to paste in any directory.
+    func command(_ verb: String) -> Message { .verbatim(Message("kho \(verb) \(shell: path)").description) }
+
+    // MARK: The stage
+
+    private static let stageName = "start.stage"
+    /// What a folder may hold before it has a stage: the first start's earliest files, and those of a new disk.
+    private static let harmless = StartLock.names + [stageName + ".new", "lost+found"]
+
+    /// Nil for a folder that is missing or empty. Throws for one that holds other things.
+    func stage() throws(CommandError) -> Stage? {
+        let stageFile = file(Self.stageName)
+        // Listed first: another start records its stage before it writes anything else.
+        let other = Harness.Files.names(in: path).first { !Self.harmless.contains($0) }
+        guard !FileAccess.isMissing(stageFile) else {
+            guard let other else { return nil }
+            throw .file(
+                "\(path) is not a directory of kho start, and is not empty: it holds \(other)",
+                remedy: StartFolder(file(Self.usualPath)).command("start"))
+        }
+        let text: String
+        do throws(FileError) { text = try FileAccess.text(stageFile) } catch { throw .file(error) }
+        // What cannot be understood must not lead to a new cluster.
+        return Stage(rawValue: String(text.dropLast())) ?? .done
+    }
+
+    func record(_ stage: Stage) throws(CommandError) { try write(stage.rawValue + "\n", to: Self.stageName) }
+
+    // MARK: Writing
+
+    /// Makes the folder if it is missing, and closes it to other users.
+    func make() throws(CommandError) {
+        do throws(FileError) { try FileAccess.makeFolders(path, mode: 0o700) } catch { throw .file(error) }
+        var status = stat()
+        guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFDIR else {
+            throw .file(FileError(operation: "open", path: path, code: ENOTDIR))
+        }
+        guard chmod(path, 0o700) == 0 else { throw .file(FileError(operation: "open", path: path, code: errno)) }
+    }
+
+    /// Throws if it is another user's, who could not open the files that this one would add.
+    func expectOwn() throws(CommandError) {
+        var status = stat()
+        guard stat(path, &status) == 0, status.st_uid != geteuid() else { return }
+        let user = getpwuid(status.st_uid).map { String(cString: $0.pointee.pw_name) } ?? "#\(status.st_uid)"
+        throw .file("\(path) belongs to the user \(user)", remedy: "sudo -u \(shell: user) \(command("start"))")
+    }
+
+    /// Replaces a file at once, durably.
+    func write(_ text: String, to name: String) throws(CommandError) {
+        do throws(FileError) { try FileAccess.replace(file(name), Array(text.utf8), mode: 0o600) } catch {
+            throw .file(error)
+        }
+    }
+
+    /// The path of an empty log. The one of the start before is kept as `NAME.log.old`.
+    func newLog(_ name: String) -> String {
+        let log = file(name + ".log")
+        rename(log, log + ".old")
+        return log
+    }
+}

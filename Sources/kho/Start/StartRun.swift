@@ -1,0 +1,160 @@
+import Console
+import Core
+import KhoClient
+import Messages
+
+/// One `kho start`, from the start of its processes to their end. Owned by the command's task.
+final class StartRun {
+    /// A wait that is longer is explained.
+    private static let silenceMax = Duration.seconds(2)
+    /// After this `--background` returns although the cluster is not ready; sooner if other nodes must be started.
+    private static let patience = Duration.seconds(60), patienceForOthers = Duration.seconds(10)
+
+    private let layout: StartLayout
+    private let cluster: StartedCluster
+    private let supervisor: Supervisor
+    private let stage: StartFolder.Stage
+    private let isBackground: Bool
+    private var isDetached = false
+    private var folder: StartFolder { layout.folder }
+
+    init(_ layout: StartLayout, stage: StartFolder.Stage, lock: StartLock, isBackground: Bool) {
+        (self.layout, self.stage, self.isBackground) = (layout, stage, isBackground)
+        cluster = StartedCluster(layout)
+        supervisor = Supervisor(layout.folder, lock: lock)
+    }
+
+    /// Returns after a requested stop. No process runs afterwards.
+    func run() async throws {
+        defer { supervisor.stop() }
+        do {
+            let clusterID = try await start()
+            try announce(try StartContexts(saving: layout, clusterID: clusterID))
+            let isLate = try await tellOfLogTime()
+            try detach(.success)
+            if isLate { try await awaitLogTime() }
+            while true { try await supervisor.pause(.seconds(3_600)) }
+        } catch StopRequests.received {
+            // That is how it is meant to end.
+        }
+    }
+
+    /// Starts the processes and waits until they serve. The cluster's id.
+    private func start() async throws -> String {
+        let cluster = cluster, web = layout.web, isFormed = stage != .cluster
+        try supervisor.start("khod", as: "n1", isFormed ? ["--existing"] : [])
+        try supervisor.start("khod", as: "q1")
+        var nodes = try await until { try await cluster.identify() }
+        if !isFormed {
+            try await supervisor.watching { [nodes] in try await cluster.form(nodes.storage, nodes.query) }
+            try folder.record(.formed)
+            nodes = try await until { try await cluster.identify() }
+        }
+        guard let clusterID = nodes.storage.place?.clusterID else { throw layout.lostData }
+        if let other = nodes.query.place?.clusterID, other != clusterID { throw formerCluster(other) }
+        var index = try await until { try await cluster.leadership() }.lastIndex
+        if nodes.query.place == nil {
+            try await supervisor.watching { [nodes] in try await cluster.add(nodes.query) }
+            index = try await until { try await cluster.leadership() }.commitIndex
+        }
+        try supervisor.start("kho-http", as: "http")
+        try await until { [index] in
+            try await cluster.expectServing(from: index)
+            guard web.suffix(1).allSatisfy(Ports.isOpen) else {
+                throw StartedCluster.Wait(reason: "kho-http does not answer")
+            }
+        }
+        return clusterID
+    }
+
+    /// Repeats a look until it throws no `Wait`, and says why if that takes long.
+    private func until<Value: Sendable>(_ look: @escaping @Sendable () async throws -> Value) async throws -> Value {
+        let began = ContinuousClock.now
+        var said: [Message] = []
+        while true {
+            do { return try await supervisor.watching(look) } catch let wait as StartedCluster.Wait {
+                let time = began.duration(to: .now), isLong = time > Self.silenceMax
+                if isLong, !said.contains(wait.reason) {
+                    StandardStreams.note("not ready yet: \(wait.reason)")
+                    said.append(wait.reason)
+                }
+                if isBackground, !isDetached {
+                    if Background.isCallerGone { throw StopRequests.received }
+                    if time > (wait.needsOthers ? Self.patienceForOthers : Self.patience) { try giveUp(wait) }
+                }
+                try await supervisor.pause(.milliseconds(isLong ? 300 : 10))
+            }
+        }
+    }
+
+    /// The nodes keep running, since the others may need their votes.
+    private func giveUp(_ wait: StartedCluster.Wait) throws(CommandError) {
+        let error = CommandError(
+            ErrorCode.unavailable.rawValue, "not ready yet: \(wait.reason)",
+            details: ["the nodes keep running, and \(folder.file("start.log")) says when they are ready"],
+            remedy: "remove the cause, or \(folder.command("stop"))")
+        StandardStreams.writeError(asItIs: error.text(in: .current) + "\n")
+        try detach(.unreachable)
+    }
+
+    private func detach(_ status: ExitStatus) throws(CommandError) {
+        guard isBackground, !isDetached else { return }
+        try Background.detach(status, log: folder.newLog("start"))
+        isDetached = true
+    }
+
+    /// After a restore. The directory may hold newer records than the backup, so it is the user's to move.
+    private func formerCluster(_ id: String) -> CommandError {
+        CommandError(
+            ErrorCode.refused.rawValue, "\(layout.query.name) already belongs to cluster \(id)",
+            remedy: CertificateFolder.moveAside(layout.query.data))
+    }
+
+    // MARK: What it says
+
+    private func announce(_ contexts: StartContexts) throws(CommandError) {
+        let kho = Message("\(shell: InstalledPrograms.command)"), name = FirstFiles.example
+        let (list, schema) = (folder.file(name + ".csv"), folder.file(name + ".yaml"))
+        var commands = contexts.preparations + ["\(kho) status\(contexts.adminOption)"]
+        if FileAccess.exists(list) {
+            commands += [
+                "\(kho) dataset infer \(shell: list) > \(shell: schema)",
+                "\(kho) apply -f \(shell: schema)\(contexts.adminOption)",
+                "\(kho) import \(name) -f \(shell: list) --context \(contexts.owner)",
+                "\(kho) scan \(name) --context \(contexts.owner)",
+            ]
+        }
+        StandardStreams.say("Kho is ready. Its data is in \(folder.path)")
+        StandardStreams.say("Pages of open data: \(layout.url)")
+        StandardStreams.say("Address for clients: \(layout.client?.description ?? "")")
+        StandardStreams.say(isBackground ? "Next commands:" : "Next commands, in another terminal:")
+        StandardStreams.write(commands.map { "  \($0)\n" }.joined())
+        let stop = Message.verbatim(Message("\(kho) stop \(shell: folder.path)").description)
+        StandardStreams.say(isBackground ? "To stop it: \(stop)" : "To stop it, press Ctrl-C.")
+        guard stage != .done else { return }
+        StandardStreams.note("one storage node survives no lost disk: take backups, or add nodes (docs/start.md)")
+        try folder.record(.done)
+    }
+
+    /// Whether the log's time has to catch up after a standstill.
+    private func tellOfLogTime() async throws -> Bool {
+        let (step, pause) = (Limits.logTimeStepMilliseconds, Limits.logTimeIdleMilliseconds)
+        guard let lag = try await lag(), lag > step else { return false }
+        let behind = HumanText.duration(seconds: Int(lag / 1_000))
+        let needed = HumanText.duration(seconds: Int(lag / (step - pause) * pause / 1_000))
+        StandardStreams.warn("the log's time is \(behind) behind the clock, and needs about \(needed) to catch up")
+        StandardStreams.warn("until then, agreements that expired meanwhile are in force, and those that began are not")
+        return true
+    }
+
+    private func awaitLogTime() async throws {
+        while try await lag() ?? .max > 2 * Limits.logTimeIdleMilliseconds {
+            try await supervisor.pause(.milliseconds(Limits.logTimeIdleMilliseconds))
+        }
+        StandardStreams.note("the log's time has caught up")
+    }
+
+    private func lag() async throws -> Int64? {
+        try await supervisor.watching { [cluster] in await cluster.lagMilliseconds() }
+    }
+}

@@ -1,0 +1,183 @@
+import Console
+import Core
+import Glibc
+import Harness
+import TestSupport
+import Testing
+
+@testable import kho
+
+/// `kho start` and `kho stop`, with real processes.
+@Suite(.serialized) struct FirstHourTests {
+    private func expect(
+        _ result: CommandResult, _ status: Int32, _ texts: String..., at line: SourceLocation = #_sourceLocation
+    ) {
+        #expect(result.status == status, "\(result.errors)", sourceLocation: line)
+        for text in texts { #expect(result.errors.contains(text), "\(result.errors)", sourceLocation: line) }
+    }
+
+    private func mode(_ path: String) -> mode_t {
+        var status = stat()
+        return stat(path, &status) == 0 ? status.st_mode & 0o777 : 0
+    }
+
+    @Test func aFolderKeepsItsRecordsAndIsNeverFormedAgain() throws {
+        let user = try StartedFolder()
+        expect(try user.run("stop", user.path), 0, "nothing runs")
+        let first = try user.expect(user.start())
+        expect(first, 0, "survives no lost disk")
+        #expect(try user.paste(from: first).contains("Hà Nội"))
+        #expect(!first.output.contains("--context admin"))
+        #expect(mode(user.path) == 0o700)
+        let keys = ["backup.key"] + ["ca", "n1", "q1", "http", "admin", "owner"].map { "certificates/\($0).key" }
+        #expect(keys.filter { mode("\(user.path)/\($0)") != 0o600 } == [])
+
+        expect(try user.start(), 75, "KHO-8105", "kho stop '")
+        let other = user.home.path + "/other"
+        expect(try user.run("start", other, "--port", "\(user.port)"), 78, "KHO-8109", "\(user.port)", "--port")
+        #expect(!Files.exists(other))
+        expect(try user.run("start", user.home.path), 1, "is not empty", "/kho-data")
+        expect(try user.run("start", other, "--host", "0.0.0.0"), 64, "one address")
+        try user.expect(user.run("stop", user.path))
+        #expect(user.children == [])
+        expect(try user.run("start", user.path, "--port", "\(user.port + 1)"), 64, "only to the first start")
+        expect(try user.run("start", user.path, "--host", "127.0.0.2"), 64, "only to the first start")
+
+        // Moved, with expired certificates and without the query node's data.
+        try #require(rename(user.path, other) == 0)
+        user.path = other
+        try expire(["n1", "admin", "owner"], in: user)
+        FileAccess.removeTree(other + "/q1")
+        let second = try user.start()
+        expect(second, 0, "certificates renewed", "admin, n1, owner")
+        #expect(!second.errors.contains("lost disk"))
+        #expect(try user.expect(user.run("get", "example", "01", "--context", "owner")).output.contains("Hà Nội"))
+        try user.expect(user.run("stop", other))
+
+        FileAccess.removeTree(other + "/n1/data")
+        expect(try user.start(), 65, "KHO-8114", "kho node restore")
+        #expect(!Files.exists(other + "/n1/data"))
+        // Nor does the directory of a new node take the place of the lost one.
+        try user.expect(user.run("node", "new", other + "/n1.toml"))
+        expect(try user.start(), 65, "KHO-8114", "kho node restore")
+        #expect(user.children == [])
+    }
+
+    /// Replaces certificates by ones that expired a moment ago.
+    private func expire(_ names: [String], in user: StartedFolder) throws {
+        let folder = StartFolder(user.path).certificates, authority = try folder.authority()
+        for (file, info) in try folder.all() where names.contains(file) {
+            let issued = try authority.issue(
+                try #require(info.name), hosts: info.hosts, days: 1, now: WallClock.now() - 86_460_000)
+            try folder.write(issued, name: file, force: true)
+        }
+    }
+
+    @Test func thePrintedCommandsWorkWhateverTheContextsAre() throws {
+        let user = try StartedFolder(), contexts = user.home.path + "/.config/kho/contexts.toml"
+        try user.expect(user.run("context", "add", "admin", "--admin-endpoints", "127.0.0.1:\(HeldPort().number)"))
+        let foreign = try ContextFile.load(contexts)["admin"]
+        let first = try user.start()
+        expect(first, 0, "admin-2 and owner-2")
+        #expect(try user.paste(from: first).contains("Hà Nội"))
+        let saved = try ContextFile.load(contexts)
+        #expect(saved["admin"] == foreign && saved.current == "admin")
+        #expect(saved.contexts.map(\.name) == ["admin", "admin-2", "owner-2"])
+        try user.expect(user.run("stop", user.path))
+
+        try Files.write("another program's file", to: contexts)
+        user.environment["KHO_ENDPOINTS"] = "127.0.0.1:\(HeldPort().number)"
+        let second = try user.start()
+        expect(second, 0, "the contexts are saved in")
+        #expect(try user.paste(from: second).contains("Hà Nội"))
+        #expect(try Files.text(contexts) == "another program's file")
+    }
+
+    @Test func theProcessesEndTogether() async throws {
+        let user = try StartedFolder()
+        var start = try user.launch()
+        try await user.wait(for: "press Ctrl-C")
+        #expect(user.children.count == 3)
+        start.signal(SIGINT)
+        #expect(start.wait(atMostMilliseconds: 30_000) == 0)
+        for name in ["n1", "q1", "http"] { #expect(try Files.text("\(user.path)/\(name).log").contains("stopped")) }
+
+        // Deleted contexts come back.
+        FileAccess.removeTree(user.home.path + "/.config")
+        start = try user.launch()
+        try await user.wait(for: "press Ctrl-C")
+        try user.expect(user.run("agency", "show", FirstAgency.code))
+        let query = user.children.first { (try? Files.text("/proc/\($0)/cmdline"))?.contains("q1.toml") == true }
+        kill(try #require(query), SIGKILL)
+        #expect(start.wait(atMostMilliseconds: 30_000) == 1)
+        #expect(user.said.contains("q1 has ended with status 137") && user.said.contains("khod"), "\(user.said)")
+        #expect(user.children == [])
+        UntranslatedSentences(in: user.home.path).check()
+    }
+
+    @Test func aStartWithoutItsMajoritySaysWhomItAwaits() async throws {
+        let user = try StartedFolder(), port = StartedFolder.freePorts()
+        try user.expect(user.start())
+        try user.expect(
+            user.run("cert", "node", "--name", "n2", "--host", "127.0.0.1", "--dir", user.path + "/certificates"))
+        let text = try Files.text(user.path + "/n1.toml").replacing("n1", with: "n2")
+        try Files.write(text.replacing(":\(user.port / 10)", with: ":\(port / 10)"), to: user.path + "/n2.toml")
+        let words = ["--config", user.path + "/n2.toml"], khod = try BuiltPrograms.folder + "/khod"
+        var second = try ChildProcess(khod, words)
+        defer { second.destroy() }
+        try await until("n2 is added") { try user.run("member", "add", "--learner", "127.0.0.1:\(port + 2)").status == 0 }
+        try await until("n2 votes") { try user.run("member", "promote", "n2").status == 0 }
+        second.destroy()
+        try user.expect(user.run("stop", user.path))
+
+        _ = try user.launch()
+        try await user.wait(for: "start khod for n2")
+        second = try ChildProcess(khod, words)
+        try await user.wait(for: "Kho is ready")
+        UntranslatedSentences(in: user.home.path).check()
+    }
+
+    /// Each round kills first starts some milliseconds after one of the files of the first start has appeared, from
+    /// the first file to the last. `KHO_SEED` repeats a run, and `KHO_ROUNDS` makes it longer.
+    @Test func aFirstStartThatIsKilledFinishesAtTheNext() async throws {
+        var seed = Environment.value("KHO_SEED").flatMap { UInt64($0) } ?? SystemRandom.uint64()
+        print("KHO_SEED=\(seed)")
+        func draw(_ bound: UInt64) -> UInt64 {
+            seed = seed &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
+            return (seed >> 33) % bound
+        }
+        let marks: [(file: String, milliseconds: UInt64)] = [
+            ("start.lock", 3), ("certificates/ca.key", 20), ("backup.key", 5), ("n1.log", 60), ("n1/data/identity", 60),
+            ("n1/data/log", 100), ("n1/data/log", 900), ("q1/data/log", 50), ("http.log", 100),
+        ]
+        for _ in 0..<(Environment.value("KHO_ROUNDS").flatMap { Int($0) } ?? 2) {
+            let user = try StartedFolder()
+            for mark in marks where draw(3) > 0 {
+                let start = try user.launch()
+                try await until(mark.file, saying: { user.said }) { Files.exists("\(user.path)/\(mark.file)") }
+                usleep(UInt32(draw(mark.milliseconds * 1_000)))
+                #expect(start.isRunning, "\(user.said)")
+                start.destroy()
+                if draw(2) == 0 { try await until("no child is left") { user.children.isEmpty && user.arePortsFree } }
+            }
+            #expect(try user.paste(from: user.expect(user.start())).contains("Hà Nội"))
+            let contexts = try ContextFile.load(user.home.path + "/.config/kho/contexts.toml")
+            #expect(contexts.contexts.map(\.name) == ["admin", "owner"])
+        }
+    }
+
+    @Test func anExpiredAuthorityIsRefusedUntilItHasASuccessor() throws {
+        let home = try TemporaryFolder(prefix: "kho-start"), folder = CertificateFolder(home.path)
+        defer { home.remove() }
+        let certificates = StartCertificates(folder), later = WallClock.now() + 3_651 * 86_400_000
+        try certificates.make(host: "kho.example", servesHTTPS: true)
+        let https = try #require(try folder.all().first { $0.name == "https" }).info
+        #expect(https.name == nil && https.hosts == ["kho.example"])
+        let error = #expect(throws: CommandError.self) { try certificates.renew(now: later) }
+        #expect(error?.description.contains("kho cert ca --next --dir") == true)
+        try AuthorityChange(folder, cluster: nil).begin(days: 7_000)
+        try certificates.renew(now: later)
+        let authority = try folder.authority()
+        #expect(try folder.all().filter { !authority.signed($0.info) }.map(\.name) == [])
+    }
+}

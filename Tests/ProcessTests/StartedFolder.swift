@@ -1,0 +1,98 @@
+import Core
+import Glibc
+import Harness
+import TestSupport
+import Testing
+
+@testable import kho
+
+/// A user with an empty home directory who runs `kho start`. Whatever it has started is killed when this is released.
+final class StartedFolder {
+    let home: TemporaryFolder
+    /// Has a space and an apostrophe, so that a printed command works only if it is quoted.
+    var path: String
+    let port: Int
+    var environment: [String: String]
+    private let programs: String
+    private var processes: [ChildProcess] = []
+
+    init() throws {
+        home = try TemporaryFolder(prefix: "kho-start")
+        programs = try BuiltPrograms.folder
+        path = home.path + "/An's data"
+        environment = ["HOME": home.path, "NO_COLOR": "1", "PATH": "/usr/bin:/bin"]
+        environment.merge(UntranslatedSentences(in: home.path).environment) { $1 }
+        port = Self.freePorts()
+    }
+
+    deinit {
+        for process in processes { process.destroy() }
+        if let process = try? StartLock.holder(of: StartFolder(path)), process > 0 { kill(process, SIGKILL) }
+        home.remove()
+    }
+
+    /// The first of a row, below those that the system hands out by itself.
+    static func freePorts() -> Int {
+        while true {
+            let port = 10_000 + Int(SystemRandom.uint64() % 2_000) * 10
+            let row = FirstFiles(host: FirstFiles.usualHost, port: port).addresses
+            if row.allSatisfy({ Ports.obstacle(toListeningOn: $0) == nil }) { return port }
+        }
+    }
+
+    var arePortsFree: Bool {
+        FirstFiles(host: FirstFiles.usualHost, port: port).addresses.allSatisfy { !Ports.isOpen($0) }
+    }
+
+    func run(_ words: String...) throws -> CommandResult {
+        defer { UntranslatedSentences(in: home.path).check() }
+        return try ChildProcess.run(programs + "/kho", words, environment: environment)
+    }
+
+    /// Runs a command that must succeed.
+    @discardableResult
+    func expect(_ result: CommandResult, at line: SourceLocation = #_sourceLocation) throws -> CommandResult {
+        try #require(result.status == 0, "\(result.output)\(result.errors)", sourceLocation: line)
+        return result
+    }
+
+    func start() throws -> CommandResult { try run("start", path, "--port", "\(port)", "--background") }
+
+    /// Begins `kho start` in the foreground. What it says is in `said`.
+    func launch() throws -> ChildProcess {
+        let log = home.path + "/said"
+        unlink(log)
+        let process = try ChildProcess(
+            programs + "/kho", ["start", path, "--port", "\(port)"], environment: environment, output: log, errors: log)
+        processes.append(process)
+        return process
+    }
+
+    var said: String { (try? Files.text(home.path + "/said")) ?? "" }
+
+    func wait(for text: String) async throws {
+        try await until("kho start says \(text)", saying: { said }) { said.contains(text) }
+    }
+
+    /// Runs the commands that a start has printed in one shell, and returns their output.
+    func paste(from start: CommandResult) throws -> String {
+        let lines = start.output.split(separator: "\n").filter { $0.hasPrefix("  ") }
+        let schema = """
+            {kind: data, code: example, name: Example, owner: \(FirstAgency.code), class: sharedOnRequest, key: ma,
+             fields: [{name: ten, title: Tên, kind: string, sensitivity: internal},
+                      {name: loai, title: Loại, kind: string, sensitivity: internal}]}
+            """
+        // A schema by hand keeps these tests apart from those of `kho dataset infer`.
+        try Files.write(schema, to: path + "/example.yaml")
+        try Files.write("ma,ten,loai\n01,Hà Nội,Thành phố\n", to: path + "/example.csv")
+        let script = lines.filter { !$0.contains(" dataset infer ") }.joined(separator: "\n")
+        return try expect(ChildProcess.run("/bin/sh", ["-ec", script], environment: environment)).output
+    }
+
+    /// The processes whose command lines name a file of the folder.
+    var children: [pid_t] {
+        Files.names(in: "/proc").compactMap { pid_t($0) }.filter {
+            (try? Files.text("/proc/\($0)/cmdline"))?.contains(path + "/") == true
+        }
+    }
+}
