@@ -125,7 +125,9 @@ import Testing
         let words = ["--config", user.path + "/n2.toml"], khod = try BuiltPrograms.folder + "/khod"
         var second = try ChildProcess(khod, words)
         defer { second.destroy() }
-        try await until("n2 is added") { try user.run("member", "add", "--learner", "127.0.0.1:\(port + 2)").status == 0 }
+        try await until("n2 is added") {
+            try user.run("member", "add", "--learner", "127.0.0.1:\(port + 2)").status == 0
+        }
         try await until("n2 votes") { try user.run("member", "promote", "n2").status == 0 }
         second.destroy()
         try user.expect(user.run("stop", user.path))

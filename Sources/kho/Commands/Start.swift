@@ -85,7 +85,9 @@ struct StartCommand: AsyncParsableCommand {
     private func expectPossible(_ files: FirstFiles, in folder: StartFolder) throws(CommandError) {
         try Ports.expectFree(files.addresses) { _ in
             let free = stride(from: FirstFiles.usualPort, to: FirstFiles.usualPort + 1_000, by: 100).first { port in
-                FirstFiles(host: files.host, port: port).addresses.allSatisfy { Ports.obstacle(toListeningOn: $0) == nil }
+                FirstFiles(host: files.host, port: port).addresses.allSatisfy {
+                    Ports.obstacle(toListeningOn: $0) == nil
+                }
             }
             guard let free else { return "--host with one of the addresses that hostname -I lists" }
             let host = host.map { Message(" --host \(shell: $0)").description } ?? ""

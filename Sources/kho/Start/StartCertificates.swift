@@ -26,8 +26,8 @@ struct StartCertificates {
 
     /// Makes an authority and all certificates. Only for a folder whose files no process has used.
     func make(host: String, servesHTTPS: Bool) throws(CommandError) {
-        let identities = [
-            (file: "n1", role: "node", agency: "-", system: "n1"), ("q1", "node", "-", "q1"),
+        let identities: [(file: String, role: String, agency: String, system: String)] = [
+            ("n1", "node", "-", "n1"), ("q1", "node", "-", "q1"),
             ("admin", "administrator", Self.operators, "admin"), ("http", "gateway", Self.operators, "http"),
             ("owner", "consumer", FirstAgency.code, FirstAgency.system),
         ]

@@ -41,7 +41,9 @@ struct StartContexts {
             + (ownFile.map { ["export KHO_CONTEXT_FILE=\(shell: $0)"] } ?? [])
     }
 
-    private static func variable(_ name: String) -> String? { Environment.value(name).flatMap { $0.isEmpty ? nil : $0 } }
+    private static func variable(_ name: String) -> String? {
+        Environment.value(name).flatMap { $0.isEmpty ? nil : $0 }
+    }
 
     private mutating func save(in path: String) throws(CommandError) {
         var chosen = "", isNew = false
@@ -82,7 +84,8 @@ struct StartContexts {
         {
             return true
         }
-        return path.hasSuffix("/certificates/\(role).crt") && ClusterMemory(of: context, in: file).known?.id == clusterID
+        return path.hasSuffix("/certificates/\(role).crt")
+            && ClusterMemory(of: context, in: file).known?.id == clusterID
     }
 
     /// Addresses that the user has added for further nodes stay.
