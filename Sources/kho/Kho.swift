@@ -30,9 +30,9 @@ struct Kho: ParsableCommand {
     /// Every command, as `kho --help` lists them.
     static let groups: [(title: String, commands: [Named])] = [
         ("Cluster", [
-            ("start", StartCommand.self), ("stop", StopCommand.self),
             ("init", InitCommand.self), ("status", ClusterCommand.Status.self), ("cluster", ClusterCommand.self), ("member", MemberCommand.self),
             ("node", NodeCommand.self), ("config", ConfigCommand.self), ("cert", CertCommand.self), ("audit", AuditCommand.self),
+            ("start", StartCommand.self), ("stop", StopCommand.self),
         ]),
         ("Catalogue", [
             ("apply", ApplyCommand.self), ("diff", DiffCommand.self), ("agency", AgencyCommand.self), ("principal", PrincipalCommand.self), ("dataset", DatasetCommand.self),
