@@ -124,13 +124,16 @@ final class StartRun {
                 "\(kho) scan \(name) --context \(contexts.owner)",
             ]
         }
-        StandardStreams.say("Kho is ready. Its data is in \(folder.path)")
-        StandardStreams.say("Pages of open data: \(layout.url)")
-        StandardStreams.say("Address for clients: \(layout.client?.description ?? "")")
-        StandardStreams.say(isBackground ? "Next commands:" : "Next commands, in another terminal:")
-        StandardStreams.write(commands.map { "  \($0)\n" }.joined())
         let stop = Message.verbatim(Message("\(kho) stop \(shell: folder.path)").description)
-        StandardStreams.say(isBackground ? "To stop it: \(stop)" : "To stop it, press Ctrl-C.")
+        var lines: [Message] = [
+            "Kho is ready. Its data is in \(folder.path)", "Pages of open data: \(layout.url)",
+            "Address for clients: \(layout.client?.description ?? "")",
+        ]
+        lines.append(isBackground ? "Next commands:" : "Next commands, in another terminal:")
+        lines += commands.map { Message.verbatim("  \($0)") }
+        lines.append(isBackground ? "To stop it: \(stop)" : "To stop it, press Ctrl-C.")
+        // In one write: after `| head -1` a second one would end this process, and the nodes with it.
+        StandardStreams.write(lines.map { HumanText.escaped(Localization.current.text($0)) + "\n" }.joined())
         guard stage != .done else { return }
         StandardStreams.note("one storage node survives no lost disk: take backups, or add nodes (docs/start.md)")
         try folder.record(.done)
