@@ -32,6 +32,7 @@ struct Kho: ParsableCommand {
         ("Cluster", [
             ("init", InitCommand.self), ("status", ClusterCommand.Status.self), ("cluster", ClusterCommand.self), ("member", MemberCommand.self),
             ("node", NodeCommand.self), ("config", ConfigCommand.self), ("cert", CertCommand.self), ("audit", AuditCommand.self),
+            ("start", StartCommand.self), ("stop", StopCommand.self),
         ]),
         ("Catalogue", [
             ("apply", ApplyCommand.self), ("diff", DiffCommand.self), ("agency", AgencyCommand.self), ("principal", PrincipalCommand.self), ("dataset", DatasetCommand.self),
@@ -54,6 +55,7 @@ struct Kho: ParsableCommand {
 @main
 enum Main {
     static func main() async {
+        Tether.becomeProgram()
         do {
             if let page = try ErrorHelp.page(for: Kho.words) { return StandardStreams.write(page) }
             var command = try Kho.parseAsRoot(Kho.words)
