@@ -229,7 +229,7 @@ let package = Package(
             name: "FaultTests", dependencies: ["Scenarios", "Faults", "Harness", "Checks", "Configuration", "KhoClient", "Core"], path: "Tests/FaultTests", swiftSettings: common),
         // Clients of every language are given the same steps; this is the Swift one's program.
         .executableTarget(
-            name: "kho-steps", dependencies: ["Files", "KhoClient", "JSON", "Core"], path: "Tests/ConformanceTests/kho-steps", swiftSettings: common),
+            name: "kho-steps", dependencies: ["KhoClient", "JSON", "Core"], path: "Tests/ConformanceTests/kho-steps", swiftSettings: common),
         .testTarget(
             name: "ConformanceTests", dependencies: ["kho", "khod", "kho-steps", "Files", "Harness", "KhoClient", "DemoData", "JSON", "Core"],
             path: "Tests/ConformanceTests", exclude: ["kho-steps"], swiftSettings: common),

@@ -57,7 +57,7 @@ package struct WriteAttempts: Sendable {
     package var isOver: Bool { MonotonicTime.now() >= end }
 
     /// The deadline for the next call.
-    package var timeLeft: Duration { .nanoseconds(Int64(clamping: end.nanoseconds(since: .now()))) }
+    package var timeLeft: Duration { end.timeLeft }
 }
 
 extension KhoError {

@@ -19,6 +19,7 @@ public final class KhoClient: Sendable {
     /// Of the certificate's own principal, and of others.
     let session: WriteSession
     let sessions: WriteSessions
+    let keptDescriptions: Descriptions
     /// It has the connection from another client.
     private let isSharing: Bool
 
@@ -42,6 +43,7 @@ public final class KhoClient: Sendable {
         requester = Requester(connector: connector)
         session = WriteSession()
         sessions = WriteSessions()
+        keptDescriptions = Descriptions()
         isSharing = false
     }
 
@@ -51,6 +53,7 @@ public final class KhoClient: Sendable {
         requester = Requester(connector: client.connector, caller: caller)
         session = client.session
         sessions = client.sessions
+        keptDescriptions = client.keptDescriptions
         isSharing = true
     }
 

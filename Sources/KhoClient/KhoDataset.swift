@@ -1,0 +1,133 @@
+/// A dataset by its code, with texts for keys and names for fields. It holds no state and asks no node until it is used.
+///
+/// The client keeps the dataset's description and renews it when the catalogue changes, so no value is returned under a
+/// name that its field has lost. Keys, texts and filters are sent in Unicode's form NFC.
+///
+/// A dataset that the caller does not see is the error `DENIED`, and such a field is `KhoError.invalid`. Both name it.
+public struct KhoDataset: Sendable {
+    let client: KhoClient
+    /// The dataset's code in the catalogue.
+    public let code: String
+    /// How fresh the answers to reads must be.
+    public var consistency: Consistency
+    /// For whom and why, for the log of disclosures.
+    public var context: RequestContext
+    /// How long a call may last, instead of the settings' deadline; of a scan or a count, each step.
+    public var deadline: Duration?
+
+    /// The record of this key; nil if there is none, or the caller may not see it. Without `fields` it has every field
+    /// that the caller sees.
+    public func get(_ key: String, fields: [String]? = nil) async throws(KhoError) -> KhoRecord? {
+        let end = client.deadline(deadline)
+        return try await read(by: end) { known throws(KhoError) in
+            let columns = try known.definitions(of: fields)
+            let options = readOptions(fields == nil ? nil : columns, end.timeLeft)
+            let reply = try await client.get(key.composedBytes, from: known.id, options)
+            return KhoReply(value: reply.value.map { KhoRecord($0, columns) }, info: reply.info)
+        }
+    }
+
+    /// The records of any number of keys, in their order. Up to 1,024 that fit a frame are of one moment.
+    public func getMany(_ keys: [String], fields: [String]? = nil) async throws(KhoError) -> [KhoRecord?] {
+        let end = client.deadline(deadline)
+        var records: [KhoRecord?] = []
+        while records.count < keys.count {
+            let part = keys[records.count...].prefix(Limits.multigetKeys).map(\.composedBytes)
+            let found: [KhoRecord?] = try await read(by: end) { known throws(KhoError) in
+                let columns = try known.definitions(of: fields)
+                let options = readOptions(fields == nil ? nil : columns, end.timeLeft)
+                let reply = try await client.recordsBytes(part, from: known.id, options)
+                var found: [KhoRecord?] = []
+                for (key, bytes) in zip(part, reply.value) {
+                    if let bytes {
+                        found.append(KhoRecord(try .answered(bytes, key: key), columns))
+                    } else {
+                        found.append(nil)
+                    }
+                }
+                return KhoReply(value: found, info: reply.info)
+            }
+            records += found
+        }
+        return records
+    }
+
+    /// The number of the records that the caller sees, whose key begins with `prefix`, is at least `from` and is below
+    /// `to`, and for which `filter` is true: a condition as in SQL, such as `district = '220' AND capital > 0`.
+    public func count(
+        prefix: String = "", from: String = "", to: String? = nil, where filter: String = ""
+    ) async throws(KhoError) -> Int {
+        let selection = Selection(composing: prefix, from, to, filter)
+        return try await read(by: nil) { known throws(KhoError) in
+            while true {
+                do throws(KhoError) {
+                    let reply = try await client.count(known.id, selection, readOptions(nil, deadline))
+                    return KhoReply(value: Int(clamping: reply.value), info: reply.info)
+                } catch {
+                    guard error.isOutdatedPageToken else { throw error }
+                }
+            }
+        }
+    }
+
+    /// The records that `count` counts, in the order of their keys, read as they are asked for.
+    public func scan(
+        prefix: String = "", from: String = "", to: String? = nil, where filter: String = "", limit: Int? = nil,
+        fields: [String]? = nil
+    ) -> KhoRecords {
+        let selection = Selection(composing: prefix, from, to, filter)
+        return KhoRecords(dataset: self, selection: selection, limit: limit, fields: fields)
+    }
+
+    /// Asks by the kept description, and again by a new one if the answer is of a catalogue with other names.
+    ///
+    /// - Parameter end: nil gives each description a deadline of its own.
+    private func read<Found: Sendable>(
+        by end: MonotonicTime?, _ ask: (DatasetDescription) async throws(KhoError) -> KhoReply<Found>
+    ) async throws(KhoError) -> Found {
+        var known = try await client.keptDescription(code, consistency, by: end ?? client.deadline(deadline))
+        while true {
+            let outcome: Result<Found, KhoError>
+            do throws(KhoError) {
+                let reply = try await ask(known)
+                if reply.info.policyIndex == known.describedAt { return reply.value }
+                outcome = .success(reply.value)
+            } catch {
+                guard error.mayComeFromOldNames else { throw error }
+                outcome = .failure(error)
+            }
+            let newer = try await client.renewedDescription(code, consistency, by: end ?? client.deadline(deadline))
+            if newer.isLike(known) { return try outcome.get() }
+            known = newer
+        }
+    }
+
+    func readOptions(_ columns: [FieldDefinition]?, _ deadline: Duration?) -> ReadOptions {
+        ReadOptions(fields: columns?.map(\.id), consistency: consistency, context: context, deadline: deadline)
+    }
+}
+
+extension KhoClient {
+    /// The dataset of this code, read and written by names for this client's caller.
+    public func dataset(
+        _ code: String, consistency: Consistency = .linearizable, context: RequestContext = RequestContext(),
+        deadline: Duration? = nil
+    ) -> KhoDataset {
+        KhoDataset(client: self, code: code, consistency: consistency, context: context, deadline: deadline)
+    }
+
+    /// The text as a literal of a filter, so that what somebody typed stays a value: `"name = " + KhoClient.quote(typed)`.
+    public static func quote(_ text: String) -> String {
+        // By bytes: a quotation mark before a combining accent is part of another `Character`.
+        let mark = UInt8(ascii: "'")
+        return String(
+            decoding: [mark] + text.utf8.flatMap { $0 == mark ? [mark, mark] : [$0] } + [mark], as: UTF8.self)
+    }
+}
+
+extension Selection {
+    fileprivate init(composing prefix: String, _ from: String, _ to: String?, _ filter: String) {
+        self.init(
+            prefix: prefix.composedBytes, from: from.composedBytes, to: to?.composedBytes, filter: filter.composed)
+    }
+}
