@@ -1,4 +1,4 @@
-/// A dataset by its code, with texts for keys and names for fields. It holds no state and asks no node until it is used.
+/// A dataset by its code, with texts for keys and names for fields. Making one asks no node.
 ///
 /// The client keeps the dataset's description and renews it when the catalogue changes, so no value is returned under a
 /// name that its field has lost. Keys, texts and filters are sent in Unicode's form NFC.
@@ -116,7 +116,7 @@ extension KhoClient {
         KhoDataset(client: self, code: code, consistency: consistency, context: context, deadline: deadline)
     }
 
-    /// The text as a literal of a filter, so that what somebody typed stays a value: `"name = " + KhoClient.quote(typed)`.
+    /// The text as a literal of a filter, so that it stays one value: `"name = " + KhoClient.quote(typed)`.
     public static func quote(_ text: String) -> String {
         // By bytes: a quotation mark before a combining accent is part of another `Character`.
         let mark = UInt8(ascii: "'")

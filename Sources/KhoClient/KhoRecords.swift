@@ -1,9 +1,6 @@
-/// The records of `KhoDataset.scan`. The scan goes on at another node when its own fails, and after its last record with
-/// the new names and rights when the catalogue changes. Leaving the loop early ends it at the node.
+/// The records of `KhoDataset.scan`. The scan goes on at another node when its own fails, and after its last record
+/// with the new names and rights when the catalogue changes. Leaving the loop early ends it at the node.
 public struct KhoRecords: AsyncSequence, Sendable {
-    public typealias Element = KhoRecord
-    public typealias Failure = KhoError
-
     let dataset: KhoDataset
     let selection: Selection
     let limit: Int?

@@ -7,15 +7,50 @@ public protocol KhoValue: Sendable {
 /// Values by the names of their fields, such as `["name": "Quán Mai", "capital": 5_000_000, "telephone": nil]`.
 public typealias KhoFields = [String: (any KhoValue)?]
 
-extension Value: KhoValue { public var khoValue: Value { self } }
-extension String: KhoValue { public var khoValue: Value { .string(self) } }
-extension Bool: KhoValue { public var khoValue: Value { .bool(self) } }
-extension Int: KhoValue { public var khoValue: Value { .int64(Int64(self)) } }
-extension Int64: KhoValue { public var khoValue: Value { .int64(self) } }
-extension Double: KhoValue { public var khoValue: Value { .double(self) } }
-extension DecimalValue: KhoValue { public var khoValue: Value { .decimal(self) } }
-extension CalendarDate: KhoValue { public var khoValue: Value { .date(self) } }
-extension [String]: KhoValue { public var khoValue: Value { .list(self) } }
+extension Value: KhoValue {
+    /// The value itself.
+    public var khoValue: Value { self }
+}
+
+extension String: KhoValue {
+    /// A `string`.
+    public var khoValue: Value { .string(self) }
+}
+
+extension Bool: KhoValue {
+    /// A `bool`.
+    public var khoValue: Value { .bool(self) }
+}
+
+extension Int: KhoValue {
+    /// An `int64`, which a field of the kind `double` or `decimal` takes too.
+    public var khoValue: Value { .int64(Int64(self)) }
+}
+
+extension Int64: KhoValue {
+    /// As of `Int`.
+    public var khoValue: Value { .int64(self) }
+}
+
+extension Double: KhoValue {
+    /// A `double`, which a `decimal` field takes too if it has at most 15 digits.
+    public var khoValue: Value { .double(self) }
+}
+
+extension DecimalValue: KhoValue {
+    /// A `decimal`.
+    public var khoValue: Value { .decimal(self) }
+}
+
+extension CalendarDate: KhoValue {
+    /// A `date`.
+    public var khoValue: Value { .date(self) }
+}
+
+extension [String]: KhoValue {
+    /// A `list`.
+    public var khoValue: Value { .list(self) }
+}
 
 extension Value {
     /// The same value in the field's form: text in NFC, a number of the field's kind and scale. A number is never

@@ -68,12 +68,12 @@ extension KhoDataset {
 }
 
 extension KhoClient {
-    /// Up to 4,096 writes to any datasets that take effect together or not at all; no record twice. Returns the log index
-    /// of the change.
+    /// Up to 4,096 writes to any datasets that take effect together or not at all; no record twice. Returns the log
+    /// index of the change.
     ///
     /// Each value goes to the field that has its name when the write is applied: the cluster refuses a write by a
-    /// description that is out of date, and the client describes again and repeats it until the deadline. A node's error
-    /// about a field has `dataset.field` in its `path`.
+    /// description that is out of date, and the client describes again and repeats it until the deadline. A node's
+    /// error about a field has `dataset.field` in its `path`.
     @discardableResult
     @_disfavoredOverload  // Calls of the `batch` by numbers that name no type keep their meaning.
     public func batch(

@@ -23,7 +23,7 @@ import Testing
         #expect(manifest.contains(#".library(name: "KhoClient", targets: ["KhoClient"])"#))
         #expect(Set(rooms).isSuperset(of: ["Wire", "Transport", "Records", "Core", "CKhoPlatform"]))
         // The first part has the settings that all targets share.
-        let parts = manifest.split(separator: /\.(?:target|executableTarget|systemLibrary|testTarget)\(\s*name: /)
+        let parts = manifest.split(separator: #/(?:[tT]arget|systemLibrary)\(\s*name:\s/#)
         let own = rooms.compactMap { room in parts.first { $0.hasPrefix("\"\(room)\"") } }
         #expect(own.count == rooms.count)
         for part in parts.prefix(1) + own {
@@ -37,6 +37,7 @@ import Testing
     @Test func everyDependencyHasAVersion() throws {
         let lines = try package.text("Package.swift").split(separator: "\n").filter { $0.contains(".package(") }
         #expect(!lines.isEmpty)
-        for line in lines { #expect(line.contains(/\.package\(url: "https:[^"]+", (from|exact): /), "\(line)") }
+        let versioned = #/url: "https:[^"]+", (from|exact):/#
+        for line in lines { #expect(line.contains(versioned), "\(line)") }
     }
 }

@@ -40,27 +40,27 @@ extension Document {
 
     func record() throws(KhoError) -> KhoFields {
         var fields: KhoFields = [:]
-        for member in self["record"]?.members ?? [] { fields[member.name] = try member.value.stepValue() }
+        for member in self["record"]?.members ?? [] { fields[member.name] = try stepValue(member.value) }
         return fields
     }
+}
 
-    /// The value that the JSON stands for, of its own kind and not of the field's.
-    private func stepValue() throws(KhoError) -> Value {
-        switch self {
-        case .null: return .null
-        case .bool(let value): return .bool(value)
-        case .string(let text): return .string(text)
-        default: break
-        }
-        guard let member = members?.first else { throw .invalid("no value") }
-        if let texts = member.value.array { return .list(texts.compactMap(\.string)) }
-        guard let kind = ValueKind(name: member.name), let text = member.value.string else {
-            throw .invalid("no value")
-        }
-        let places = UInt8(clamping: text.utf8.drop { $0 != UInt8(ascii: ".") }.dropFirst().count)
-        do throws(ValueTextError) { return try Value(text: text, kind: kind, scale: places) } catch {
-            throw .invalid(error.message)
-        }
+/// The value that the JSON stands for, of its own kind and not of the field's.
+private func stepValue(_ document: Document) throws(KhoError) -> Value {
+    switch document {
+    case .null: return .null
+    case .bool(let value): return .bool(value)
+    case .string(let text): return .string(text)
+    default: break
+    }
+    guard let member = document.members?.first else { throw .invalid("no value") }
+    if let texts = member.value.array { return .list(texts.compactMap(\.string)) }
+    guard let kind = ValueKind(name: member.name), let text = member.value.string else {
+        throw .invalid("no value")
+    }
+    let places = UInt8(clamping: text.utf8.drop { $0 != UInt8(ascii: ".") }.dropFirst().count)
+    do throws(ValueTextError) { return try Value(text: text, kind: kind, scale: places) } catch {
+        throw .invalid(error.message)
     }
 }
 
