@@ -125,7 +125,8 @@ extension ClientTests {
                 await #expect(throws: KhoError.outcomeUnknown) {
                     try await client.dataset("danh-ba").put("a", ["phone": "1"])
                 }
-                #expect(try node.seen(.put).map { try $0.write().sequence } == [1, 1])
+                let sequences = try node.seen(.put).map { try $0.write().sequence }
+                #expect(sequences == [1, 1])
             }
         }
 
