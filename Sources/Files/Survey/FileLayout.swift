@@ -77,20 +77,30 @@ struct LayoutSearch {
     let options: ReadingHints
 
     private static let startBytes = 1 << 18
-    private static let separators = [UInt8(ascii: ","), UInt8(ascii: ";"), 0x09, UInt8(ascii: "|")]
+    static let separators = [UInt8(ascii: ","), UInt8(ascii: ";"), 0x09, UInt8(ascii: "|")]
 
-    func layout() throws(FileRefusal) -> FileLayout {
+    /// The first bytes of the file, and its format.
+    func start() throws(FileRefusal) -> (bytes: [UInt8], format: FileFormat) {
         let start = try file.bytes(at: 0, count: Self.startBytes)
         guard !start.isEmpty else { throw FileRefusal("the file is empty; expected a header line") }
         let found = try FormatRecognition.format(of: start, name: file.name)
-        let format = options.format ?? found
+        return (start, options.format ?? found)
+    }
+
+    /// The beginning of the text, in UTF-8.
+    func startText(_ form: TextForm) throws(FileRefusal) -> [UInt8] {
+        var text: [UInt8] = []
+        var blocks = TextBlocks(file, form, blockBytes: Self.startBytes)
+        _ = try blocks.append(to: &text)
+        return text
+    }
+
+    func layout() throws(FileRefusal) -> FileLayout {
+        let (start, format) = try start()
         if format == .workbook { return try sheet() }
         let form = TextForm(start, given: options.encoding)
         guard format == .csv else {
-            var text: [UInt8] = []
-            var blocks = TextBlocks(file, form, blockBytes: Self.startBytes)
-            _ = try blocks.append(to: &text)
-            let objects = JSONRecognition.layout(of: text, names: names)
+            let objects = JSONRecognition.layout(of: try startText(form), names: names)
             var layout = FileLayout(file: file, rows: .json(form, objects, names))
             if case let .list(list) = objects, let member = list.member {
                 layout.notes.append("only the member \"\(member)\" of each object")
@@ -135,7 +145,7 @@ struct LayoutSearch {
     }
 
     /// A header in letters of another encoding, or of an old font, names nothing.
-    private func checkLetters(_ rows: [FileRow], _ form: TextForm) throws(FileRefusal) {
+    func checkLetters(_ rows: [FileRow], _ form: TextForm) throws(FileRefusal) {
         guard form.encoding == .utf8, options.encoding == nil else { return }
         let cells = rows.flatMap { row in row.cells.map { (line: row.line, text: row.bytes[$0.start..<$0.end]) } }
         let broken = cells.filter { String(validating: $0.text, as: UTF8.self) == nil }

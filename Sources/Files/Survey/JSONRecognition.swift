@@ -19,17 +19,60 @@ struct JSONRecognition {
                 return .list(recognition.records(inList: cursor, depth: 0) ?? .init(start: start + 1, depth: 0))
             }
             if let list = recognition.records(inObject: cursor, depth: 0) { return .list(list) }
-            // An object that ends with its line: the others do too.
-            let lines = bytes[start...].split(separator: 0x0A, maxSplits: 8, omittingEmptySubsequences: true).prefix(8)
-            for line in lines {
-                var line = TextCursor(UnsafeRawBufferPointer(rebasing: line))
-                line.skipSpace()
-                guard line.next == UInt8(ascii: "{"), line.skipNested() else { continue }
-                line.skipSpace()
-                if line.isAtEnd { return .lines }
-            }
-            return .sequence(start: start)
+            return unlisted(bytes, from: start)
         }
+    }
+
+    /// The same when no names are known, with the members of the first record. The records are in the longest list.
+    static func layoutWithoutNames(of text: [UInt8]) -> (layout: JSONRows.Layout, members: [String]) {
+        text.withUnsafeBytes { bytes in
+            var cursor = TextCursor(bytes)
+            _ = cursor.take("\u{FEFF}")
+            cursor.skipSpace()
+            let isList = cursor.next == UInt8(ascii: "[")
+            var rest = cursor
+            let isOneOfSeveral = !isList && rest.skipNested() && bytes[rest.position...].contains(UInt8(ascii: "{"))
+            if !isOneOfSeveral, let found = longestList(in: cursor, depth: 0) { return (.list(found.list), found.names) }
+            let layout = isList ? .list(.init(start: cursor.position + 1, depth: 0)) : unlisted(bytes, from: cursor.position)
+            return (layout, cursor.members().map(\.name))
+        }
+    }
+
+    private static func longestList(
+        in value: TextCursor, depth: Int
+    ) -> (list: JSONRows.List, names: [String], bytes: Int)? {
+        var end = value
+        let bytes = (end.skipNested() ? end.position : value.text.count) - value.position
+        var list = JSONRows.List(start: value.position + 1, depth: depth)
+        if let members = value.firstObject?.members() {
+            let wrapper = members.first { wrappers.contains($0.name) && $0.value.next == UInt8(ascii: "{") }
+            // A record may have such a member among its own values.
+            list.member = members.count <= 6 ? wrapper?.name : nil
+            return (list, (list.member == nil ? members : wrapper?.value.members() ?? []).map(\.name), bytes)
+        }
+        let members = value.members()
+        guard depth < depthMax, let first = members.first?.value.members().map(\.name) else { return nil }
+        if members.count > 1, !first.isEmpty, members[1].value.members().contains(where: { $0.name == first[0] }),
+            members.allSatisfy({ $0.value.next == UInt8(ascii: "{") || $0.value.isAtEnd })
+        {
+            list.isKeyed = true
+            return (list, first, bytes)
+        }
+        return members.filter { "[{".utf8.contains($0.value.next) }
+            .compactMap { longestList(in: $0.value, depth: depth + 1) }.max { $0.bytes < $1.bytes }
+    }
+
+    private static func unlisted(_ bytes: UnsafeRawBufferPointer, from start: Int) -> JSONRows.Layout {
+        // An object that ends with its line: the others do too.
+        let lines = bytes[start...].split(separator: 0x0A, maxSplits: 8, omittingEmptySubsequences: true).prefix(8)
+        for line in lines {
+            var line = TextCursor(UnsafeRawBufferPointer(rebasing: line))
+            line.skipSpace()
+            guard line.next == UInt8(ascii: "{"), line.skipNested() else { continue }
+            line.skipSpace()
+            if line.isAtEnd { return .lines }
+        }
+        return .sequence(start: start)
     }
 
     /// The list, if its first object names the key or a field.

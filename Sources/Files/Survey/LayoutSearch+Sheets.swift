@@ -44,8 +44,26 @@ extension LayoutSearch {
         return layout
     }
 
-    /// The sheet that was asked for, or else all that have something in them.
     private func candidates(_ workbook: Workbook) throws(FileRefusal) -> [Candidate] {
+        var all: [Candidate] = []
+        for (place, rows, fault) in try filledSheets(workbook) {
+            var candidate = Candidate(sheet: workbook.sheets[place], fault: fault)
+            var layout = FileLayout(file: file, rows: .sheet(workbook, place))
+            if options.columns != nil {
+                candidate.layout = try given(layout, rows)
+            } else if let header = header(in: rows, isExportedSheet: layout.isExportedSheet) {
+                take(header, rows, into: &layout)
+                candidate.layout = layout
+            }
+            all.append(candidate)
+        }
+        return all
+    }
+
+    /// The sheet that was asked for, or else all that have something in them, each with its first rows.
+    func filledSheets(
+        _ workbook: Workbook
+    ) throws(FileRefusal) -> [(place: Int, rows: [FileRow], fault: FileRefusal?)] {
         let sheets = workbook.sheets
         var places = Array(sheets.indices)
         if let wanted = options.sheet {
@@ -58,28 +76,19 @@ extension LayoutSearch {
             }
             places = [place]
         }
-        var all: [Candidate] = []
+        var all: [(place: Int, rows: [FileRow], fault: FileRefusal?)] = []
         for place in places {
-            var candidate = Candidate(sheet: sheets[place])
+            var fault: FileRefusal?
             var rows: [FileRow] = []
             do throws(FileRefusal) { try readFirstRows(try workbook.rows(of: place), into: &rows) } catch {
                 // A fault in a cell matters only on the sheet that is read, where the first pass meets it again.
                 guard error.line > 0, places.count > 1 else { throw error }
-                candidate.fault = error
-                candidate.fault?.message = "sheet \"\(sheets[place].name)\": \(error.message)"
+                fault = error
+                fault?.message = "sheet \"\(sheets[place].name)\": \(error.message)"
             }
             let isEmpty = rows.count < HeaderSearch.rowsMax && !rows.contains(where: \.hasContent)
-            if places.count > 1, candidate.fault == nil, isEmpty || Self.describesAnExport(sheets[place], rows) {
-                continue
-            }
-            var layout = FileLayout(file: file, rows: .sheet(workbook, place))
-            if options.columns != nil {
-                candidate.layout = try given(layout, rows)
-            } else if let header = header(in: rows, isExportedSheet: layout.isExportedSheet) {
-                take(header, rows, into: &layout)
-                candidate.layout = layout
-            }
-            all.append(candidate)
+            if places.count > 1, fault == nil, isEmpty || Self.describesAnExport(sheets[place], rows) { continue }
+            all.append((place, rows, fault))
         }
         return all
     }

@@ -156,6 +156,7 @@ struct DatasetCommand: ParsableCommand {
         commandName: "dataset", abstract: "Manage datasets: owner, class and schema.",
         subcommands: [
             ListObjects<DatasetNoun>.self, ShowObject<DatasetNoun>.self, ApplyObjects<DatasetNoun>.self, DeleteObject<DatasetNoun>.self, DatasetOpenAPI.self,
+            DatasetInfer.self,
         ])
 }
 

@@ -1,0 +1,47 @@
+import Core
+import Files
+import Messages
+import Records
+
+extension DatasetProposal {
+    /// The dataset's file for `kho apply`, with a field a line. Comments say what a person should check.
+    ///
+    /// - Parameter ownerNote: a comment above the owner.
+    package func yaml(code: String, name: String, owner: String, ownerNote: Message? = nil) -> String {
+        var lines = notes.map { Self.comment(.relayed($0)) }
+        lines += ["kind: data", "code: \(Self.scalar(code))", "name: \(Self.scalar(name))"]
+        if let ownerNote { lines.append(Self.comment(ownerNote)) }
+        lines.append("owner: \(Self.scalar(owner))")
+        lines.append(Self.comment("Only the owner can decide to show more. Check the class and each sensitivity."))
+        lines.append("class: sharedOnRequest")
+        lines += comments(on: keyName) + ["key: \(Self.scalar(keyName))"]
+        if let keyTitle { lines.append("keyTitle: \(Self.scalar(keyTitle))") }
+        if isKeyPersonal { lines.append("keySensitivity: personal") }
+        lines.append("fields:")
+        for field in fields {
+            var members = ["name: \(Self.scalar(field.name))"]
+            if field.title != field.name { members.append("title: \(Self.scalar(field.title))") }
+            members.append("kind: \(field.kind.name)")
+            if field.kind == .decimal { members.append("scale: \(field.scale)") }
+            if let most = field.maxBytes { members.append("maxBytes: \(most)") }
+            members.append("sensitivity: \(field.sensitivity.name)")
+            lines += comments(on: field.name).map { "  " + $0 } + ["  - {\(members.joined(separator: ", "))}"]
+        }
+        return lines.map { $0 + "\n" }.joined()
+    }
+
+    private func comments(on name: String) -> [String] {
+        (remarks[name] ?? []).flatMap { remark in
+            let samples = remark.samples.map { "\"\($0.showingHidden)\"" }.joined(separator: ", ")
+            return [Self.comment(.relayed(remark.text))] + (samples.isEmpty ? [] : ["#   " + samples])
+        }
+    }
+
+    private static func comment(_ message: Message) -> String {
+        "# " + Localization.current.text(message).showingHidden
+    }
+
+    private static func scalar(_ text: String) -> String {
+        String(Substring(YAMLWriter.text(.string(text)).utf8.dropLast()))
+    }
+}

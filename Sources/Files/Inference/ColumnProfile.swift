@@ -1,0 +1,131 @@
+import Core
+import Records
+
+/// What the cells of a column could be, in a state whose size does not depend on their number.
+struct ColumnProfile {
+    /// Cells with a value. Words for no value are not counted.
+    private(set) var values = 0
+    /// Of these, the cells that only a field of their own kind takes, such as the dates of a workbook.
+    private(set) var typed = 0
+    /// Objects of JSON and lists with other elements than texts, which no field takes.
+    private(set) var nested = 0
+    private(set) var bytesMax = 0
+    /// The first values, and the first one that is neither a number nor a date.
+    private(set) var samples: [String] = []
+    private(set) var oddSample: String?
+    /// `NA` and the like, which an import reads as null outside texts.
+    private(set) var hasNullWords = false
+    /// Other words for no value, as they are written.
+    private(set) var placeholders: [String] = []
+
+    private(set) var numbers = NumberProfile()
+    private(set) var dates = 0
+    private(set) var times = 0
+    private(set) var moments = MomentEvidence()
+    private(set) var hasShortYears = false
+    private(set) var (yeses, noes) = (0, 0)
+    /// Some truth value is `true`, `false` or a cross, which can hardly be anything else.
+    private(set) var hasPlainTruths = false
+    private(set) var lists = ListProfile()
+    /// Cells that have a digit and no blank.
+    private(set) var codes = 0
+    /// The values are 1, 2, 3 and so on.
+    private(set) var countsRows = true
+
+    private static let samplesMax = 3
+    private static let placeholdersMax = 8
+    private static let placeholderWords: Set = [
+        "dang cap nhat", "chua cap nhat", "chua co", "chua ro", "khong ro", "khong co", "chua xac dinh",
+        "khong xac dinh", "chua co so lieu", "khong co so lieu", "n a", "unknown",
+    ]
+
+    mutating func add(_ kind: FileCell.Kind, _ cell: UnsafeRawBufferPointer, line: Int) {
+        let text = cell.trimmed
+        guard kind != .missing, kind != .null, kind != .error, !text.isEmpty else { return }
+        bytesMax = max(bytesMax, cell.count)
+        if kind == .text || kind == .quoted || kind == .string {
+            if kind == .text, Words.isNull(text) || Words.isError(text) { return }
+            if Words.isNull(text) || Words.isNullOutsideTexts(text) { return hasNullWords = true }
+            if isPlaceholder(text) { return }
+        }
+        values += 1
+        if countsRows {
+            var cursor = TextCursor(text)
+            countsRows = cursor.digits().value == values && cursor.isAtEnd
+        }
+        var shown = text
+        switch kind {
+        case .other: nested += 1
+        case .list:
+            typed += 1
+            if !lists.add(json: text) { nested += 1 }
+        case .bool:
+            typed += 1
+            addTruth(text)
+        case .date:
+            typed += 1
+            _ = addMoment(text, line: line)
+        case .roundedNumber:
+            typed += 1
+            numbers.add(certain: text, isRounded: true)
+        case .formattedNumber:
+            let cell = FormattedNumber(text)
+            shown = cell.shown ?? cell.number
+            if cell.shown == nil { typed += 1 }
+            if cell.shown.map(NumberProfile.isAmount) ?? true { numbers.add(certain: cell.number) }
+        case .number:
+            if NumberProfile.isAmount(text) { numbers.add(certain: text) }
+            lists.add(text)
+        default: add(text: text, kind, line: line)
+        }
+        if !shown.contains(0x20), shown.contains(where: { $0.decimalDigit != nil }) { codes += 1 }
+        numbers.measure(shown)
+        if samples.count < Self.samplesMax, case let sample = Self.sample(shown), !samples.contains(sample) {
+            samples.append(sample)
+        }
+    }
+
+    private mutating func add(text: UnsafeRawBufferPointer, _ kind: FileCell.Kind, line: Int) {
+        if yeses + noes == values - 1, text[0].decimalDigit == nil { addTruth(text) }
+        if numbers.add(text, kind, line: line) { return lists.add(text, isNumber: true) }
+        if addMoment(text, line: line) { return }
+        lists.add(text)
+        if oddSample == nil { oddSample = Self.sample(text) }
+    }
+
+    private mutating func addTruth(_ text: UnsafeRawBufferPointer) {
+        guard let truth = Words.isCross(text) ? true : Words.truth(text) else { return }
+        if truth { yeses += 1 } else { noes += 1 }
+        if Words.isCross(text) || text.count >= 4 && text[text.count - 1] | 0x20 == UInt8(ascii: "e") {
+            hasPlainTruths = true
+        }
+    }
+
+    /// Eight digits are a date only to somebody who knows it, and no field keeps less than a millisecond.
+    private mutating func addMoment(_ text: UnsafeRawBufferPointer, line: Int) -> Bool {
+        guard text.contains(where: { $0.decimalDigit == nil }), let moment = MomentText(text),
+            moment.day.date(.dmy, shortYears: true) != nil || moment.day.date(.mdy, shortYears: true) != nil,
+            moment.time?.isRounded != true
+        else { return false }
+        if moment.time == nil { dates += 1 } else { times += 1 }
+        if moment.day.hasShortYear { hasShortYears = true }
+        moments.add(text, moment.time == nil ? .date : .timestamp, line: line)
+        return true
+    }
+
+    private mutating func isPlaceholder(_ text: UnsafeRawBufferPointer) -> Bool {
+        if placeholders.contains(where: { $0.utf8.elementsEqual(text) }) { return true }
+        // Folding is slow, and a column with a text is no column of numbers or dates anyway.
+        guard oddSample == nil, text.count <= 32, text[0].decimalDigit == nil, text.last?.decimalDigit == nil,
+            placeholders.count < Self.placeholdersMax, let word = String(validating: text, as: UTF8.self),
+            Self.placeholderWords.contains(word.folded) || ["...", "…", "--", "?"].contains(word)
+        else { return false }
+        placeholders.append(word)
+        return true
+    }
+
+    private static func sample(_ text: UnsafeRawBufferPointer) -> String {
+        let whole = String(decoding: text.prefix(200), as: UTF8.self)
+        return whole.count > 40 ? whole.prefix(40) + "…" : whole
+    }
+}

@@ -1,0 +1,114 @@
+import Core
+import Records
+
+/// What a column's title says of it, and the names that are made of titles.
+struct ColumnTitle {
+    /// As the file has it.
+    let written: String
+    /// As the catalogue takes it: one line, in NFC, and not too long.
+    let text: String
+    /// Without case and accents, with a blank before and after each word.
+    private let words: String
+
+    init(_ written: String) {
+        self.written = written
+        text = Self.storable(written)
+        words = " " + Self.spaced(written).folded + " "
+    }
+
+    /// STT, TT or `#`.
+    var isRowNumber: Bool { written == "#" || !written.isEmpty && Reading.Column(written, .none).mayNumberRows }
+
+    /// Its values identify something, so their digits are no amount.
+    var isCode: Bool {
+        words.hasPrefix(" ma ") || words.hasSuffix(" id ") || words.hasSuffix(" code ") || words.hasSuffix(" key ")
+            || has(Self.codes) || has(Self.personalCodes)
+    }
+
+    var isTelephone: Bool { has(Self.telephones) }
+
+    var isPersonal: Bool {
+        isTelephone || has(Self.personalCodes) || has(Self.persons) || [" ho ", " chu ", " sinh "].contains(words)
+    }
+
+    private func has(_ phrases: [[UInt8]]) -> Bool {
+        let bytes = Array(words.utf8)
+        return phrases.contains { bytes.firstRange(of: $0) != nil }
+    }
+
+    private static func phrases(_ list: String) -> [[UInt8]] { list.split(separator: ",").map { Array(" \($0) ".utf8) } }
+
+    private static let codes = phrases(
+        "ma so,mst,so giay,so gp,so gcn,so hieu,so dang ky,so dkkd,so ho so,so quyet dinh,so chung chi,bien so,ky hieu,"
+            + "sku,isbn,zip,postcode")
+    private static let personalCodes = phrases(
+        "cccd,cmnd,cmt,can cuoc,chung minh,dinh danh,ho chieu,passport,so the,so tai khoan,stk,so bhxh,so bhyt")
+    private static let telephones = phrases("dien thoai,sdt,so dt,di dong,phone,telephone,tel,mobile,fax")
+    private static let persons = phrases(
+        "ho ten,hoten,ho va ten,ho dem,ten dem,chu ho,chu co so,chu so huu,dai dien,phu trach,nguoi lien he,giam doc,"
+            + "ngay sinh,ngaysinh,nam sinh,sinh ngay,noi sinh,gioi tinh,dan toc,que quan,thuong tru,email,e mail,"
+            + "thu dien tu,first name,last name,surname,birth,birthday,birthdate,dob,gender")
+
+    // MARK: Names
+
+    /// The words of conditions.
+    private static let reserved: Set = [
+        "and", "or", "not", "in", "is", "null", "like", "starts", "with", "true", "false",
+    ]
+    private static let nameBytesMax = 48
+
+    /// A name for each title: valid, and unlike the others also to an import, which overlooks underscores.
+    static func names(_ titles: [String]) -> [String] {
+        var taken: Set<[UInt8]> = []
+        func take(_ name: String) -> Bool { taken.insert(name.utf8.filter { $0 != UInt8(ascii: "_") }).inserted }
+        // A title that is a name keeps it.
+        let own = titles.map { isName($0) && !reserved.contains($0) && take($0) }
+        return titles.enumerated().map { place, title in
+            guard !own[place] else { return title }
+            var base = slug(spaced(title), separator: "_")
+            if base.isEmpty { base = "column_\(place + 1)" }
+            if !isName(base) || reserved.contains(base) { base = "column_" + base }
+            var (name, number) = (base, 1)
+            while !take(name) {
+                number += 1
+                name = "\(base)_\(number)"
+            }
+            return name
+        }
+    }
+
+    static func isName(_ text: String) -> Bool {
+        text.utf8.count <= Limits.nameBytes && text.utf8.first.map { $0 &- 0x61 < 26 } == true
+            && text.utf8.allSatisfy { $0 &- 0x61 < 26 || $0.decimalDigit != nil || $0 == UInt8(ascii: "_") }
+    }
+
+    /// The first words of a text in small letters of ASCII and digits; empty if it has none.
+    static func slug(_ text: String, separator: String) -> String {
+        let plain = String(text.map { $0 == "²" ? "2" : $0 == "³" ? "3" : $0 })
+        var slug = ""
+        for word in plain.folded.utf8.split(whereSeparator: { $0 >= 0x80 || $0 == 0x20 }) {
+            guard slug.isEmpty || slug.utf8.count + word.count < nameBytesMax else { break }
+            slug += (slug.isEmpty ? "" : separator) + String(decoding: word.prefix(nameBytesMax), as: UTF8.self)
+        }
+        return slug
+    }
+
+    /// With a blank between the words of `soGiayPhep`.
+    private static func spaced(_ text: String) -> String {
+        var (out, last) = ("", Character(" "))
+        for character in text {
+            if last.isLowercase, character.isUppercase { out += " " }
+            out.append(character)
+            last = character
+        }
+        return out
+    }
+
+    static func storable(_ text: String) -> String {
+        let words = TextRules.normalised(text).unicodeScalars
+            .filter { $0.properties.isWhitespace || !$0.isHidden && TextRules.isStorable(String($0), at: .newest) }
+            .split(whereSeparator: \.properties.isWhitespace)
+        let line = String(String.UnicodeScalarView(words.joined(separator: [" "]).prefix(Limits.nameBytes)))
+        return TextRules.normalised(line)
+    }
+}

@@ -1,0 +1,133 @@
+import Core
+import Records
+
+/// Makes the key, the fields and the remarks of a proposal from the profile.
+extension DatasetInference {
+    /// The columns that become the key and the fields.
+    func imported(key: [Int]) -> [Int] {
+        let others = profile.columns.indices.filter { place in
+            let column = profile.columns[place]
+            return !key.contains(place) && !ignored.contains(place) && !unnamed.contains(place) && column.nested == 0
+                && !profile.numbersRows(place) && (column.values > 0 || !profile.titles[place].written.isEmpty)
+        }
+        guard !key.isEmpty else { return others }
+        return (key + others.prefix(Limits.fieldsPerDataset - (key.count > 1 ? key.count : 0))).sorted()
+    }
+
+    /// - Parameter isGiven: the caller has chosen the key.
+    func proposal(key: [Int], isGiven: Bool) throws(FileRefusal) -> DatasetProposal {
+        var proposal = DatasetProposal()
+        proposal.options = options
+        let kept = imported(key: key)
+        // A dataset needs a field, and a date of a workbook is a key only by way of its field.
+        let isJoined = key.count > 1 || kept.count == 1 || profile.columns[key[0]].typed > 0
+        proposal.keyName = names[isJoined ? names.count - 1 : key[0]]
+        proposal.isKeyPersonal = key.contains(where: isPersonal)
+        if isJoined { proposal.options.keyColumns = key.map { names[$0] } }
+        for place in kept {
+            let (name, title) = (names[place], profile.titles[place])
+            let isKey = !isJoined && place == key[0]
+            let choice = KindChoice(
+                profile.columns[place], title, name: name, options, isKey: isKey, isText: texts.contains(place))
+            proposal.remarks[name] = choice.remarks.map { isPersonal(place) ? .init(text: $0.text) : $0 }
+            guard !isKey else {
+                proposal.keyTitle = title.text.isEmpty || title.text == name ? nil : title.text
+                continue
+            }
+            proposal.fields.append(
+                FieldDefinition(
+                    id: FieldID(UInt16(proposal.fields.count + 1)), name: name,
+                    title: title.text.isEmpty ? name : title.text, kind: choice.kind, scale: choice.scale,
+                    sensitivity: isPersonal(place) ? .personal : .internal))
+            if choice.decimal != options.decimal.all { proposal.options.decimal.columns[name] = choice.decimal }
+            if choice.dates != options.dates.all { proposal.options.dates.columns[name] = choice.dates }
+            if choice.lists != options.lists.all { proposal.options.lists.columns[name] = choice.lists }
+            proposal.options.nulls += choice.nulls.filter { !proposal.options.nulls.contains($0) }
+        }
+        try setLengths(&proposal.fields)
+        if !isGiven { proposal.remarks[proposal.keyName, default: []].insert(contentsOf: keyRemarks(key), at: 0) }
+        describe(in: &proposal, kept: kept)
+        return proposal
+    }
+
+    /// By its title, or by values such as `Nguyễn Văn An`, `0912345678` or the 12 digits of an identity card.
+    private func isPersonal(_ place: Int) -> Bool {
+        let column = profile.columns[place]
+        let numbers = column.numbers
+        if profile.titles[place].isPersonal { return true }
+        guard column.values > 0 else { return false }
+        if numbers.digitCells == column.values, numbers.hasLeadingZeros, numbers.digitsMin == numbers.digitsMax {
+            return numbers.digitsMin == 12
+                || numbers.digitsMin == 10 && column.samples.allSatisfy { !"012".contains($0.prefix(2).suffix(1)) }
+        }
+        let people = column.samples.count { sample in
+            let words = sample.split(separator: " ")
+            return (2...5).contains(words.count) && Self.familyNames.contains(words[0].lowercased())
+                && words.allSatisfy { $0.first?.isUppercase == true }
+        }
+        return people * 2 > column.samples.count
+    }
+
+    private static let familyNames = Set(
+        "nguyễn trần lê phạm hoàng huỳnh phan vũ võ đặng bùi đỗ hồ ngô dương lý đinh trịnh trương nguyen tran pham"
+            .split(separator: " ").map(String.init))
+
+    /// Gives long texts room to grow, and short ones less than the default if a record would be too large otherwise.
+    private func setLengths(_ fields: inout [FieldDefinition]) throws(FileRefusal) {
+        for (growth, least) in [(8, Limits.fieldBytes), (5, 256), (4, 16)] {
+            for place in fields.indices where fields[place].kind.fixedBytes == nil {
+                let longest = names.firstIndex(of: fields[place].name).map { profile.columns[$0].bytesMax } ?? 0
+                // An element of a list is stored with its length.
+                let needed = fields[place].kind == .list ? longest * 2 + 4 : longest
+                let most = needed <= least ? least : (needed * growth / 4 + 255) / 256 * 256
+                fields[place].maxBytes = most == Limits.fieldBytes ? nil : most
+            }
+            if Schema(version: 0, fields: fields).recordBytesMax <= Limits.recordBytes { return }
+        }
+        let longest = fields.max { $0.contentBytesMax < $1.contentBytesMax }?.name ?? ""
+        throw FileRefusal(
+            "the longest values together exceed the \(ByteSize.text(Limits.recordBytes)) of a record",
+            remedy: "\(option: "ignore", longest) leaves the column out")
+    }
+
+    private func keyRemarks(_ key: [Int]) -> [DatasetProposal.Remark] {
+        guard key.count == 1 else {
+            let parts = key.map { names[$0] }.joined(separator: ",")
+            return [.init(text: "No single column is a key. The import joins columns with --key-from \(parts).")]
+        }
+        guard profile.rank(key[0]) != .titledCode else { return [] }
+        let text = "Check that this column identifies a record in later files too. --key chooses another."
+        let samples = isPersonal(key[0]) ? [] : profile.columns[key[0]].samples
+        return [.init(text: text, samples: samples)]
+    }
+
+    /// Says where the records were found, and which parts of the file are not imported.
+    private func describe(in proposal: inout DatasetProposal, kept: [Int]) {
+        let (header, last) = (table.header, table.layout.headerLine)
+        if let header, table.layout.skippedRows > 1 {
+            proposal.notes.append("The header is in line \(header.lowerBound). Lines up to \(last) are not records.")
+        } else if header == nil, !table.layout.isJSON, options.columns == nil {
+            proposal.warnings.append("no header was found; if there is one, give its line with --header")
+        }
+        if let sheet = table.sheet, !table.otherSheets.isEmpty {
+            let others = table.otherSheets.map { "\"\($0)\"" }.joined(separator: ", ")
+            proposal.warnings.append("only the sheet \"\(sheet)\" is read, and not \(others); --sheet chooses another")
+        }
+        var surplus = 0
+        for place in profile.columns.indices where !kept.contains(place) && !ignored.contains(place) {
+            let title = profile.titles[place].written
+            if profile.numbersRows(place) {
+                proposal.notes.append("The column of row numbers is not imported.")
+            } else if profile.columns[place].nested > 0 {
+                proposal.warnings.append("the member \"\(title)\" is not imported: no field takes nested values")
+            } else if unnamed.contains(place) {
+                proposal.warnings.append("the member \"\(title)\" is not imported: give it a plain name of its own")
+            } else if profile.columns[place].values > 0 || !title.isEmpty {
+                surplus += 1
+            }
+        }
+        guard surplus > 0 else { return }
+        proposal.warnings.append(
+            "the last \(surplus) columns are not imported: a dataset has at most \(Limits.fieldsPerDataset) fields")
+    }
+}

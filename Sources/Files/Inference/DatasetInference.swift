@@ -1,0 +1,197 @@
+import Core
+import Records
+
+/// Proposes a dataset from the profile of a table, has the importer read the file with it, and corrects the proposal
+/// until the importer has no objection that a correction would answer.
+struct DatasetInference {
+    let table: FoundTable
+    private(set) var profile: TableProfile
+    /// What the caller gave, with each column called by its name.
+    private(set) var options: ReadingHints
+    /// A name for each column, and a last one for a key that is made of fields.
+    let names: [String]
+    /// Columns whose values the importer has rejected as numbers, dates or the like.
+    private(set) var texts: Set<Int> = []
+    /// Members of JSON that an import cannot tell from others.
+    private(set) var unnamed: Set<Int> = []
+    private(set) var ignored: [Int] = []
+    private var givenKey: [Int] = []
+
+    private static let linesMax = 10
+    private static let causesMax = 20
+
+    init(_ file: InputFile, _ given: ReadingHints) throws(FileRefusal) {
+        table = try FoundTable(file, given)
+        profile = try TableProfile(table)
+        options = given
+        names = ColumnTitle.names((profile.givenNames ?? profile.titles.map(\.written)) + ["Key"])
+        ignored = given.ignored.flatMap(columns(called:))
+        if let columns = given.columns { ignored += columns.indices.filter { columns[$0].isEmpty } }
+        options.decimal = byNames(given.decimal)
+        options.dates = byNames(given.dates)
+        options.lists = byNames(given.lists)
+        options.digits = byNames(given.digits)
+        (options.keyColumns, options.ignored) = ([], [])
+        // A title may have commas itself.
+        let whole = given.keyColumns.joined(separator: ",")
+        let isOne = given.keyColumns.count > 1 && profile.titles.contains { $0.written.contains(",") && $0.written.folded == whole.folded }
+        for name in isOne ? [whole] : given.keyColumns {
+            guard let place = columns(called: name).first else {
+                let known = Array(names.dropLast())
+                throw FileRefusal(
+                    "the file has no column \"\(name)\" for the key\(NearestName.hint(name, among: known))",
+                    remedy: "\(option: "key") takes these names: \(known.joined(separator: ", "))")
+            }
+            if !givenKey.contains(place) { givenKey.append(place) }
+        }
+        ignored.removeAll(where: givenKey.contains)
+    }
+
+    /// Each round adds rows or makes a column a text, so the rounds come to an end.
+    mutating func run() throws(FileRefusal) -> DatasetProposal {
+        var confirmed: DatasetProposal?
+        var key = givenKey
+        while true {
+            if key.isEmpty { key = try profile.key(among: imported(key: [])) }
+            guard !key.isEmpty else {
+                throw FileRefusal(
+                    "no column can be the key",
+                    remedy: "add a column with a code for each record, or name a column with \(option: "key")")
+            }
+            var proposal = try proposal(key: key, isGiven: !givenKey.isEmpty)
+            let lost = try fit(&proposal, key: key)
+            guard lost.isEmpty else {
+                unnamed.formUnion(lost)
+                key = givenKey
+                continue
+            }
+            // The rows that were added have changed nothing.
+            if let confirmed, confirmed.fields == proposal.fields, confirmed.options == proposal.options,
+                confirmed.keyName == proposal.keyName
+            {
+                (proposal.records, proposal.rejected) = (confirmed.records, confirmed.rejected)
+                return proposal
+            }
+            confirmed = nil
+            let records: [Int]
+            do throws(FileRefusal) { records = try confirm(&proposal) } catch {
+                guard makeTexts(error.column.map(columns(called:)) ?? [], in: proposal) else { throw error }
+                continue
+            }
+            let known = profile.records
+            profile.adopt(records)
+            let faulty = proposal.rejected.filter { $0.rule != .spreadsheetError }
+                .compactMap { $0.column.flatMap(names.firstIndex) }
+            if profile.records > known {
+                if faulty.isEmpty { confirmed = proposal }
+                key = givenKey
+            } else if !makeTexts(faulty, in: proposal) {
+                return proposal
+            }
+        }
+    }
+
+    /// False if none of the columns can still become a text.
+    private mutating func makeTexts(_ places: [Int], in proposal: DatasetProposal) -> Bool {
+        let open = places.filter { place in
+            proposal.fields.contains { $0.name == names[place] && $0.kind != .string }
+                && profile.columns[place].typed == 0 && !texts.contains(place)
+        }
+        texts.formUnion(open)
+        return !open.isEmpty
+    }
+
+    /// Reads the file as an import does. Returns the lines of the rows that were kept aside and are records.
+    private func confirm(_ proposal: inout DatasetProposal) throws(FileRefusal) -> [Int] {
+        let records = try SurveyedFile(table.layout.file, names: proposal.names, proposal.options)
+            .records(requiresAll: true)
+        var doubted: [Int] = []
+        while let (line, outcome) = try records.next() {
+            var isRecord = true
+            if case let .rejected(rejects) = outcome {
+                let aside = rejects.first { $0.rule == .missingKey || $0.rule == .cells }
+                isRecord = aside == nil
+                for reject in aside.map({ [$0] }) ?? rejects { Self.add(reject, to: &proposal.rejected) }
+            } else {
+                proposal.records += 1
+            }
+            if isRecord, profile.doubted[line] != nil { doubted.append(line) }
+        }
+        return doubted
+    }
+
+    private static func add(_ reject: Reject, to causes: inout [DatasetProposal.Rejected]) {
+        // The message of a repeated key names another line each time.
+        let isAlike = reject.rule == .duplicateKey || causes.count >= causesMax
+        let known = causes.firstIndex {
+            $0.column == reject.column && $0.rule == reject.rule && (isAlike || $0.message == reject.message)
+        }
+        if known == nil { causes.append(.init(column: reject.column, rule: reject.rule, message: reject.message)) }
+        let place = known ?? causes.count - 1
+        causes[place].count += 1
+        if causes[place].lines.count < linesMax { causes[place].lines.append(reject.line) }
+    }
+
+    // MARK: Columns
+
+    /// By title, or else by name, or else by title in another spelling.
+    private func columns(called name: String) -> [Int] {
+        let titles = profile.titles
+        let titled = titles.indices.filter { titles[$0].written == name }
+        guard titled.isEmpty else { return titled }
+        if let place = names.dropLast().firstIndex(of: name) { return [place] }
+        return titles.indices.filter { !name.folded.isEmpty && titles[$0].written.folded == name.folded }
+    }
+
+    private func byNames<Value>(_ given: ColumnOption<Value>) -> ColumnOption<Value> {
+        var option = given
+        option.columns = [:]
+        for (name, value) in given.columns { option.columns[columns(called: name).first.map { names[$0] } ?? name] = value }
+        return option
+    }
+
+    /// Adds the fewest options with which an import finds the same table and columns. Returns the members of JSON for
+    /// which there are none.
+    private func fit(_ proposal: inout DatasetProposal, key: [Int]) throws(FileRefusal) -> [Int] {
+        let (kept, titles) = (imported(key: key), profile.titles)
+        var options = proposal.options
+        let sought = options.keyColumns.isEmpty ? proposal.names : try KeyParts(options.keyColumns, of: proposal.names).names
+        func name(_ target: Reading.Target) -> String? { target == .key ? sought.keyName : target.field?.name }
+        func layout() throws(FileRefusal) -> FileLayout {
+            try LayoutSearch(file: table.layout.file, names: sought, options: options).layout()
+        }
+        let left = titles.indices.filter { !kept.contains($0) }
+        if table.layout.isJSON {
+            let lost = kept.filter { name(sought.target(of: titles[$0].written)) != names[$0] }
+            guard lost.isEmpty || lost.contains(where: givenKey.contains) else { return lost }
+            proposal.options.ignored = left.map { titles[$0].written }
+            guard table.hasRows(of: try layout()) else {
+                throw FileRefusal(
+                    "an import would not find the list of records in this JSON",
+                    remedy: "put all records into one list, or one object a line")
+            }
+            return []
+        }
+        let filled = left.filter { profile.columns[$0].values > 0 || !titles[$0].written.isEmpty }
+        options.ignored = filled.map { titles[$0].written }
+        func fits() -> Bool {
+            guard let found = try? layout(), table.hasRows(of: found) else { return false }
+            return kept.allSatisfy { place in
+                place < found.columns.count && name(found.columns[place].target) == names[place]
+                    && !options.ignored.contains { $0 == found.columns[place].name }
+            } && options.ignored.allSatisfy { ignored in ignored.showingHidden == ignored && found.columns.contains { $0.name == ignored } }
+        }
+        if !table.otherSheets.isEmpty { options.sheet = table.sheet }
+        defer { proposal.options = options }
+        if options.columns == nil, let header = table.header {
+            if fits() { return [] }
+            options.header = header.lowerBound
+            if fits() { return [] }
+        }
+        options.header = table.layout.headerLine > 0 ? table.layout.headerLine : nil
+        options.columns = titles.indices.map { kept.contains($0) ? names[$0] : "" }
+        options.ignored = []
+        if !fits() { options.separator = table.layout.separator }
+        return []
+    }
+}

@@ -1,0 +1,118 @@
+import Core
+import Records
+
+/// The table of a file whose dataset is not known yet: its sheet, separator and header, or its list in JSON.
+struct FoundTable {
+    /// Its columns have the file's titles and no targets. JSON names its columns while it is read.
+    private(set) var layout: FileLayout
+    /// The lines of the header; nil without one.
+    private(set) var header: ClosedRange<Int>?
+    /// The first rows below the header.
+    private(set) var firstRows: [FileRow] = []
+    /// The sheet that is read, and the others that have something in them.
+    private(set) var sheet: String?
+    private(set) var otherSheets: [String] = []
+
+    init(_ file: InputFile, _ options: ReadingHints) throws(FileRefusal) {
+        let search = LayoutSearch(file: file, names: Self.names(of: []), options: options)
+        let (start, format) = try search.start()
+        let form = TextForm(start, given: options.encoding)
+        switch format {
+        case .workbook: self = try Self.sheet(search)
+        case .csv: self = try Self.table(search, form)
+        case .json:
+            let (objects, members) = JSONRecognition.layoutWithoutNames(of: try search.startText(form))
+            self.init(FileLayout(file: file, rows: .json(form, objects, Self.names(of: members))), [], options)
+        }
+    }
+
+    private init(_ layout: FileLayout, _ rows: [FileRow], _ options: ReadingHints) {
+        self.layout = layout
+        let search = TitleSearch(rows)
+        var found: TitleSearch.Header?
+        if let names = options.columns {
+            let end = rows.prefix { $0.line <= options.header ?? 0 }.count
+            found = .init(rows: max(0, end - 1)..<end, titles: names)
+        } else if let line = options.header {
+            found = rows.firstIndex { $0.line == line }.map(search.header(at:))
+        } else {
+            found = search.header
+        }
+        guard let found else { return }
+        if !found.rows.isEmpty { header = rows[found.rows.lowerBound].line...rows[found.rows.upperBound - 1].line }
+        firstRows = rows[found.rows.upperBound...].filter(\.hasContent)
+        self.layout.skippedRows = found.rows.upperBound
+        self.layout.headerLine = rows.prefix(found.rows.upperBound).last?.line ?? 0
+        self.layout.columns = found.titles.map { .init($0, .unknown) }
+    }
+
+    /// The members of a record, by which further records are told from other objects.
+    private static func names(of members: [String]) -> ColumnNames {
+        let fields = members.dropFirst().prefix(Limits.fieldsPerDataset).enumerated().map { place, name in
+            FieldDefinition(id: FieldID(UInt16(place + 1)), name: name, kind: .string)
+        }
+        return ColumnNames(schema: Schema(version: 0, fields: fields), keyName: members.first ?? "")
+    }
+
+    static var empty: FileRefusal { FileRefusal("the file has no records") }
+
+    /// With the separator that gives the most rows one number of cells.
+    private static func table(_ search: LayoutSearch, _ form: TextForm) throws(FileRefusal) -> FoundTable {
+        var best: (separator: UInt8, rows: [FileRow], score: (Int, Int))?
+        var refusal: FileRefusal?
+        for separator in search.options.separator.map({ [$0] }) ?? LayoutSearch.separators {
+            var rows: [FileRow] = []
+            do throws(FileRefusal) {
+                let text = TextBlocks(search.file, form, blockBytes: 1 << 16)
+                try search.readFirstRows(CSVRows(text, separator: separator), into: &rows)
+            } catch {
+                refusal = refusal ?? error
+                continue
+            }
+            let widths = rows.map(\.cells.count).filter { $0 > 1 }
+            // In a list of one column only the values have the character, and the first row has not.
+            let isList = widths.count * 2 < rows.count && rows.last?.cells.count == 1
+            let scores = isList ? [] : widths.map { width in (widths.count { $0 == width }, width) }
+            let score = scores.max { $0 < $1 } ?? (0, 0)
+            if best.map({ score > $0.score }) ?? true { best = (separator, rows, score) }
+        }
+        if let refusal, best?.score.0 ?? 0 == 0 { throw refusal }
+        guard let best else { throw empty }
+        let layout = FileLayout(file: search.file, rows: .csv(form, separator: best.separator))
+        let table = FoundTable(layout, best.rows, search.options)
+        if table.layout.columns.contains(where: { $0.name.unicodeScalars.contains("\u{FFFD}") }) {
+            try search.checkLetters(best.rows, form)
+        }
+        return table
+    }
+
+    /// The first of the largest tables, on a visible sheet and with a header if there is such a one.
+    private static func sheet(_ search: LayoutSearch) throws(FileRefusal) -> FoundTable {
+        let workbook = try Workbook(search.file)
+        let sheets = try search.filledSheets(workbook)
+        var best: (table: FoundTable, score: (Int, Int, Int), fault: FileRefusal?)?
+        for (place, rows, fault) in sheets {
+            var table = FoundTable(FileLayout(file: search.file, rows: .sheet(workbook, place)), rows, search.options)
+            table.sheet = workbook.sheets[place].name
+            table.otherSheets = sheets.filter { $0.place != place }.map { workbook.sheets[$0.place].name }
+            let size = table.layout.columns.count * min(table.firstRows.count, HeaderSearch.rowsMax / 2)
+            let score = (workbook.sheets[place].isHidden ? 0 : 1, table.header == nil || size == 0 ? 0 : 1, size)
+            if best.map({ score > $0.score }) ?? true { best = (table, score, fault) }
+        }
+        guard let best else { throw empty }
+        if let fault = best.fault { throw fault }
+        return best.table
+    }
+
+    /// Whether an import that finds this layout reads the same rows. It may pass the columns' numbers and names.
+    func hasRows(of other: FileLayout) -> Bool {
+        switch (layout.rows, other.rows) {
+        case let (.json(_, own, _), .json(_, others, _)): return own == others
+        case let (.csv(_, own), .csv(_, others)): guard own == others else { return false }
+        case let (.sheet(_, own), .sheet(_, others)): guard own == others else { return false }
+        default: return false
+        }
+        return other.skippedRows == layout.skippedRows
+            || other.skippedRows > layout.skippedRows && other.headerLine == layout.headerLine
+    }
+}

@@ -1,0 +1,143 @@
+import Records
+
+/// The kind of field for a column, and the options with which an import reads it. Any doubt makes it a text, which
+/// keeps every value as it is written.
+struct KindChoice {
+    private(set) var kind = ValueKind.string
+    private(set) var scale: UInt8 = 0
+    /// Those that the caller gave, and those that the kind needs.
+    private(set) var decimal: DecimalSign?
+    private(set) var dates: DateOrder?
+    private(set) var lists: ListSign?
+    private(set) var nulls: [String] = []
+    /// What a person should check.
+    private(set) var remarks: [DatasetProposal.Remark] = []
+
+    private let column: ColumnProfile
+    private let name: String
+
+    /// - Parameter isText: an import has rejected values of another kind.
+    init(_ column: ColumnProfile, _ title: ColumnTitle, name: String, _ options: ReadingHints, isKey: Bool, isText: Bool) {
+        self.column = column
+        self.name = name
+        decimal = options.decimal.value(name)
+        dates = options.dates.value(name)
+        lists = options.lists.value(name)
+        let isCode = title.isCode || title.isTelephone || options.digits.columns[name] != nil
+        if isKey {
+            if options.digits.value(name) == nil { remarkOnZeros(isTelephone: title.isTelephone) }
+            return
+        }
+        if column.values == 0 {
+            remark("The column has no values.")
+        } else if column.typed > 0 {
+            chooseTyped()
+        } else if isText {
+            remark("Text, because an import would reject some values otherwise.")
+        } else {
+            choose(isCode: isCode, isGivenList: options.lists.columns[name] != nil)
+        }
+        if kind == .string, isCode, options.digits.value(name) == nil { remarkOnZeros(isTelephone: title.isTelephone) }
+        guard kind != .string, !column.placeholders.isEmpty else { return }
+        nulls = column.placeholders
+        remark("--null reads these words as no value, in every column.", nulls)
+    }
+
+    private mutating func choose(isCode: Bool, isGivenList: Bool) {
+        let (values, numbers) = (column.values, column.numbers)
+        let hasGaps = column.hasNullWords || !column.placeholders.isEmpty
+        if isGivenList || column.lists.count == values && column.lists.sign != nil && !hasGaps {
+            kind = .list
+            if !isGivenList { lists = column.lists.sign }
+            remark("A list, because the cells have several values.")
+        } else if isCode {
+            return
+        } else if numbers.count == values {
+            guard !column.hasLongCodes, numbers.strings == 0 || numbers.hasSigns else {
+                return remark("Text, because the digits may be codes.")
+            }
+            chooseNumber()
+        } else if column.dates == values || column.times == values {
+            chooseMoment()
+        } else if column.yeses + column.noes == values, column.hasPlainTruths || column.yeses * column.noes > 0 {
+            kind = .bool
+        } else if numbers.digitCells == values {
+            remark("Text, because a number would lose zeros or digits.")
+        } else if max(numbers.count, column.dates + column.times) * 2 >= values {
+            remark("Text, because the values are not all of one kind.", column.oddSample.map { [$0] })
+        }
+    }
+
+    /// A text field rejects some of the cells, so the commonest kind rejects the fewest.
+    private mutating func chooseTyped() {
+        let moments = column.dates + column.times
+        let counts = [column.numbers.count, moments, column.yeses + column.noes, column.values - column.typed]
+        if column.lists.arrays > 0 { return kind = .list }
+        switch counts.max().flatMap(counts.firstIndex) {
+        case 0: chooseNumber()
+        case 1: chooseMoment()
+        case 2: kind = .bool
+        default: break
+        }
+    }
+
+    private mutating func chooseNumber() {
+        let (numbers, evidence) = (column.numbers, column.numbers.evidence)
+        var sign = decimal
+        switch evidence.finding {
+        case _ where sign != nil: break
+        case .any: sign = .point
+        // 500.000 beside 2.5 may be thousands that another hand typed.
+        case let .settled(found) where evidence.zeroLine > 0 && evidence.ambiguousSign != found.other:
+            if numbers.places(found) == 3...3 && !evidence.areWholeThousands { sign = found }
+        case let .settled(found): sign = found
+        case .ambiguous where evidence.areWholeThousands:
+            sign = evidence.ambiguousSign?.other
+            if sign != nil { remark("Read as thousands. If these are fractions, change --decimal and the kind.") }
+        case .ambiguous, .contradiction: break
+        }
+        if sign == .comma, numbers.hasQuotedPoint, numbers.places(.comma) != nil { sign = nil }
+        guard let sign else {
+            if column.typed > 0 { return kind = .double }
+            return remark(
+                "Text, because the decimal separator is unclear. For a number, infer again with "
+                    + "--decimal \(name)=comma or --decimal \(name)=point.")
+        }
+        if sign == .comma || evidence.ambiguousLine > 0 { decimal = sign }
+        kind = numbers.needsDouble ? .double : .int64
+        guard let places = numbers.places(sign), kind == .int64 else { return }
+        kind = places.count == 1 && places.upperBound <= 4 && places.upperBound > 1 ? .decimal : .double
+        if kind == .decimal { scale = UInt8(places.upperBound) }
+    }
+
+    private mutating func chooseMoment() {
+        var isClear = !column.hasShortYears
+        switch column.moments.finding {
+        case _ where dates != nil: isClear = true
+        case .any, .settled: break
+        case .ambiguous where isClear && column.moments.looksDayFirst:
+            dates = .dmy
+            remark("Read with the day first. If the month is first, change --dates.")
+        case .ambiguous, .contradiction: isClear = false
+        }
+        guard isClear || column.typed > 0 else {
+            return remark(
+                "Text, because the dates can be read in two ways. For a date, infer again with "
+                    + "--dates \(name)=dmy or --dates \(name)=mdy.")
+        }
+        kind = column.times > 0 ? .timestamp : .date
+    }
+
+    private mutating func remarkOnZeros(isTelephone: Bool) {
+        let numbers = column.numbers
+        guard numbers.digitCells == column.values, column.values > 0, !numbers.hasLeadingZeros, !column.countsRows,
+            isTelephone ? numbers.digitsMax == 9 : numbers.digitsMin < numbers.digitsMax
+        else { return }
+        let digits = isTelephone ? 10 : numbers.digitsMax
+        remark("Leading zeros may have been lost. To restore them, import with --digits \(name)=\(digits).")
+    }
+
+    private mutating func remark(_ text: String, _ samples: [String]? = nil) {
+        remarks.append(.init(text: text, samples: samples ?? column.samples))
+    }
+}

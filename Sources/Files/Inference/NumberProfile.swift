@@ -1,0 +1,120 @@
+import Core
+import Records
+
+/// The cells of a column that are amounts, and the lengths of those that are only digits.
+struct NumberProfile {
+    private(set) var count = 0
+    private(set) var evidence = NumberEvidence()
+    /// Some number has an exponent, or more digits than a spreadsheet keeps.
+    private(set) var needsDouble = false
+    /// Numbers that are texts by the file's own word, and whether any text has a point or a comma.
+    private(set) var strings = 0
+    private(set) var hasSigns = false
+    /// `"1.250"` in needless quotation marks, which an import may take for a fraction whatever the options say.
+    private(set) var hasQuotedPoint = false
+    /// The fewest and the most places of fractions, read with a decimal point and with a decimal comma.
+    private var places: [ClosedRange<Int>?] = [nil, nil]
+
+    /// Cells that are only digits, and their lengths.
+    private(set) var digitCells = 0
+    private(set) var (digitsMin, digitsMax) = (Int.max, 0)
+    private(set) var hasLeadingZeros = false
+    /// Of those, the cells that end as round amounts do.
+    private(set) var roundCells = 0
+
+    private static let field = FieldDefinition(id: FieldID(1), name: "", kind: .double)
+    /// A floating-point number keeps so many digits.
+    private static let digitsKept = 15
+
+    /// Nil if there are only whole numbers.
+    func places(_ sign: DecimalSign) -> ClosedRange<Int>? { places[sign == .point ? 0 : 1] }
+
+    /// Whether a number keeps all that the text says: no zero or plus in front, no blanks, and not too many digits.
+    static func isAmount(_ cell: UnsafeRawBufferPointer) -> Bool {
+        let text = Words.amount(cell) ?? cell
+        let number = NumberText(text)
+        guard number.isNumber, text[0] != UInt8(ascii: "+") else { return false }
+        let digits = text.drop { $0.decimalDigit == nil }
+        if number.leadingDigits > 1, digits.first == UInt8(ascii: "0") { return false }
+        // `912 345 678` may be a telephone number, and `12E3` a code.
+        if !number.hasSign, digits.contains(where: { $0.decimalDigit == nil }) { return number.hasExponent && text.contains(UInt8(ascii: "-")) }
+        guard digits.count(where: { $0.decimalDigit != nil }) > digitsKept else { return true }
+        let written = String(decoding: text, as: UTF8.self)
+        return number.hasSign && Double(written)?.description == written
+    }
+
+    /// Takes a text if it is an amount.
+    mutating func add(_ cell: UnsafeRawBufferPointer, _ kind: FileCell.Kind, line: Int) -> Bool {
+        guard Self.isAmount(cell) else { return false }
+        let number = NumberText(Words.amount(cell) ?? cell)
+        count += 1
+        evidence.add(cell, Self.field, line: line)
+        if kind == .string { strings += 1 }
+        if number.hasSign { hasSigns = true }
+        if number.hasExponent { needsDouble = true }
+        if kind == .quoted, number.isAmbiguous, number.lastSign == .point { hasQuotedPoint = true }
+        if let sign = number.lastSign, number.fits(sign) { add(places: number.places, sign) }
+        return true
+    }
+
+    /// Takes a number of JSON or of a workbook.
+    mutating func add(certain text: UnsafeRawBufferPointer, isRounded: Bool = false) {
+        let number = NumberText(text)
+        count += 1
+        if isRounded || number.hasExponent { needsDouble = true }
+        if number.hasSign { for sign in DecimalSign.allCases { add(places: number.places, sign) } }
+    }
+
+    private mutating func add(places count: Int, _ sign: DecimalSign) {
+        let known = places(sign) ?? count...count
+        places[sign == .point ? 0 : 1] = min(known.lowerBound, count)...max(known.upperBound, count)
+    }
+
+    /// Takes each value of the column.
+    mutating func measure(_ text: UnsafeRawBufferPointer) {
+        guard !text.isEmpty, text.allSatisfy({ $0.decimalDigit != nil }) else { return }
+        digitCells += 1
+        (digitsMin, digitsMax) = (min(digitsMin, text.count), max(digitsMax, text.count))
+        if text.count > 1, text[0] == 0x30 { hasLeadingZeros = true }
+        if text.suffix(3).allSatisfy({ $0 == 0x30 }) { roundCells += 1 }
+    }
+}
+
+/// The cells of a column that are lists, or could be the only element of one.
+struct ListProfile {
+    private(set) var count = 0
+    /// Lists of JSON.
+    private(set) var arrays = 0
+    /// What separates elements in some cell; nil if nothing does.
+    private(set) var sign: ListSign?
+    private var isRuledOut = false
+
+    /// False unless its elements are texts or whole numbers.
+    mutating func add(json text: UnsafeRawBufferPointer) -> Bool {
+        (count, arrays) = (count + 1, arrays + 1)
+        let field = FieldDefinition(id: FieldID(1), name: "", kind: .list)
+        return (try? CellReader(reading: Reading(columns: [])).value(.list, text, for: field, in: .init("", .none))) != nil
+    }
+
+    /// Bars separate any texts. Commas and semicolons separate only codes, since addresses have them too.
+    mutating func add(_ text: UnsafeRawBufferPointer, isNumber: Bool = false) {
+        guard !isRuledOut else { return }
+        let found = ListSign.allCases.first { text.contains($0.byte) }
+        let elements = text.split(separator: (found ?? .bar).byte, omittingEmptySubsequences: false)
+        isRuledOut =
+            text.contains(0x0A) || "[{='".utf8.contains(text[0])
+            || found != nil
+                && (isNumber || sign != nil && sign != found
+                    || !elements.allSatisfy { Self.isElement(UnsafeRawBufferPointer(rebasing: $0).trimmed, found) })
+        guard !isRuledOut else { return }
+        count += 1
+        sign = found ?? sign
+    }
+
+    private static func isElement(_ text: UnsafeRawBufferPointer, _ sign: ListSign?) -> Bool {
+        guard sign != .bar else { return (1...200).contains(text.count) }
+        let hasDigit = text.contains { $0.decimalDigit != nil }
+        return (2...16).contains(text.count) && !(text.contains(UInt8(ascii: ".")) && NumberText(text).isNumber)
+            && text.allSatisfy { $0 &- 0x41 < 26 || hasDigit && $0 > 0x20 && $0 < 0x7F }
+    }
+}

@@ -1,0 +1,109 @@
+/// Chooses the key: one column, or several that are unique together.
+extension TableProfile {
+    /// How well a column would serve as the key, best first.
+    enum Rank: Comparable {
+        case titledCode, code, text, telephone
+        /// Unique only by chance, and so at most a part of a key.
+        case date, amount
+    }
+
+    /// Columns that are tried together: 4 bytes a record each.
+    private static let partsMax = 12
+    /// A longer value is prose, and few of them would exceed a key.
+    private static let partBytesMax = 250
+
+    /// Nil for a column that cannot be a part of the key.
+    func rank(_ place: Int) -> Rank? {
+        let (title, column) = (titles[place], columns[place])
+        guard !numbersRows(place), !title.isRowNumber, column.values > 0, column.nested == 0, column.lists.arrays == 0,
+            column.bytesMax <= Self.partBytesMax
+        else { return nil }
+        if title.isTelephone { return .telephone }
+        if title.isCode { return .titledCode }
+        if column.dates + column.times > 0 { return .date }
+        if column.numbers.count == column.values, !column.hasLongCodes {
+            let isFirst = (0..<place).allSatisfy(numbersRows)
+            return isFirst && column.numbers.digitCells == column.values ? .code : .amount
+        }
+        return column.codes == column.values ? .code : .text
+    }
+
+    /// The columns that can be a part of the key, best first.
+    var ranked: [Int] {
+        columns.indices.compactMap { place in rank(place).map { ($0, place) } }.sorted { $0 < $1 }.map(\.1)
+    }
+
+    /// Whether the column only counts the records, under no title or a usual one.
+    func numbersRows(_ place: Int) -> Bool {
+        columns[place].countsRows && columns[place].values > 0
+            && (titles[place].isRowNumber || titles[place].written.isEmpty)
+    }
+
+    /// The key's columns in the order of the file; empty if no column can be one. If all columns together do not tell
+    /// the records apart, those that tell as many apart.
+    ///
+    /// - Parameter allowed: the columns that are imported.
+    func key(among allowed: [Int]) throws(FileRefusal) -> [Int] {
+        let ranked = ranked.filter(allowed.contains)
+        if let single = ranked.first(where: { isUnique($0) && rank($0) ?? .amount < .date }) { return [single] }
+        // Years and other small numbers come before measured amounts.
+        func order(_ place: Int) -> Int {
+            let column = columns[place]
+            guard rank(place) == .amount else { return 0 }
+            let isPeriod = column.numbers.digitCells == records && column.numbers.digitsMin == column.numbers.digitsMax
+            return isPeriod && column.numbers.digitsMax <= 4 && !isUnique(place) ? 1 : 2
+        }
+        // No part of a key may be empty.
+        let filled = ranked.filter { columns[$0].values == records }
+        let parts = Array((0...2).flatMap { group in filled.filter { order($0) == group } }.prefix(Self.partsMax))
+        guard parts.count > 1 else { return parts.isEmpty ? Array(ranked.prefix(1)) : parts }
+        let hashes = try hashes(of: parts)
+        func distinct(_ chosen: [Int]) -> Int {
+            var joined = [UInt64](repeating: 0, count: hashes[0].count)
+            for part in chosen {
+                for row in joined.indices {
+                    joined[row] = (joined[row] ^ joined[row] >> 29 ^ UInt64(hashes[part][row])) &* 0xFF51_AFD7_ED55_8CCD
+                }
+            }
+            return Set(joined).count
+        }
+        var chosen = Array(parts.indices)
+        let most = distinct(chosen)
+        for part in parts.indices.reversed() where chosen.count > 1 {
+            let fewer = chosen.filter { $0 != part }
+            if distinct(fewer) == most { chosen = fewer }
+        }
+        return chosen.map { parts[$0] }.sorted()
+    }
+
+    /// Reads the file once more, for a hash of each record's cell in each of these columns.
+    private func hashes(of parts: [Int]) throws(FileRefusal) -> [[UInt32]] {
+        var hashes = parts.map { _ in [UInt32]() }
+        let reader = try layout.open()
+        var row = FileRow()
+        while try reader.next(&row) {
+            guard row.fault == nil, row.hasContent, doubted[row.line] == nil else { continue }
+            for (part, place) in parts.enumerated() {
+                let hash = row.withText(at: place) { text in
+                    let isASCII = text.allSatisfy { $0 < 0x80 }
+                    return isASCII ? Self.hash(text) : Self.hash((try? keyText.key(.string, text)) ?? [])
+                }
+                hashes[part].append(hash)
+            }
+        }
+        return hashes
+    }
+
+    /// FNV-1a. A collision can only add a column to the key.
+    private static func hash(_ text: some Sequence<UInt8>) -> UInt32 {
+        text.reduce(0x811C_9DC5) { ($0 ^ UInt32($1)) &* 0x0100_0193 }
+    }
+}
+
+extension ColumnProfile {
+    /// Many digits, equally many in each cell and seldom round: numbers of taxpayers, people or telephones.
+    var hasLongCodes: Bool {
+        numbers.digitCells == values && numbers.digitsMin >= 8 && numbers.digitsMin == numbers.digitsMax
+            && numbers.roundCells * 2 < values
+    }
+}

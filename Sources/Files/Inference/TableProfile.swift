@@ -1,0 +1,152 @@
+import Core
+
+/// One pass over a table: what each column could be, and which ones could be the key.
+///
+/// Which rows are totals and signatures depends on the key. So a row that may be one is kept aside, and is added once
+/// an import has taken it for a record.
+struct TableProfile {
+    private(set) var titles: [ColumnTitle] = []
+    private(set) var columns: [ColumnProfile] = []
+    /// The keys that each column would give; nil once one is missing or has come twice.
+    private var keys: [KeyHashes?] = []
+    private(set) var records = 0
+    /// By line.
+    private(set) var doubted: [Int: FileRow] = [:]
+    /// A row of names below the titles, as templates have it.
+    private(set) var givenNames: [String]?
+    let layout: FileLayout
+    let keyText: KeyText
+
+    /// Rows that are kept aside. A table with more such rows has them as records.
+    private static let doubtedMax = 1_000
+    /// After so many records only the first few columns that are still unique are watched: 8 bytes a record each.
+    private static let watchedFrom = 4_096
+    private static let watchedMax = 4
+
+    init(_ table: FoundTable) throws(FileRefusal) {
+        layout = table.layout
+        var reading = Reading(columns: [])
+        (reading.isJSON, reading.dropsApostrophes) = (layout.isJSON, layout.separator != nil)
+        keyText = KeyText(reading: reading, digits: 0)
+        for column in layout.columns { addColumn(column.name) }
+        givenNames = table.firstRows.first.flatMap { Self.names(in: $0, below: table.layout.columns.map(\.name)) }
+        var shape = RowShape(table)
+        let reader = try layout.open()
+        var row = FileRow()
+        while try reader.next(&row) {
+            guard row.fault == nil, row.hasContent else { continue }
+            if layout.isJSON {
+                for name in reader.names.dropFirst(columns.count) { addColumn(name) }
+            } else {
+                // A sheet may have values beyond its titles. In CSV such a line has a separator too many.
+                while layout.separator == nil, columns.count < row.cells.count { addColumn("") }
+                let isNames = givenNames != nil && row.line == table.firstRows.first?.line
+                let end = (reader as? CSVRows)?.line ?? row.line + 1
+                if shape.isOdd(row, end: end) || isNames, doubted.count < Self.doubtedMax {
+                    doubted[row.line] = row
+                    continue
+                }
+            }
+            add(row)
+        }
+        if records == 0 { adopt(doubted.keys.sorted()) }
+        guard records > 0 else { throw FoundTable.empty }
+        dropRepeatedKeys()
+    }
+
+    /// Adds rows that were kept aside.
+    mutating func adopt(_ lines: [Int]) {
+        for line in lines { if let row = doubted.removeValue(forKey: line) { add(row) } }
+        dropRepeatedKeys()
+    }
+
+    /// Whether each record is known to have a key of its own in this column.
+    func isUnique(_ column: Int) -> Bool { keys[column] != nil }
+
+    private mutating func addColumn(_ title: String) {
+        titles.append(ColumnTitle(title))
+        columns.append(ColumnProfile())
+        keys.append(records == 0 ? KeyHashes() : nil)
+    }
+
+    private mutating func add(_ row: FileRow) {
+        records += 1
+        row.bytes.withUnsafeBytes { bytes in
+            for place in columns.indices {
+                let cell = place < row.cells.count ? row.cells[place] : FileCell(kind: .missing, start: 0, end: 0)
+                let text = UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end])
+                columns[place].add(cell.kind, text, line: row.line)
+                guard keys[place] != nil else { continue }
+                if let key = try? keyText.key(cell.kind, text) { keys[place]?.insert(key) } else { keys[place] = nil }
+            }
+        }
+        guard records == Self.watchedFrom else { return }
+        dropRepeatedKeys()
+        for place in ranked.filter(isUnique).dropFirst(Self.watchedMax) { keys[place] = nil }
+        for place in keys.indices where rank(place) == nil { keys[place] = nil }
+    }
+
+    private mutating func dropRepeatedKeys() {
+        for place in keys.indices {
+            keys[place]?.sort()
+            if keys[place]?.repeated.count != 0 { keys[place] = nil }
+        }
+    }
+
+    private static func names(in row: FileRow, below titles: [String]) -> [String]? {
+        let texts = HeaderSearch.texts(row)
+        guard texts.count == titles.count, texts.allSatisfy(ColumnTitle.isName),
+            zip(texts, titles).contains(where: { $0 != $1 && $0 == ColumnTitle.slug($1, separator: "_") })
+        else { return nil }
+        return texts
+    }
+}
+
+/// Tells the rows that may be totals, headings, signatures or a repeated header, without knowing the key.
+private struct RowShape {
+    private let titles: [[UInt8]]
+    /// The column that numbers the records, if most of the first ones have a number there.
+    private let numberColumn: Int?
+    /// How many cells a record usually fills.
+    private let usual: Int
+    private let numberingLines: [Int]
+    private var nextLine = Int.max
+    private var wasOdd = false
+
+    init(_ table: FoundTable) {
+        let (rows, columns) = (table.firstRows, table.layout.columns)
+        titles = columns.map { Array($0.name.utf8) }
+        numberColumn = columns.indices.first { place in
+            ColumnTitle(columns[place].name).isRowNumber && rows.count { Self.hasNumber($0, place) } * 4 >= rows.count
+        }
+        let counts = rows.map(Self.filled).sorted()
+        usual = counts.isEmpty ? 0 : counts[counts.count * 3 / 4]
+        numberingLines = rows.prefix(2).filter { ColumnNumbering(HeaderSearch.texts($0)) != nil }.map(\.line)
+    }
+
+    /// Takes the rows with something in them, in their order.
+    ///
+    /// - Parameter end: the line after the row.
+    mutating func isOdd(_ row: FileRow, end: Int) -> Bool {
+        let filled = Self.filled(row)
+        wasOdd =
+            filled < usual && (filled == 1 || wasOdd || row.line > nextLine) || numberingLines.contains(row.line)
+            || numberColumn.map { !Self.hasNumber(row, $0) } ?? false
+            || (0..<min(row.cells.count, titles.count, 4)).contains { place in
+                row.withText(at: place) { text in
+                    !text.isEmpty && text.elementsEqual(titles[place]) || FormWords.isTotal(text)
+                        || FormWords.mayBeCaption(text) && FormWords.isCaption(text)
+                }
+            }
+        nextLine = end
+        return wasOdd
+    }
+
+    private static func filled(_ row: FileRow) -> Int {
+        row.cells.indices.count { place in row.withText(at: place) { !$0.isEmpty } }
+    }
+
+    private static func hasNumber(_ row: FileRow, _ column: Int) -> Bool {
+        row.withText(at: column) { $0.first?.decimalDigit != nil }
+    }
+}

@@ -1,0 +1,89 @@
+import ArgumentParser
+import Console
+import Core
+import Files
+import Glibc
+import Messages
+
+/// `kho dataset infer FILE`
+struct DatasetInfer: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "infer", abstract: "Propose a dataset that fits a workbook, CSV or JSON file.",
+        discussion: """
+            Prints a file for kho apply. Its comments say what to check. The kho import command that fits is written \
+            to standard error. No node is asked.
+
+            --help-hidden also lists the options for the file's format, which are those of kho import.
+            """)
+
+    /// The agency that `kho start` registers, and the context of its system.
+    private static let (firstAgency, ownerContext) = ("my-agency", "owner")
+
+    @Argument(help: "File to read, or - for standard input.", completion: .file())
+    var file: String
+    @Option(help: "Dataset code. Default: from the file's name.")
+    var code: String?
+    @Option(help: ArgumentHelp("Agency that owns the dataset. Default: the one of kho start.", valueName: "agency"))
+    var owner: String?
+    @Option(help: ArgumentHelp("Column of the key, or several with commas between them.", valueName: "columns"))
+    var key: String?
+    @OptionGroup var reading: ReadingArguments
+    @Option(help: ArgumentHelp("File format, if it should not be detected from the content.", visibility: .hidden))
+    var format: FileFormat?
+
+    mutating func validate() throws {
+        guard !reading.exact else { throw ValidationError("--exact turns detection off: leave it out") }
+        for (name, text) in [("code", code), ("owner", owner)] {
+            guard let text else { continue }
+            guard (1...Limits.nameBytes).contains(text.utf8.count),
+                text.utf8.allSatisfy({ "abcdefghijklmnopqrstuvwxyz0123456789-_.".utf8.contains($0) })
+            else { throw ValidationError("--\(name): a code has lower-case letters a–z, digits, '-', '_' and '.' only") }
+        }
+    }
+
+    func run() throws {
+        var options = reading.options
+        options.format = format
+        if let key { options.keyColumns = key.split(separator: ",").map(String.init) }
+        let proposal: DatasetProposal
+        do throws(FileRefusal) {
+            let input =
+                file == "-" ? try InputFile(copying: STDIN_FILENO, name: "standard input") : try InputFile(path: file)
+            proposal = try DatasetProposal(input, options)
+        } catch { throw CommandError(error, file: file) }
+        let named = DatasetProposal.codeAndName(ofFile: file)
+        let code = code ?? named.code
+        let note: Message? = owner == nil ? "The agency that kho start registers. --owner chooses another." : nil
+        StandardStreams.write(
+            proposal.yaml(
+                code: code, name: file == "-" ? code : named.name, owner: owner ?? Self.firstAgency, ownerNote: note))
+        tell(proposal)
+        StandardStreams.note("after kho apply, this command imports \(HumanText.grouped(proposal.records)) records:")
+        StandardStreams.writeError(asItIs: "  " + command(code, proposal.options) + "\n")
+    }
+
+    /// Says what the import will leave out.
+    private func tell(_ proposal: DatasetProposal) {
+        for warning in proposal.warnings { StandardStreams.warn(.relayed(warning)) }
+        if proposal.rejected.contains(where: { $0.rule == .duplicateKey }) {
+            StandardStreams.warn("the key is not unique: add a column of codes, or choose other columns with --key")
+        }
+        guard !proposal.rejected.isEmpty else { return }
+        StandardStreams.warn("the import will reject these lines and end with status 65:")
+        for cause in proposal.rejected {
+            var line = Message.relayed(cause.message)
+            if let column = cause.column, cause.rule != .missingKey { line = "\(column): \(line)" }
+            let more = cause.count - cause.lines.count
+            if more > 0 { line = "\(line) (and \(HumanText.grouped(more)) more)" }
+            StandardStreams.tell("  \(file):\(cause.lines.map(String.init).joined(separator: ",")): \(line)")
+        }
+    }
+
+    private func command(_ code: String, _ options: ReadingHints) -> String {
+        let contexts = (try? ContextCommand.load())?.contexts.map(\.name) ?? []
+        let context = contexts.isEmpty || contexts.contains(Self.ownerContext) ? ["--context", Self.ownerContext] : []
+        let path = file.hasPrefix("-") && file != "-" ? "./" + file : file
+        return (["kho", "import", code, "-f", path] + options.arguments + context)
+            .map { Message("\(shell: $0)").description }.joined(separator: " ")
+    }
+}

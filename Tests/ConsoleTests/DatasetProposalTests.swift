@@ -1,0 +1,104 @@
+import Core
+import Records
+import Testing
+
+@testable import Files
+
+/// What is proposed for the files that people bring.
+@Suite struct DatasetProposalTests {
+    /// The column `v` beside a key: its kind, its values as they are stored, and the options of the import.
+    @Test(arguments: [
+        (["00004", "12"], "string 00004;12"), (["101", "102(TROY)"], "string 101;102(TROY)"),
+        (["12345678901234567890", "1"], "string 12345678901234567890;1"), (["+84912", "5"], "string +84912;5"),
+        (["912 345 678", "913 000 111"], "string 912 345 678;913 000 111"), (["12E3", "5"], "string 12E3;5"),
+        (["12", "NA", "-3"], "int64 12;;-3"), (["12", "đang cập nhật"], "int64 12; --null đang cập nhật"),
+        (["3.359,80", "7,25"], "decimal 3359.80;7.25 --decimal v=comma"), (["21.0001", "3.5"], "double 21.0001;3.5"),
+        (["1.250", "2.375"], "string 1.250;2.375"), (["2.5", "500.000"], "string 2.5;500.000"),
+        (["1.5", "2,5"], "string 1.5;2,5"), (["500.000", "20.000"], "int64 500000;20000 --decimal v=comma"),
+        (["25/12/1980", "3/4/1980"], "date 1980-12-25;1980-04-03"), (["3/4/1980", "5/6/1981"], "string 3/4/1980;5/6/1981"),
+        (["03/04/1980", "05/06/1981"], "date 1980-04-03;1981-06-05 --dates v=dmy"),
+        (["25/12/1980", "1954"], "string 25/12/1980;1954"), (["15/03/54", "20/04/25"], "string 15/03/54;20/04/25"),
+        (["A00, A01", "D01"], "list A00|A01;D01 --lists v=comma"),
+        (["12 Lê Lợi, Huế", "Số 3, Vinh"], "string 12 Lê Lợi, Huế;Số 3, Vinh"),
+        (["Có", "Không"], "bool true;false"), (["Có", "Dừng"], "string Có;Dừng"), (["F", "F"], "string F;F"),
+    ])
+    func aColumnGetsAKindThatKeepsItsValues(_ cells: [String], _ expected: String) throws {
+        let file = try InferredFile(text: "ma\tv\n" + cells.enumerated().map { "K\($0)\t\($1)\n" }.joined())
+        let values = file.records.map { $0.values[0].1.text ?? "" }.joined(separator: ";")
+        let words = [file.proposal.fields[0].kind.name, values] + file.proposal.options.arguments
+        #expect(words.joined(separator: " ") == expected)
+    }
+
+    /// The key, the fields, the options, and the number of records.
+    @Test(arguments: [
+        ("STT,Số giấy phép,Tên\n1,GP-1,An\n2,GP-2,An\n", "so_giay_phep: ten --ignore STT 2"),
+        ("TT,Xã,Năm,Dân số\n1,An,2024,51\n2,An,2025,52\n3,Hòa,2024,53\n", "key: xa nam dan_so --key-from xa,nam --ignore TT 3"),
+        ("Xã\nAn\nHòa\n", "key: xa --key-from xa 2"),
+        ("UBND xã,,Quốc hiệu\nDANH SÁCH\n\nMã,Tên,Số tiền\nA1,An,5\nA2,Bình,7\n", "ma: ten so_tien 2"),
+        ("Mã,Dân số,,Ghi chú\n,Nam,Nữ,\nA1,4,5,a\n", "ma: dan_so_nam dan_so_nu ghi_chu --header 2 --columns ma,dan_so_nam,dan_so_nu,ghi_chu 1"),
+        ("Mã,A,,,\n,B,,C,\n,D,E,F,G\nK1,4,6,5,9\n", "ma: a_b_d a_b_e a_c_f a_c_g --header 3 --columns ma,a_b_d,a_b_e,a_c_f,a_c_g 1"),
+        ("Mã,Tên,Tên,,In,2024\nA1,a,b,c,d,5\n", "ma: ten ten_2 column_4 column_in column_2024 --header 1 --columns ma,ten,ten_2,column_4,column_in,column_2024 1"),
+        ("A1,An,5\nA2,An,7\n", "column_1: column_2 column_3 --columns column_1,column_2,column_3 2"),
+        (#"{"links":[{"rel":"a"}],"d":{"rows":[{"Id":7,"x":{"y":1},"n":"a"},{"Id":8,"n":"a"}]}}"#, "id: n --ignore x 2"),
+        (#"{"A1":{"ma":"A1","n":1},"A2":{"ma":"A2","n":1}}"#, "ma: n 2"),
+    ])
+    func theTableAndItsKeyAreFound(_ text: String, _ expected: String) throws {
+        let file = try InferredFile(text: text)
+        let words = [file.proposal.keyName + ":"] + file.proposal.fields.map(\.name) + file.proposal.options.arguments
+        #expect((words + ["\(file.records.count)"]).joined(separator: " ") == expected)
+        #expect(file.proposal.rejected == [])
+    }
+
+    @Test func totalsAndSignaturesAreNamedAndSpoilNoKind() throws {
+        let file = try InferredFile(text: "STT;Mã;Tên;Số tiền\n1;A1;An;5\n2;A2;Bình;7\n;Tổng cộng;;12\n;;;Người lập biểu\n")
+        #expect(file.proposal.fields.map(\.kind) == [.string, .int64])
+        #expect(file.records.count == 2)
+        #expect(file.proposal.rejected.flatMap(\.lines) == [4, 5])
+    }
+
+    @Test func aRowThatOnlyLooksLikeATotalKeepsItsZeros() throws {
+        let file = try InferredFile(text: "Mã,Tên,Số\nA1,An,5\nA2,Tổng,007\nA3,Cúc,6\n")
+        #expect(file.records.map { $0.values[1].1 } == [.string("5"), .string("007"), .string("6")])
+    }
+
+    @Test func linesThatNothingTellsApartAreNamed() throws {
+        let file = try InferredFile(text: "STT,Xã,Tên\n1,An,a\n2,An,b\n3,An,a\n")
+        #expect(file.proposal.rejected.map(\.rule) == [.duplicateKey])
+        #expect(file.proposal.rejected.flatMap(\.lines) == [4])
+    }
+
+    @Test func theCallerChoosesKeyAndNotation() throws {
+        var options = ReadingHints()
+        (options.keyColumns, options.decimal.columns) = (["Tên"], ["Diện tích": .comma])
+        let file = try InferredFile(text: "Mã;Tên;Diện tích\nA1;An;1.250\n", options)
+        #expect(file.proposal.keyTitle == "Tên")
+        #expect(file.records.first?.values.last?.1 == .int64(1250))
+        options.keyColumns = ["Tuổi"]
+        #expect(throws: FileRefusal.self) { try InferredFile(text: "Mã;Tên\nA1;An\n", options) }
+    }
+
+    @Test func peopleArePersonalAndTheirValuesAreInNoComment() throws {
+        let file = try InferredFile(
+            text: "Số CCCD,Ai,Ngày sinh,Liên lạc,Xã\n001080000001,Lê Văn An,3/4/1980,0912345678,An Lạc\n")
+        #expect(file.proposal.isKeyPersonal)
+        #expect(file.proposal.fields.map(\.sensitivity) == [.personal, .personal, .personal, .internal])
+        #expect(!file.yaml.contains("1980") && !file.yaml.contains("0912"))
+    }
+
+    @Test func lostZerosAreMentioned() throws {
+        #expect(try InferredFile(text: "Mã xã,Tên\n4,a\n10234,b\n").yaml.contains("--digits ma_xa=5"))
+    }
+
+    @Test func aWideTableWithALongTextFitsTheLimits() throws {
+        let header = (0..<300).map { "cot \($0) x" }.joined(separator: ",")
+        let cells = ["K1", String(repeating: "a", count: 70_000)] + Array(repeating: "b", count: 298)
+        let file = try InferredFile(text: header + "\n" + cells.joined(separator: ",") + "\n")
+        #expect(file.records.map(\.values.count) == [Limits.fieldsPerDataset])
+        #expect(file.proposal.warnings == ["the last 44 columns are not imported: a dataset has at most 255 fields"])
+    }
+
+    @Test func theCodeComesFromTheFilesName() {
+        #expect(DatasetProposal.codeAndName(ofFile: "a.b/DS nhà thuốc.xlsx") == ("ds-nha-thuoc", "DS nhà thuốc"))
+        #expect(DatasetProposal.codeAndName(ofFile: "-").code == "dataset")
+    }
+}
