@@ -15,7 +15,8 @@ import Testing
         (["3.359,80", "7,25"], "decimal 3359.80;7.25 --decimal v=comma"), (["21.0001", "3.5"], "double 21.0001;3.5"),
         (["1.250", "2.375"], "string 1.250;2.375"), (["2.5", "500.000"], "string 2.5;500.000"),
         (["1.5", "2,5"], "string 1.5;2,5"), (["500.000", "20.000"], "int64 500000;20000 --decimal v=comma"),
-        (["25/12/1980", "3/4/1980"], "date 1980-12-25;1980-04-03"), (["3/4/1980", "5/6/1981"], "string 3/4/1980;5/6/1981"),
+        (["25/12/1980", "3/4/1980"], "date 1980-12-25;1980-04-03"),
+        (["3/4/1980", "5/6/1981"], "string 3/4/1980;5/6/1981"),
         (["03/04/1980", "05/06/1981"], "date 1980-04-03;1981-06-05 --dates v=dmy"),
         (["25/12/1980", "1954"], "string 25/12/1980;1954"), (["15/03/54", "20/04/25"], "string 15/03/54;20/04/25"),
         (["A00, A01", "D01"], "list A00|A01;D01 --lists v=comma"),
@@ -32,14 +33,29 @@ import Testing
     /// The key, the fields, the options, and the number of records.
     @Test(arguments: [
         ("STT,Số giấy phép,Tên\n1,GP-1,An\n2,GP-2,An\n", "so_giay_phep: ten --ignore STT 2"),
-        ("TT,Xã,Năm,Dân số\n1,An,2024,51\n2,An,2025,52\n3,Hòa,2024,53\n", "key: xa nam dan_so --key-from xa,nam --ignore TT 3"),
+        (
+            "TT,Xã,Năm,Dân số\n1,An,2024,51\n2,An,2025,52\n3,Hòa,2024,53\n",
+            "key: xa nam dan_so --key-from xa,nam --ignore TT 3"
+        ),
         ("Xã\nAn\nHòa\n", "key: xa --key-from xa 2"),
         ("UBND xã,,Quốc hiệu\nDANH SÁCH\n\nMã,Tên,Số tiền\nA1,An,5\nA2,Bình,7\n", "ma: ten so_tien 2"),
-        ("Mã,Dân số,,Ghi chú\n,Nam,Nữ,\nA1,4,5,a\n", "ma: dan_so_nam dan_so_nu ghi_chu --header 2 --columns ma,dan_so_nam,dan_so_nu,ghi_chu 1"),
-        ("Mã,A,,,\n,B,,C,\n,D,E,F,G\nK1,4,6,5,9\n", "ma: a_b_d a_b_e a_c_f a_c_g --header 3 --columns ma,a_b_d,a_b_e,a_c_f,a_c_g 1"),
-        ("Mã,Tên,Tên,,In,2024\nA1,a,b,c,d,5\n", "ma: ten ten_2 column_4 column_in column_2024 --header 1 --columns ma,ten,ten_2,column_4,column_in,column_2024 1"),
+        (
+            "Mã,Dân số,,Ghi chú\n,Nam,Nữ,\nA1,4,5,a\n",
+            "ma: dan_so_nam dan_so_nu ghi_chu --header 2 --columns ma,dan_so_nam,dan_so_nu,ghi_chu 1"
+        ),
+        (
+            "Mã,A,,,\n,B,,C,\n,D,E,F,G\nK1,4,6,5,9\n",
+            "ma: a_b_d a_b_e a_c_f a_c_g --header 3 --columns ma,a_b_d,a_b_e,a_c_f,a_c_g 1"
+        ),
+        (
+            "Mã,Tên,Tên,,In,2024\nA1,a,b,c,d,5\n",
+            "ma: ten ten_2 column_4 column_in column_2024 --header 1 --columns ma,ten,ten_2,column_4,column_in,column_2024 1"
+        ),
         ("A1,An,5\nA2,An,7\n", "column_1: column_2 column_3 --columns column_1,column_2,column_3 2"),
-        (#"{"links":[{"rel":"a"}],"d":{"rows":[{"Id":7,"x":{"y":1},"n":"a"},{"Id":8,"n":"a"}]}}"#, "id: n --ignore x 2"),
+        (
+            #"{"links":[{"rel":"a"}],"d":{"rows":[{"Id":7,"x":{"y":1},"n":"a"},{"Id":8,"n":"a"}]}}"#,
+            "id: n --ignore x 2"
+        ),
         (#"{"A1":{"ma":"A1","n":1},"A2":{"ma":"A2","n":1}}"#, "ma: n 2"),
     ])
     func theTableAndItsKeyAreFound(_ text: String, _ expected: String) throws {
@@ -50,7 +66,8 @@ import Testing
     }
 
     @Test func totalsAndSignaturesAreNamedAndSpoilNoKind() throws {
-        let file = try InferredFile(text: "STT;Mã;Tên;Số tiền\n1;A1;An;5\n2;A2;Bình;7\n;Tổng cộng;;12\n;;;Người lập biểu\n")
+        let file = try InferredFile(
+            text: "STT;Mã;Tên;Số tiền\n1;A1;An;5\n2;A2;Bình;7\n;Tổng cộng;;12\n;;;Người lập biểu\n")
         #expect(file.proposal.fields.map(\.kind) == [.string, .int64])
         #expect(file.records.count == 2)
         #expect(file.proposal.rejected.flatMap(\.lines) == [4, 5])

@@ -27,7 +27,8 @@ struct InferredFile {
         _ = try catalogue.apply(.init(kind: .dataset, document: document), at: LogIndex(3))
         let dataset = try #require(catalogue.dataset(code: "d"))
         #expect(dataset.schema.fields == proposal.fields)
-        let names = ColumnNames(schema: dataset.schema, keyName: dataset.keyName, keyTitle: document["keyTitle"]?.string)
+        let names = ColumnNames(
+            schema: dataset.schema, keyName: dataset.keyName, keyTitle: document["keyTitle"]?.string)
         let read = try SurveyedFile(file, names: names, proposal.options).records(requiresAll: true)
         while let (_, outcome) = try read.next() { if case let .record(record) = outcome { records.append(record) } }
         #expect(records.count == proposal.records)
@@ -57,7 +58,8 @@ struct InferredFile {
     }
 
     private static let titles = [
-        "Tên", "tên", "Số tiền", "Ghi chú: #1", "no", "1.0x", "a \"b\"", "hai\ndòng", "{x}, [y]", "Diện tích (m²)", "null",
+        "Tên", "tên", "Số tiền", "Ghi chú: #1", "no", "1.0x", "a \"b\"", "hai\ndòng", "{x}, [y]", "Diện tích (m²)",
+        "null",
         "名前", "%", "key", "it's", String(repeating: "rất dài ", count: 40) + "x",
     ]
 
@@ -77,7 +79,9 @@ struct InferredFile {
         case 6: return ("\(number)12345678901234567890", "")
         case 7: return ("\(number).\(day)5", "\(number).\(day)5")
         default:
-            let texts = ["102(TROY)", "12 Lê Lợi, Huế", "a: \"b\" #c", "x\ny", "no", "+84912345678", "\u{2028}z\u{85}z"]
+            let texts = [
+                "102(TROY)", "12 Lê Lợi, Huế", "a: \"b\" #c", "x\ny", "no", "+84912345678", "\u{2028}z\u{85}z",
+            ]
             return ((texts.randomElement(using: &random) ?? "").replacing("\u{2028}", with: "z\u{2028}"), "")
         }
     }
@@ -108,8 +112,12 @@ struct InferredFile {
                 [row[0].written]
                     + zip(row.dropFirst(), file.proposal.fields).map { $1.kind == .string ? $0.written : $0.meant }
             }
-            let stored = file.records.map { [String(decoding: $0.key, as: UTF8.self)] + $0.values.map { $0.1.text ?? "" } }
-            try #require(stored == expected && file.proposal.fields.count == styles.count, "seed \(seed):\n\(text)\n\(file.yaml)")
+            let stored = file.records.map {
+                [String(decoding: $0.key, as: UTF8.self)] + $0.values.map { $0.1.text ?? "" }
+            }
+            try #require(
+                stored == expected && file.proposal.fields.count == styles.count, "seed \(seed):\n\(text)\n\(file.yaml)"
+            )
         }
     }
 }

@@ -36,7 +36,9 @@ struct ColumnTitle {
         return phrases.contains { bytes.firstRange(of: $0) != nil }
     }
 
-    private static func phrases(_ list: String) -> [[UInt8]] { list.split(separator: ",").map { Array(" \($0) ".utf8) } }
+    private static func phrases(_ list: String) -> [[UInt8]] {
+        list.split(separator: ",").map { Array(" \($0) ".utf8) }
+    }
 
     private static let codes = phrases(
         "ma so,mst,so giay,so gp,so gcn,so hieu,so dang ky,so dkkd,so ho so,so quyet dinh,so chung chi,bien so,ky hieu,"

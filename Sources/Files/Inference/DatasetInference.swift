@@ -34,7 +34,9 @@ struct DatasetInference {
         (options.keyColumns, options.ignored) = ([], [])
         // A title may have commas itself.
         let whole = given.keyColumns.joined(separator: ",")
-        let isOne = given.keyColumns.count > 1 && profile.titles.contains { $0.written.contains(",") && $0.written.folded == whole.folded }
+        let isOne =
+            given.keyColumns.count > 1
+            && profile.titles.contains { $0.written.contains(",") && $0.written.folded == whole.folded }
         for name in isOne ? [whole] : given.keyColumns {
             guard let place = columns(called: name).first else {
                 let known = Array(names.dropLast())
@@ -146,7 +148,9 @@ struct DatasetInference {
     private func byNames<Value>(_ given: ColumnOption<Value>) -> ColumnOption<Value> {
         var option = given
         option.columns = [:]
-        for (name, value) in given.columns { option.columns[columns(called: name).first.map { names[$0] } ?? name] = value }
+        for (name, value) in given.columns {
+            option.columns[columns(called: name).first.map { names[$0] } ?? name] = value
+        }
         return option
     }
 
@@ -155,7 +159,8 @@ struct DatasetInference {
     private func fit(_ proposal: inout DatasetProposal, key: [Int]) throws(FileRefusal) -> [Int] {
         let (kept, titles) = (imported(key: key), profile.titles)
         var options = proposal.options
-        let sought = options.keyColumns.isEmpty ? proposal.names : try KeyParts(options.keyColumns, of: proposal.names).names
+        let sought =
+            options.keyColumns.isEmpty ? proposal.names : try KeyParts(options.keyColumns, of: proposal.names).names
         func name(_ target: Reading.Target) -> String? { target == .key ? sought.keyName : target.field?.name }
         func layout() throws(FileRefusal) -> FileLayout {
             try LayoutSearch(file: table.layout.file, names: sought, options: options).layout()
@@ -179,7 +184,10 @@ struct DatasetInference {
             return kept.allSatisfy { place in
                 place < found.columns.count && name(found.columns[place].target) == names[place]
                     && !options.ignored.contains { $0 == found.columns[place].name }
-            } && options.ignored.allSatisfy { ignored in ignored.showingHidden == ignored && found.columns.contains { $0.name == ignored } }
+            }
+                && options.ignored.allSatisfy { ignored in
+                    ignored.showingHidden == ignored && found.columns.contains { $0.name == ignored }
+                }
         }
         if !table.otherSheets.isEmpty { options.sheet = table.sheet }
         defer { proposal.options = options }

@@ -17,7 +17,9 @@ struct KindChoice {
     private let name: String
 
     /// - Parameter isText: an import has rejected values of another kind.
-    init(_ column: ColumnProfile, _ title: ColumnTitle, name: String, _ options: ReadingHints, isKey: Bool, isText: Bool) {
+    init(
+        _ column: ColumnProfile, _ title: ColumnTitle, name: String, _ options: ReadingHints, isKey: Bool, isText: Bool
+    ) {
         self.column = column
         self.name = name
         decimal = options.decimal.value(name)

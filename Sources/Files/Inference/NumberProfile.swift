@@ -37,7 +37,9 @@ struct NumberProfile {
         let digits = text.drop { $0.decimalDigit == nil }
         if number.leadingDigits > 1, digits.first == UInt8(ascii: "0") { return false }
         // `912 345 678` may be a telephone number, and `12E3` a code.
-        if !number.hasSign, digits.contains(where: { $0.decimalDigit == nil }) { return number.hasExponent && text.contains(UInt8(ascii: "-")) }
+        if !number.hasSign, digits.contains(where: { $0.decimalDigit == nil }) {
+            return number.hasExponent && text.contains(UInt8(ascii: "-"))
+        }
         guard digits.count(where: { $0.decimalDigit != nil }) > digitsKept else { return true }
         let written = String(decoding: text, as: UTF8.self)
         return number.hasSign && Double(written)?.description == written
@@ -93,7 +95,8 @@ struct ListProfile {
     mutating func add(json text: UnsafeRawBufferPointer) -> Bool {
         (count, arrays) = (count + 1, arrays + 1)
         let field = FieldDefinition(id: FieldID(1), name: "", kind: .list)
-        return (try? CellReader(reading: Reading(columns: [])).value(.list, text, for: field, in: .init("", .none))) != nil
+        return (try? CellReader(reading: Reading(columns: [])).value(.list, text, for: field, in: .init("", .none)))
+            != nil
     }
 
     /// Bars separate any texts. Commas and semicolons separate only codes, since addresses have them too.

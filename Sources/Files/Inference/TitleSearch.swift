@@ -67,8 +67,9 @@ struct TitleSearch {
             texts[top].count(where: { !$0.isEmpty }) > 1, !hasValues(place)
         else { return false }
         let isUnits = filled.allSatisfy { text(place, $0).hasPrefix("(") && text(place, $0).hasSuffix(")") }
-        return isUnits || filled.count > 1 && filled.contains { text(place - 1, $0).isEmpty }
-            && filled.contains { !text(place - 1, $0).isEmpty && text(place - 1, $0 + 1).isEmpty }
+        return isUnits
+            || filled.count > 1 && filled.contains { text(place - 1, $0).isEmpty }
+                && filled.contains { !text(place - 1, $0).isEmpty && text(place - 1, $0 + 1).isEmpty }
     }
 
     /// Whether the row has numbers, dates or codes. Years and numbers that count up may be titles.

@@ -32,8 +32,11 @@ struct JSONRecognition {
             let isList = cursor.next == UInt8(ascii: "[")
             var rest = cursor
             let isOneOfSeveral = !isList && rest.skipNested() && bytes[rest.position...].contains(UInt8(ascii: "{"))
-            if !isOneOfSeveral, let found = longestList(in: cursor, depth: 0) { return (.list(found.list), found.names) }
-            let layout = isList ? .list(.init(start: cursor.position + 1, depth: 0)) : unlisted(bytes, from: cursor.position)
+            if !isOneOfSeveral, let found = longestList(in: cursor, depth: 0) {
+                return (.list(found.list), found.names)
+            }
+            let layout =
+                isList ? .list(.init(start: cursor.position + 1, depth: 0)) : unlisted(bytes, from: cursor.position)
             return (layout, cursor.members().map(\.name))
         }
     }

@@ -37,7 +37,9 @@ struct DatasetInfer: ParsableCommand {
             guard let text else { continue }
             guard (1...Limits.nameBytes).contains(text.utf8.count),
                 text.utf8.allSatisfy({ "abcdefghijklmnopqrstuvwxyz0123456789-_.".utf8.contains($0) })
-            else { throw ValidationError("--\(name): a code has lower-case letters a–z, digits, '-', '_' and '.' only") }
+            else {
+                throw ValidationError("--\(name): a code has lower-case letters a–z, digits, '-', '_' and '.' only")
+            }
         }
     }
 
