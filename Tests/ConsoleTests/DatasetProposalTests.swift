@@ -45,12 +45,13 @@ import Testing
         ),
         (
             "Mã,A,,,\n,B,,C,\n,D,E,F,G\nK1,4,6,5,9\n",
-            "ma: a_b_d a_b_e a_c_f a_c_g --header 3 --columns ma,a_b_d,a_b_e,a_c_f,a_c_g 1"
+            "ma: a_b_d a_b_e c_f c_g --header 3 --columns ma,a_b_d,a_b_e,c_f,c_g 1"
         ),
         (
             "Mã,Tên,Tên,,In,2024\nA1,a,b,c,d,5\n",
             "ma: ten ten_2 column_4 column_in column_2024 --header 1 --columns ma,ten,ten_2,column_4,column_in,column_2024 1"
         ),
+        ("Mã;Họ, tên\nA1;Lê, An\n", "ma: ho_ten 1"),
         ("A1,An,5\nA2,An,7\n", "column_1: column_2 column_3 --columns column_1,column_2,column_3 2"),
         (
             #"{"links":[{"rel":"a"}],"d":{"rows":[{"Id":7,"x":{"y":1},"n":"a"},{"Id":8,"n":"a"}]}}"#,
@@ -82,6 +83,11 @@ import Testing
         let file = try InferredFile(text: "STT,Xã,Tên\n1,An,a\n2,An,b\n3,An,a\n")
         #expect(file.proposal.rejected.map(\.rule) == [.duplicateKey])
         #expect(file.proposal.rejected.flatMap(\.lines) == [4])
+    }
+
+    @Test func anUpperTableWithFewerColumnsIsRead() throws {
+        let file = try InferredFile(text: "Mã,Tên,\nA1,An,\n,,\nMã,Tên,Tuổi\nA2,Bình,7\n")
+        #expect(file.records.map(\.line) == [2, 5])
     }
 
     @Test func theCallerChoosesKeyAndNotation() throws {

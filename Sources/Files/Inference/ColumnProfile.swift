@@ -7,8 +7,10 @@ struct ColumnProfile {
     private(set) var values = 0
     /// Of these, the cells that only a field of their own kind takes, such as the dates of a workbook.
     private(set) var typed = 0
-    /// Objects of JSON and lists with other elements than texts, which no field takes.
-    private(set) var nested = 0
+    /// Objects of JSON, and lists with other elements than texts.
+    private var nested = 0
+    /// Times of a workbook that have no day.
+    private var timesOfDay = 0
     private(set) var bytesMax = 0
     /// The first values, and the first one that is neither a number nor a date.
     private(set) var samples: [String] = []
@@ -39,6 +41,9 @@ struct ColumnProfile {
         "khong xac dinh", "chua co so lieu", "khong co so lieu", "n a", "unknown",
     ]
 
+    /// No field takes its values, so an import of it would reject the records.
+    var hasNoKind: Bool { nested > 0 || timesOfDay * 2 > values }
+
     mutating func add(_ kind: FileCell.Kind, _ cell: UnsafeRawBufferPointer, line: Int) {
         let text = cell.trimmed
         guard kind != .missing, kind != .null, kind != .error, !text.isEmpty else { return }
@@ -64,7 +69,7 @@ struct ColumnProfile {
             addTruth(text)
         case .date:
             typed += 1
-            _ = addMoment(text, line: line)
+            if !addMoment(text, line: line) { timesOfDay += 1 }
         case .roundedNumber:
             typed += 1
             numbers.add(certain: text, isRounded: true)
@@ -72,7 +77,11 @@ struct ColumnProfile {
             let cell = FormattedNumber(text)
             shown = cell.shown ?? cell.number
             if cell.shown == nil { typed += 1 }
-            if cell.shown.map(NumberProfile.isAmount) ?? true { numbers.add(certain: cell.number) }
+            // `2.3 ha` is an amount, and is shown with fewer places than it has.
+            let amount = shown.last?.decimalDigit == nil ? shown.prefix { $0 != 0x20 } : shown[...]
+            if cell.shown == nil || NumberProfile.isAmount(UnsafeRawBufferPointer(rebasing: amount)) {
+                numbers.add(certain: cell.number)
+            }
         case .number:
             if NumberProfile.isAmount(text) { numbers.add(certain: text) }
             lists.add(text)

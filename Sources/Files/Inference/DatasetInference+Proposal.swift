@@ -7,7 +7,7 @@ extension DatasetInference {
     func imported(key: [Int]) -> [Int] {
         let others = profile.columns.indices.filter { place in
             let column = profile.columns[place]
-            return !key.contains(place) && !ignored.contains(place) && !unnamed.contains(place) && column.nested == 0
+            return !key.contains(place) && !ignored.contains(place) && !unnamed.contains(place) && !column.hasNoKind
                 && !profile.numbersRows(place) && (column.values > 0 || !profile.titles[place].written.isEmpty)
         }
         guard !key.isEmpty else { return others }
@@ -30,6 +30,9 @@ extension DatasetInference {
             let choice = KindChoice(
                 profile.columns[place], title, name: name, options, isKey: isKey, isText: texts.contains(place))
             proposal.remarks[name] = choice.remarks.map { isPersonal(place) ? .init(text: $0.text) : $0 }
+            if !isGiven, !isJoined, place < key[0], profile.rank(place) == .titledCode, !profile.isUnique(place) {
+                proposal.remarks[name]?.append(.init(text: "Not the key, because values repeat or are missing."))
+            }
             guard !isKey else {
                 proposal.keyTitle = title.text.isEmpty || title.text == name ? nil : title.text
                 continue
@@ -109,6 +112,9 @@ extension DatasetInference {
         } else if header == nil, !table.layout.isJSON, options.columns == nil {
             proposal.warnings.append("no header was found; if there is one, give its line with --header")
         }
+        if let line = table.doubtfulLine {
+            proposal.warnings.append("line \(line) looks like a record, but is above the header and is not imported")
+        }
         if let sheet = table.sheet, !table.otherSheets.isEmpty {
             let others = table.otherSheets.map { "\"\($0)\"" }.joined(separator: ", ")
             proposal.warnings.append("only the sheet \"\(sheet)\" is read, and not \(others); --sheet chooses another")
@@ -118,8 +124,8 @@ extension DatasetInference {
             let title = profile.titles[place].written
             if profile.numbersRows(place) {
                 proposal.notes.append("The column of row numbers is not imported.")
-            } else if profile.columns[place].nested > 0 {
-                proposal.warnings.append("the member \"\(title)\" is not imported: no field takes nested values")
+            } else if profile.columns[place].hasNoKind {
+                proposal.warnings.append("\"\(title)\" is not imported: no field takes objects or times of day")
             } else if unnamed.contains(place) {
                 proposal.warnings.append("the member \"\(title)\" is not imported: give it a plain name of its own")
             } else if profile.columns[place].values > 0 || !title.isEmpty {

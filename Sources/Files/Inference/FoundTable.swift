@@ -7,6 +7,8 @@ struct FoundTable {
     private(set) var layout: FileLayout
     /// The lines of the header; nil without one.
     private(set) var header: ClosedRange<Int>?
+    /// A line above the header that looks like a record.
+    private(set) var doubtfulLine: Int?
     /// The first rows below the header.
     private(set) var firstRows: [FileRow] = []
     /// The sheet that is read, and the others that have something in them.
@@ -37,6 +39,7 @@ struct FoundTable {
             found = rows.firstIndex { $0.line == line }.map(search.header(at:))
         } else {
             found = search.header
+            doubtfulLine = found.flatMap(search.lineLikeARecord)
         }
         guard let found else { return }
         if !found.rows.isEmpty { header = rows[found.rows.lowerBound].line...rows[found.rows.upperBound - 1].line }
@@ -56,9 +59,9 @@ struct FoundTable {
 
     static var empty: FileRefusal { FileRefusal("the file has no records") }
 
-    /// With the separator that gives the most rows one number of cells.
+    /// With the separator that gives the most rows one number of cells. Values have commas more often than the others.
     private static func table(_ search: LayoutSearch, _ form: TextForm) throws(FileRefusal) -> FoundTable {
-        var best: (separator: UInt8, rows: [FileRow], score: (Int, Int))?
+        var best: (separator: UInt8, rows: [FileRow], score: Int)?
         var refusal: FileRefusal?
         for separator in search.options.separator.map({ [$0] }) ?? LayoutSearch.separators {
             var rows: [FileRow] = []
@@ -72,11 +75,13 @@ struct FoundTable {
             let widths = rows.map(\.cells.count).filter { $0 > 1 }
             // In a list of one column only the values have the character, and the first row has not.
             let isList = widths.count * 2 < rows.count && rows.last?.cells.count == 1
-            let scores = isList ? [] : widths.map { width in (widths.count { $0 == width }, width) }
-            let score = scores.max { $0 < $1 } ?? (0, 0)
-            if best.map({ score > $0.score }) ?? true { best = (separator, rows, score) }
+            let score = isList ? 0 : widths.map { width in widths.count { $0 == width } }.max() ?? 0
+            let winsTie = score > 0 && best?.separator == UInt8(ascii: ",")
+            if best.map({ score > $0.score || winsTie && score == $0.score }) ?? true {
+                best = (separator, rows, score)
+            }
         }
-        if let refusal, best?.score.0 ?? 0 == 0 { throw refusal }
+        if let refusal, best?.score ?? 0 == 0 { throw refusal }
         guard let best else { throw empty }
         let layout = FileLayout(file: search.file, rows: .csv(form, separator: best.separator))
         let table = FoundTable(layout, best.rows, search.options)

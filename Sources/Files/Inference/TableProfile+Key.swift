@@ -15,7 +15,7 @@ extension TableProfile {
     /// Nil for a column that cannot be a part of the key.
     func rank(_ place: Int) -> Rank? {
         let (title, column) = (titles[place], columns[place])
-        guard !numbersRows(place), !title.isRowNumber, column.values > 0, column.nested == 0, column.lists.arrays == 0,
+        guard !numbersRows(place), !title.isRowNumber, column.values > 0, !column.hasNoKind, column.lists.arrays == 0,
             column.bytesMax <= Self.partBytesMax
         else { return nil }
         if title.isTelephone { return .telephone }

@@ -40,7 +40,19 @@ struct TitleSearch {
             let start = (0...top).first { hasValues($0) } ?? top
             return Header(rows: start..<start, titles: Array(repeating: "", count: width))
         }
-        return found.first { titled($0) == most }
+        // A second table may have more columns than the first.
+        let fullest = found.first { titled($0) == most }
+        return found.first { upper in
+            let titles = zip(upper.titles, fullest?.titles ?? []).filter { !$0.0.isEmpty }
+            return titles.count > 1 && titles.allSatisfy { $0 == $1 }
+        } ?? fullest
+    }
+
+    /// The first line above the header that has values in several cells.
+    func lineLikeARecord(above header: Header) -> Int? {
+        (0..<header.rows.lowerBound).first { texts[$0].count { !$0.isEmpty } > 1 && hasValues($0) }.map {
+            rows[$0].line
+        }
     }
 
     /// The header that begins with this row.

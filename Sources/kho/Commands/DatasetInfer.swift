@@ -60,7 +60,8 @@ struct DatasetInfer: ParsableCommand {
             proposal.yaml(
                 code: code, name: file == "-" ? code : named.name, owner: owner ?? Self.firstAgency, ownerNote: note))
         tell(proposal)
-        StandardStreams.note("after kho apply, this command imports \(HumanText.grouped(proposal.records)) records:")
+        StandardStreams.note(
+            "records found: \(HumanText.grouped(proposal.records)); apply the dataset, then import them with:")
         StandardStreams.writeError(asItIs: "  " + command(code, proposal.options) + "\n")
     }
 
