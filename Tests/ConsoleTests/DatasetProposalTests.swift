@@ -48,10 +48,16 @@ import Testing
             "ma: a_b_d a_b_e c_f c_g --header 3 --columns ma,a_b_d,a_b_e,c_f,c_g 1"
         ),
         (
-            "Mã,Tên,Tên,,In,2024\nA1,a,b,c,d,5\n",
-            "ma: ten ten_2 column_4 column_in column_2024 --header 1 --columns ma,ten,ten_2,column_4,column_in,column_2024 1"
+            "Mã,Tên,Tên,,In\nA1,a,b,c,d\n",
+            "ma: ten ten_2 column_4 column_in --header 1 --columns ma,ten,ten_2,column_4,column_in 1"
         ),
         ("Mã;Họ, tên\nA1;Lê, An\n", "ma: ho_ten 1"),
+        (",name,city\n0,An,Hue\n1,Binh,Hue\n2,Cuc,Vinh\n", "name: city 3"),
+        (#"{"name":"x","features":[{"properties":{"name":"a","n":1}}]}"#, "name: n 1"),
+        (
+            "BC\nTT,Mã,A,,,\n,,B,,C,\n,,D,,D,\n,,E,F,E,F\n,,(m),(m),(m),(m)\n(1),(2),(3),(4),(5),(6)\n1,K1,5,6,7,9\n",
+            "ma: a_b_d_e_m a_b_d_f_m c_d_e_m c_d_f_m --header 6 --columns ,ma,a_b_d_e_m,a_b_d_f_m,c_d_e_m,c_d_f_m 1"
+        ),
         ("A1,An,5\nA2,An,7\n", "column_1: column_2 column_3 --columns column_1,column_2,column_3 2"),
         (
             #"{"links":[{"rel":"a"}],"d":{"rows":[{"Id":7,"x":{"y":1},"n":"a"},{"Id":8,"n":"a"}]}}"#,

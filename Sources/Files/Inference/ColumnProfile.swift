@@ -31,8 +31,9 @@ struct ColumnProfile {
     private(set) var lists = ListProfile()
     /// Cells that have a digit and no blank.
     private(set) var codes = 0
-    /// The values are 1, 2, 3 and so on.
+    /// The values are 1, 2, 3 and so on, or 0, 1, 2.
     private(set) var countsRows = true
+    private var countsFromZero = false
 
     private static let samplesMax = 3
     private static let placeholdersMax = 8
@@ -56,7 +57,9 @@ struct ColumnProfile {
         values += 1
         if countsRows {
             var cursor = TextCursor(text)
-            countsRows = cursor.digits().value == values && cursor.isAtEnd
+            let number = cursor.digits().value
+            if values == 1 { countsFromZero = number == 0 }
+            countsRows = number == values - (countsFromZero ? 1 : 0) && cursor.isAtEnd
         }
         var shown = text
         switch kind {

@@ -24,6 +24,7 @@ struct TableProfile {
     private static let watchedMax = 4
 
     init(_ table: FoundTable) throws(FileRefusal) {
+        guard table.layout.isJSON || !table.layout.columns.isEmpty else { throw FoundTable.empty }
         layout = table.layout
         var reading = Reading(columns: [])
         (reading.isJSON, reading.dropsApostrophes) = (layout.isJSON, layout.separator != nil)

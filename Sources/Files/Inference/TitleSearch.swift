@@ -10,12 +10,14 @@ struct TitleSearch {
 
     private let rows: [FileRow]
     private let texts: [[String]]
+    private let width: Int
     /// The rows that have about as many filled cells as the fullest one.
     private let full: [Int]
 
     init(_ rows: [FileRow]) {
         self.rows = rows
         texts = rows.map(HeaderSearch.texts)
+        width = rows.map(\.cells.count).max() ?? 0
         let counts = texts.map { $0.count { !$0.isEmpty } }
         let most = counts.max() ?? 0
         full = counts.indices.filter { counts[$0] * 3 > most * 2 }
@@ -24,11 +26,11 @@ struct TitleSearch {
     /// Nil if the rows are empty.
     var header: Header? {
         guard let top = full.first else { return nil }
-        let width = texts.map(\.count).max() ?? 0
         let used = (0..<width).filter { column in full.count { !text($0, column).isEmpty } * 2 > full.count }
         func titled(_ header: Header) -> Int { used.count { $0 < header.titles.count && !header.titles[$0].isEmpty } }
         let record = full.first { hasValues($0) && ColumnNumbering(texts[$0]) == nil }
-        let found = (0..<(record ?? rows.count)).filter { rows[$0].hasContent }.map(header(at:))
+        let found = (0..<(record ?? rows.count)).filter { rows[$0].hasContent && !numbersColumns($0) }
+            .map(header(at:))
         // Without numbers a record looks like a header, and has the first cell that some programs leave untitled.
         if let first = found.first, record.map({ $0 > first.rows.upperBound + 1 }) ?? true,
             titled(first) >= max(2, used.count - 1), full.contains(first.rows.upperBound),
@@ -72,6 +74,8 @@ struct TitleSearch {
         return Header(rows: place..<end, titles: titles)
     }
 
+    private func numbersColumns(_ place: Int) -> Bool { place > 0 && ColumnNumbering(texts[place])?.hasSigns == true }
+
     /// Whether the row has the parts of groups above it, or only units, and nothing below the first title.
     private func continues(_ place: Int, _ titles: [String], top: Int) -> Bool {
         let filled = texts[place].indices.filter { !texts[place][$0].isEmpty }
@@ -80,7 +84,7 @@ struct TitleSearch {
         else { return false }
         let isUnits = filled.allSatisfy { text(place, $0).hasPrefix("(") && text(place, $0).hasSuffix(")") }
         return isUnits
-            || filled.count > 1 && filled.contains { text(place - 1, $0).isEmpty }
+            || filled.count > 1 && (start..<width).contains { $0 >= titles.count || titles[$0].isEmpty }
                 && filled.contains { !text(place - 1, $0).isEmpty && text(place - 1, $0 + 1).isEmpty }
     }
 

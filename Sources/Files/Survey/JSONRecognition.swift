@@ -92,6 +92,9 @@ struct JSONRecognition {
     /// The records somewhere in an object: `{"data": {"items": [{`, or `{"CS-1": {`. Nil if it is a record itself.
     private func records(inObject object: TextCursor, depth: Int) -> JSONRows.List? {
         let members = object.members()
+        // A layer of GeoJSON has a name, as its records may have.
+        let features = members.first { $0.name == "features" }.flatMap { records(inList: $0.value, depth: depth + 1) }
+        if features?.member != nil { return features }
         let before = members.prefix { names.target(of: $0.name) != .key }
         if let list = before.lazy.compactMap({ records(inList: $0.value, depth: depth + 1) }).first { return list }
         if before.count == members.count, depth < Self.depthMax {
