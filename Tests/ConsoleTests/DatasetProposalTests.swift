@@ -52,7 +52,7 @@ import Testing
             "ma: ten ten_2 column_4 column_in --header 1 --columns ma,ten,ten_2,column_4,column_in 1"
         ),
         ("Mã;Họ, tên\nA1;Lê, An\n", "ma: ho_ten 1"),
-        (",name,city\n0,An,Hue\n1,Binh,Hue\n2,Cuc,Vinh\n", "name: city 3"),
+        (",name,city\n0,An,Hue\n1,Binh,Hue\n2,Cuc,Vinh\n", "name: city --ignore  3"),
         (#"{"name":"x","features":[{"properties":{"name":"a","n":1}}]}"#, "name: n 1"),
         (
             "BC\nTT,Mã,A,,,\n,,B,,C,\n,,D,,D,\n,,E,F,E,F\n,,(m),(m),(m),(m)\n(1),(2),(3),(4),(5),(6)\n1,K1,5,6,7,9\n",
