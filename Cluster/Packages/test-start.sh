@@ -6,12 +6,12 @@ machine desk "$base"
 expect on desk useradd --create-home an
 as_user() { on desk runuser --login an --command "$1"; }
 expect as_user 'kho start --background --port 7500'
-expect as_user 'kho dataset infer kho-data/example.csv > example.yaml'
+expect as_user 'kho dataset infer kho-data/example.xlsx > example.yaml'
 expect as_user 'kho apply -f example.yaml'
-expect as_user 'kho import example -f kho-data/example.csv --context owner'
+expect as_user 'kho import example -f kho-data/example.xlsx --context owner'
 power_off desk
 boot desk
 expect as_user 'kho start --background'
-expect as_user 'kho get example 01 --context owner'
+expect as_user 'kho get example 0001 --context owner'
 expect as_user 'kho stop'
 power_off desk

@@ -1,11 +1,6 @@
 import Core
 import Records
 
-extension Level {
-    /// Whether a dataset's key can have a title.
-    package var knowsKeyTitles: Bool { self >= .withdrawals }
-}
-
 extension Catalogue {
     private static let fieldMembers = [
         "name", "title", "kind", "scale", "required", "sensitivity", "codeList", "maxBytes", "renamedFrom",

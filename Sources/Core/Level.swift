@@ -26,7 +26,11 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// From release 0.3.0 on: certificates can be revoked (`knowsRevocations`).
     package static let revocations = Level(rawValue: 2)
 
-    /// From release 0.4.0 on: a right that was taken away stays so, whatever files are applied (`keepsWithdrawals`).
+    /// From release 0.4.0 on:
+    /// - A right that was taken away stays so, whatever files are applied (`keepsWithdrawals`).
+    /// - A write is refused if a name that it used may have moved (`checksDescriptions`).
+    /// - Issuers can require more forms of claims (`knowsClaimForms`).
+    /// - A dataset's key has a title (`knowsKeyTitles`).
     package static let withdrawals = Level(rawValue: 3)
 
     /// The newest level that this build knows.
@@ -74,6 +78,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether `require` takes several values for a claim, names nested claims, and matches one word of `scope`.
     package var knowsClaimForms: Bool { self >= .withdrawals }
+
+    /// Whether a dataset's key can have a title.
+    package var knowsKeyTitles: Bool { self >= .withdrawals }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }

@@ -11,7 +11,8 @@ import Testing
 
     /// The commands that `ProcedureTests` and `ExampleTests` do not run, each once with the first place where it is.
     private var commands: [(place: String, text: String)] {
-        var seen: Set<[UInt8]> = []
+        // The README repeats the beginning of that page, whose commands need each other.
+        var seen = Set((manual.page(ProcedureTests.firstHour)?.commands ?? []).map { Array($0.bare.utf8) })
         let others = ProcedureTests.pages + ExampleTests.pages
         return manual.pages.filter { !others.contains($0.path) }.flatMap { page in
             page.commands.filter { seen.insert(Array($0.bare.utf8)).inserted }

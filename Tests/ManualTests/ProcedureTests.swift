@@ -15,7 +15,7 @@ import Testing
     ]
 
     /// The page of `kho start`, which needs no tutorial.
-    private static let firstHour = "docs/start.md"
+    static let firstHour = "docs/start.md"
 
     /// The pages of each session.
     private static let sessions = sequels.map { [tutorial] + $0 } + [[firstHour]]

@@ -26,7 +26,7 @@ import Testing
         expect(try user.run("stop", user.path), 0, "nothing runs")
         let first = try user.expect(user.start())
         expect(first, 0, "survives no lost disk")
-        #expect(try user.paste(from: first).contains("Hà Nội"))
+        #expect(try user.paste(from: first).contains("Hoa Sen"))
         #expect(!first.output.contains("--context admin"))
         #expect(mode(user.path) == 0o700)
         let keys = ["backup.key"] + ["ca", "n1", "q1", "http", "admin", "owner"].map { "certificates/\($0).key" }
@@ -51,7 +51,7 @@ import Testing
         let second = try user.start()
         expect(second, 0, "certificates renewed", "admin, n1, owner")
         #expect(!second.errors.contains("lost disk"))
-        #expect(try user.expect(user.run("get", "example", "01", "--context", "owner")).output.contains("Hà Nội"))
+        #expect(try user.expect(user.run("get", "example", "0001", "--context", "owner")).output.contains("Hoa Sen"))
         try user.expect(user.run("stop", other))
 
         FileAccess.removeTree(other + "/n1/data")
@@ -79,7 +79,7 @@ import Testing
         let foreign = try ContextFile.load(contexts)["admin"]
         let first = try user.start()
         expect(first, 0, "admin-2 and owner-2")
-        #expect(try user.paste(from: first).contains("Hà Nội"))
+        #expect(try user.paste(from: first).contains("Hoa Sen"))
         let saved = try ContextFile.load(contexts)
         #expect(saved["admin"] == foreign && saved.current == "admin")
         #expect(saved.contexts.map(\.name) == ["admin", "admin-2", "owner-2"])
@@ -89,7 +89,7 @@ import Testing
         user.environment["KHO_ENDPOINTS"] = "127.0.0.1:\(HeldPort().number)"
         let second = try user.start()
         expect(second, 0, "the contexts are saved in")
-        #expect(try user.paste(from: second).contains("Hà Nội"))
+        #expect(try user.paste(from: second).contains("Hoa Sen"))
         #expect(try Files.text(contexts) == "another program's file")
     }
 
@@ -162,7 +162,7 @@ import Testing
                 start.destroy()
                 if draw(2) == 0 { try await until("no child is left") { user.children.isEmpty && user.arePortsFree } }
             }
-            #expect(try user.paste(from: user.expect(user.start())).contains("Hà Nội"))
+            #expect(try user.paste(from: user.expect(user.start())).contains("Hoa Sen"))
             let contexts = try ContextFile.load(user.home.path + "/.config/kho/contexts.toml")
             #expect(contexts.contexts.map(\.name) == ["admin", "owner"])
         }

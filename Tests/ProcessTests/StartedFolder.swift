@@ -77,15 +77,7 @@ final class StartedFolder {
     /// Runs the commands that a start has printed in one shell, and returns their output.
     func paste(from start: CommandResult) throws -> String {
         let lines = start.output.split(separator: "\n").filter { $0.hasPrefix("  ") }
-        let schema = """
-            {kind: data, code: example, name: Example, owner: \(FirstAgency.code), class: sharedOnRequest, key: ma,
-             fields: [{name: ten, title: Tên, kind: string, sensitivity: internal},
-                      {name: loai, title: Loại, kind: string, sensitivity: internal}]}
-            """
-        // A schema by hand keeps these tests apart from those of `kho dataset infer`.
-        try Files.write(schema, to: path + "/example.yaml")
-        try Files.write("ma,ten,loai\n01,Hà Nội,Thành phố\n", to: path + "/example.csv")
-        let script = lines.filter { !$0.contains(" dataset infer ") }.joined(separator: "\n")
+        let script = lines.joined(separator: "\n")
         return try expect(ChildProcess.run("/bin/sh", ["-ec", script], environment: environment)).output
     }
 

@@ -17,7 +17,7 @@ struct DatasetInfer: ParsableCommand {
             """)
 
     /// The agency that `kho start` registers, and the context of its system.
-    private static let (firstAgency, ownerContext) = ("my-agency", "owner")
+    private static let (firstAgency, ownerContext) = (FirstAgency.code, FirstAgency.system)
 
     @Argument(help: "File to read, or - for standard input.", completion: .file())
     var file: String

@@ -9,7 +9,6 @@ struct FirstFiles {
     static let usualPort = 7_400
     /// Ports in a row: clients; peer, admin and metrics of n1; the same of q1; pages and their monitor.
     static let portCount = 9
-    static let example = "example"
 
     let host: String
     let port: Int
@@ -34,7 +33,7 @@ struct FirstFiles {
         try folder.write(storageNode, to: "n1.toml")
         try folder.write(queryNode, to: "q1.toml")
         try folder.write(pages, to: "http.toml")
-        try folder.write("Mã,Tên,Loại\n01,Hà Nội,Thành phố\n24,Bắc Ninh,Tỉnh\n", to: Self.example + ".csv")
+        try folder.write(try ExampleWorkbook.bytes(), to: ExampleWorkbook.fileName)
     }
 
     private var storageNode: String {

@@ -77,10 +77,10 @@ struct StartFolder: Sendable {
     }
 
     /// Replaces a file at once, durably.
-    func write(_ text: String, to name: String) throws(CommandError) {
-        do throws(FileError) { try FileAccess.replace(file(name), Array(text.utf8), mode: 0o600) } catch {
-            throw .file(error)
-        }
+    func write(_ text: String, to name: String) throws(CommandError) { try write(Array(text.utf8), to: name) }
+
+    func write(_ bytes: [UInt8], to name: String) throws(CommandError) {
+        do throws(FileError) { try FileAccess.replace(file(name), bytes, mode: 0o600) } catch { throw .file(error) }
     }
 
     /// The path of an empty log. The one of the start before is kept as `NAME.log.old`.

@@ -113,8 +113,8 @@ final class StartRun {
     // MARK: What it says
 
     private func announce(_ contexts: StartContexts) throws(CommandError) {
-        let kho = Message("\(shell: InstalledPrograms.command)"), name = FirstFiles.example
-        let (list, schema) = (folder.file(name + ".csv"), folder.file(name + ".yaml"))
+        let kho = Message("\(shell: InstalledPrograms.command)"), name = ExampleWorkbook.code
+        let (list, schema) = (folder.file(ExampleWorkbook.fileName), folder.file(name + ".yaml"))
         var commands = contexts.preparations + ["\(kho) status\(contexts.adminOption)"]
         if FileAccess.exists(list) {
             commands += [
