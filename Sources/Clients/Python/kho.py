@@ -134,10 +134,6 @@ class Record(dict[str, Value]):
         # One that a program has made itself may have no key.
         return f"Record(key={getattr(self, 'key', None)!r}, fields={super().__repr__()})"
 
-    def __bool__(self) -> bool:
-        """True also without fields, so that `if client.get(…, fields=[]):` says whether there is a record."""
-        return True
-
     def __missing__(self, name: str) -> NoReturn:
         error = KeyError(name)
         error.add_note(f"the record has the fields {list(self)}; its key is record.key")

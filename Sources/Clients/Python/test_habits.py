@@ -21,11 +21,6 @@ class Habits(Scripted):
             self.assertFalse(hidden)
             self.assertNotIn(hidden, (None, False, "", 0))
 
-    def test_a_record_without_fields_is_true(self):
-        record = self.record()
-        record.clear()
-        self.assertTrue(record)
-
     def test_a_record_keeps_its_key(self):
         record = self.record()
         self.assertEqual(repr(record), "Record(key='07600', fields={'name': 'a', 'owner': 'b'})")
