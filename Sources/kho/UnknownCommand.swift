@@ -46,8 +46,6 @@ enum UnknownCommand {
         "select": "kho scan DATASET --where FILTER",
         "set": "kho update DATASET KEY FIELD=VALUE",
         "snapshot": "kho node backup NODE FILE",
-        "start": "systemctl start khod",
-        "stop": "systemctl stop khod",
         "users": "kho principal list",
     ]
 

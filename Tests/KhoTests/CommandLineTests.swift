@@ -113,7 +113,7 @@ import Testing
 
     /// In a shell, as after the command that `kho --help` names.
     @Test(arguments: [
-        ("kho st", "status"), ("kho status --wat", "--watch"), ("kho node li", "list"),
+        ("kho stat", "status"), ("kho status --wat", "--watch"), ("kho node li", "list"),
         ("kho node list --output ", "table json yaml csv"),
         ("kho get units 01 --cons", "--consistency"), ("kho member l", "list"),
     ])

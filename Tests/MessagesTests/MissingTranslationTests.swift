@@ -10,6 +10,10 @@ import Testing
         "Access/", "Backup/", "Catalogue/", "Configuration/", "Console/", "Imports/", "KhoClient/", "Tokens/",
         "Transport/", "Node/Administration/", "Node/Configuration/", "Node/Restore/", "kho/",
     ]
+    /// Sample data, and the part of the Swift client that `kho` does not call.
+    private static let exceptions =
+        ["kho/Demo/", "kho/Start/ExampleWorkbook"]
+        + ["Descriptions", "KhoDataset", "KhoRecord", "KhoValue", "KhoWrite"].map { "KhoClient/" + $0 }
     /// Code before texts that only programmers and the log see.
     private static let unseen = ["invariant(", ".invalid(at:", "logger.", "DemoFailure(", "expected:"]
 
@@ -32,7 +36,7 @@ import Testing
     @Test func everySentenceOfTheSourcesHasAnEntry() throws {
         let entries = Vietnamese.entries.map { Self.words($0.id) }.joined(separator: "|")
         let literals = try Sources.literals { path in
-            Self.folders.contains { path.hasPrefix($0) } && !path.hasPrefix("kho/Demo/")
+            Self.folders.contains { path.hasPrefix($0) } && !Self.exceptions.contains { path.hasPrefix($0) }
         }
         let pieces = literals.filter { literal in !Self.unseen.contains { strstr(literal.lead, $0) != nil } }
             .flatMap(\.pieces).flatMap(Self.phrases)
