@@ -9,6 +9,7 @@ extension CodeDigits {
         self.init()
         let keys = await Self.keys(of: dataset, client)
         self.keys = Self.commonLength(keys ?? [])
+        parts = Self.partLengths(keys ?? [])
         isNew = keys?.isEmpty ?? false
         for field in dataset.schema.fields {
             guard let list = field.codeList, list != dataset.id, let described = try? await client.describe(list) else {

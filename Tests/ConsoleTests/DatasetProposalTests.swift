@@ -11,7 +11,7 @@ import Testing
         (["00004", "12"], "string 00004;12"), (["101", "102(TROY)"], "string 101;102(TROY)"),
         (["12345678901234567890", "1"], "string 12345678901234567890;1"), (["+84912", "5"], "string +84912;5"),
         (["912 345 678", "913 000 111"], "string 912 345 678;913 000 111"), (["12E3", "5"], "string 12E3;5"),
-        (["12", "NA", "-3"], "int64 12;;-3"), (["12", "đang cập nhật"], "int64 12; --null đang cập nhật"),
+        (["12", "NA", "-3"], "int64 12;;-3"), (["12", "đang cập nhật"], "int64 12; --null v=đang cập nhật"),
         (["3.359,80", "7,25"], "decimal 3359.80;7.25 --decimal v=comma"), (["21.0001", "3.5"], "double 21.0001;3.5"),
         (["1.250", "2.375"], "string 1.250;2.375"), (["2.5", "500.000"], "string 2.5;500.000"),
         (["1.5", "2,5"], "string 1.5;2,5"), (["500.000", "20.000"], "int64 500000;20000 --decimal v=comma"),
@@ -114,8 +114,69 @@ import Testing
         #expect(!file.yaml.contains("1980") && !file.yaml.contains("0912"))
     }
 
-    @Test func lostZerosAreMentioned() throws {
-        #expect(try InferredFile(text: "Mã xã,Tên\n4,a\n10234,b\n").yaml.contains("--digits ma_xa=5"))
+    /// The key's columns, and whether they are personal.
+    @Test(arguments: [
+        (
+            "Họ tên,Ngày sinh,Lớp,Bàn\nLê An,31/12/1980,A,x1\nLê An,30/12/1980,A,x2\nVũ Ba,30/12/1980,B,x1\n",
+            "lop,ban", false
+        ),
+        ("Họ tên,Lớp,Bàn\nLê An,A,x1\nLê Ba,A,x2\nVũ Ba,B,x1\n", "lop,ban", false),
+        ("Số CCCD,Mã hồ sơ\n001080000001,H1\n001080000002,H2\n", "ma_ho_so", false),
+        ("Họ tên,Lớp,Số tiền\nLê An,A,5\nLê Ba,A,70\n", "ho_ten", true),
+        (
+            "Họ tên,Ngày sinh,Số tiền\nLê An,31/12/1980,5\nLê An,30/12/1980,70\nVũ Ba,30/12/1980,9\n",
+            "ho_ten,ngay_sinh", true
+        ),
+    ])
+    func aKeyIsPersonalOnlyWithAWarning(_ text: String, _ key: String, _ isPersonal: Bool) throws {
+        let file = try InferredFile(text: text)
+        let parts = file.proposal.options.keyColumns
+        #expect((parts.isEmpty ? file.proposal.keyName : parts.joined(separator: ",")) == key)
+        #expect(file.proposal.warnings.contains { $0.contains("personal") } == isPersonal)
+        #expect(file.yaml.contains("Whoever sees a record") == isPersonal)
+        #expect(file.keySensitivity == (isPersonal ? .personal : .internal))
+    }
+
+    @Test(arguments: [
+        ("Mã xã", "4", "10234", ValueKind.string), ("Nơi", "7687", "07210", .string), ("Xã", "7687", "17210", .string),
+        ("Nơi", "7687", "17210", .int64),
+    ])
+    func lostZerosAreMentioned(_ title: String, _ first: String, _ second: String, _ kind: ValueKind) throws {
+        let file = try InferredFile(text: "Mã,\(title),Năm\nA1,\(first),2025\nA2,\(second),2026\n")
+        #expect(file.proposal.fields.map(\.kind) == [kind, .int64])
+        #expect(file.yaml.contains("--digits \(file.proposal.fields[0].name)=5") && !file.yaml.contains("--digits nam"))
+        #expect(file.proposal.warnings.count == (second == "07210" ? 1 : 0))
+        #expect(try InferredFile(text: "\(title),Tên\n7687,a\n07210,a\n").proposal.warnings.count == 1)
+    }
+
+    @Test func aWordForNoNumberStaysInATextColumn() throws {
+        let file = try InferredFile(text: "Mã,Số tiền,Ghi chú\nA1,5,tốt\nA2,Không có,Không có\n")
+        #expect(
+            file.records.map { $0.values.map(\.1) } == [[.int64(5), .string("tốt")], [.null, .string("Không có")]])
+    }
+
+    @Test func controlCharactersOfAMemberAreEscapedInTheOptions() throws {
+        let file = try InferredFile(text: #"[{"id":"A1","n":1,"a\u001b[2J\nb":{"y":1}}]"#)
+        #expect(file.proposal.options.arguments == ["--ignore", #"a\u{1B}[2J\nb"#])
+        #expect(file.records.count == 1)
+    }
+
+    @Test(arguments: [
+        ("Mã thẻ", "1234567890123460000", "123", ValueKind.string), ("Thẻ", "1234567890123460000", "00123", .string),
+        ("Thẻ", "1234567890123460000", "12345678901234567891", .string), ("Vốn", "1234567890123460000", "123", .double),
+    ])
+    func roundedCodesOfAWorkbookAreNoNumbers(_ title: String, _ rounded: String, _ text: String, _ kind: ValueKind) {
+        var column = ColumnProfile()
+        for (cell, bytes) in [(FileCell.Kind.roundedNumber, rounded), (.roundedNumber, rounded), (.text, text)] {
+            Array(bytes.utf8).withUnsafeBytes { column.add(cell, $0, line: 2) }
+        }
+        #expect(
+            KindChoice(column, ColumnTitle(title), name: "v", ReadingHints(), isKey: false, isText: false).kind == kind)
+    }
+
+    @Test func numbersAfterManyTextsStayTexts() throws {
+        let file = try InferredFile(text: "ma,v\n" + (0..<200).map { "K\($0),\($0 < 70 ? "a" : "")\($0)\n" }.joined())
+        #expect(file.records.count == 200 && file.records.last?.values[0].1 == .string("199"))
     }
 
     @Test func aWideTableWithALongTextFitsTheLimits() throws {

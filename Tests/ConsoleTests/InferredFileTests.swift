@@ -11,6 +11,7 @@ import Testing
 struct InferredFile {
     let proposal: DatasetProposal
     let yaml: String
+    let keySensitivity: Sensitivity
     private(set) var records: [MappedRecord] = []
 
     init(text: String, _ options: ReadingHints = ReadingHints()) throws {
@@ -26,6 +27,7 @@ struct InferredFile {
         let document = try #require(try YAMLReader.documents(Array(yaml.utf8), file: "d.yaml").first).document
         _ = try catalogue.apply(.init(kind: .dataset, document: document), at: LogIndex(3))
         let dataset = try #require(catalogue.dataset(code: "d"))
+        keySensitivity = dataset.keySensitivity
         #expect(dataset.schema.fields == proposal.fields)
         let names = ColumnNames(
             schema: dataset.schema, keyName: dataset.keyName, keyTitle: document["keyTitle"]?.string)

@@ -48,6 +48,19 @@ import Testing
         #expect(keys.count == 1 && keys.contains("2026~12500~1.500".utf8))
     }
 
+    @Test(arguments: [(["xa", "ten"], "07687~a~~-b"), (["ten", "xa"], "~~-a~07687")])
+    func aPartThatIsShorterThanTheStoredOnesIsRefused(_ columns: [String], _ stored: String) throws {
+        var (hints, digits) = (ReadingHints(), CodeDigits())
+        (hints.keyColumns, digits.parts) = (columns, CodeDigits.partLengths([Array(stored.utf8)]))
+        #expect(digits.parts == columns.map { $0 == "xa" ? 5 : 0 })
+        let file = InputFile(Array("xa,ten\n7687,a\n".utf8), name: "f")
+        #expect(throws: FileRefusal.self) { try SurveyedFile(file, names: SmallFile.names, hints, codeDigits: digits) }
+        hints.digits.columns["xa"] = 5
+        let keys = try SurveyedFile(file, names: SmallFile.names, hints, codeDigits: digits).keys
+        #expect(keys.contains((columns[0] == "xa" ? "07687~a" : "a~07687").utf8))
+        #expect(CodeDigits.partLengths([Array("10~2026".utf8)]) == [0, 0])
+    }
+
     @Test func aWorkbookGivesTheSameKeys() throws {
         var hints = ReadingHints()
         hints.keyColumns = ["ma_so", "ngay_cap", "lao_dong", "von"]
@@ -70,7 +83,8 @@ import Testing
     @Test(arguments: [
         ("ma_so,xa,ten\n1,07,a\n", ["xa", "ten"], "--ignore ma_so"), ("xa,ten\n07,a\n", ["xa", "nam"], "headings"),
         ("xa,ten\n07,a\n", ["xa", "Xã"], "once"), ("xa,ten\n07,a\n", ["nam", "xa"], "--columns nam"),
-        ("xa,so\n07,1.2E+11\n", ["xa", "so"], "as text"),
+        ("xa,so\n07,1.2E+11\n", ["xa", "so"], "as text"), ("xa,so\n7687.0,a\n", ["xa", "so"], "as text"),
+        ("xa,so\n07,7687.0\n", ["xa", "so"], "as text"),
     ])
     func aRefusalNamesTheWayOn(_ file: String, _ columns: [String], _ remedy: String) {
         let refusal = #expect(throws: FileRefusal.self) { try surveyed(file, columns) }

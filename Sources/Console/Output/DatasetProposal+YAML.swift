@@ -16,7 +16,7 @@ extension DatasetProposal {
         lines.append("class: sharedOnRequest")
         lines += comments(on: keyName) + ["key: \(Self.scalar(keyName))"]
         if let keyTitle { lines.append("keyTitle: \(Self.scalar(keyTitle))") }
-        if isKeyPersonal { lines.append("keySensitivity: personal") }
+        lines.append("keySensitivity: " + (isKeyPersonal ? Sensitivity.personal : .internal).name)
         lines.append("fields:")
         for field in fields {
             var members = ["name: \(Self.scalar(field.name))"]

@@ -11,6 +11,8 @@ struct ColumnProfile {
     private var nested = 0
     /// Times of a workbook that have no day.
     private var timesOfDay = 0
+    /// Texts that are neither numbers nor dates, or were not tested for that.
+    private var plainTexts = 0
     private(set) var bytesMax = 0
     /// The first values, and the first one that is neither a number nor a date.
     private(set) var samples: [String] = []
@@ -35,6 +37,8 @@ struct ColumnProfile {
     private(set) var countsRows = true
     private var countsFromZero = false
 
+    private static let plainTextsMin = 64
+    private static let sampledValuesMax = 1_000
     private static let samplesMax = 3
     private static let placeholdersMax = 8
     private static let placeholderWords: Set = [
@@ -92,15 +96,24 @@ struct ColumnProfile {
         }
         if !shown.contains(0x20), shown.contains(where: { $0.decimalDigit != nil }) { codes += 1 }
         numbers.measure(shown)
-        if samples.count < Self.samplesMax, case let sample = Self.sample(shown), !samples.contains(sample) {
+        // A column of yes and no never has enough of them.
+        if samples.count < Self.samplesMax, values <= Self.sampledValuesMax, case let sample = Self.sample(shown),
+            !samples.contains(sample)
+        {
             samples.append(sample)
         }
     }
 
     private mutating func add(text: UnsafeRawBufferPointer, _ kind: FileCell.Kind, line: Int) {
         if yeses + noes == values - 1, text[0].decimalDigit == nil { addTruth(text) }
+        // So many plain texts have ruled out numbers and dates.
+        guard typed > 0 || plainTexts < Self.plainTextsMin || plainTexts * 2 <= values else {
+            plainTexts += 1
+            return lists.add(text)
+        }
         if numbers.add(text, kind, line: line) { return lists.add(text, isNumber: true) }
         if addMoment(text, line: line) { return }
+        plainTexts += 1
         lists.add(text)
         if oddSample == nil { oddSample = Self.sample(text) }
     }
@@ -130,7 +143,8 @@ struct ColumnProfile {
         // Folding is slow, and a column with a text is no column of numbers or dates anyway.
         guard oddSample == nil, text.count <= 32, text[0].decimalDigit == nil, text.last?.decimalDigit == nil,
             placeholders.count < Self.placeholdersMax, let word = String(validating: text, as: UTF8.self),
-            Self.placeholderWords.contains(word.folded) || ["...", "…", "--", "?"].contains(word)
+            Self.placeholderWords.contains(word.folded) || ["...", "…", "--", "?"].contains(word),
+            word.showingHidden == word
         else { return false }
         placeholders.append(word)
         return true

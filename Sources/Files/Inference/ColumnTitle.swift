@@ -25,6 +25,9 @@ struct ColumnTitle {
             || has(Self.codes) || has(Self.personalCodes)
     }
 
+    /// It is only the word for an administrative unit, so digits below it are the unit's code.
+    var isPlace: Bool { Self.places.contains(Array(words.utf8)) }
+
     var isTelephone: Bool { has(Self.telephones) }
 
     var isPersonal: Bool {
@@ -45,6 +48,8 @@ struct ColumnTitle {
             + "sku,isbn,zip,postcode")
     private static let personalCodes = phrases(
         "cccd,cmnd,cmt,can cuoc,chung minh,dinh danh,ho chieu,passport,so the,so tai khoan,stk,so bhxh,so bhyt")
+    private static let places = phrases(
+        "xa,phuong,xa phuong,phuong xa,huyen,quan huyen,tinh,tinh thanh,commune,ward,district,province")
     private static let telephones = phrases("dien thoai,sdt,so dt,di dong,phone,telephone,tel,mobile,fax")
     private static let persons = phrases(
         "ho ten,hoten,ho va ten,ho dem,ten dem,chu ho,chu co so,chu so huu,dai dien,phu trach,nguoi lien he,giam doc,"

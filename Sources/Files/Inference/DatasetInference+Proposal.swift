@@ -22,16 +22,20 @@ extension DatasetInference {
         // A dataset needs a field, and a date of a workbook is a key only by way of its field.
         let isJoined = key.count > 1 || kept.count == 1 || profile.columns[key[0]].typed > 0
         proposal.keyName = names[isJoined ? names.count - 1 : key[0]]
-        proposal.isKeyPersonal = key.contains(where: isPersonal)
+        proposal.isKeyPersonal = key.contains(where: profile.isPersonal)
         if isJoined { proposal.options.keyColumns = key.map { names[$0] } }
         for place in kept {
             let (name, title) = (names[place], profile.titles[place])
             let isKey = !isJoined && place == key[0]
             let choice = KindChoice(
                 profile.columns[place], title, name: name, options, isKey: isKey, isText: texts.contains(place))
-            proposal.remarks[name] = choice.remarks.map { isPersonal(place) ? .init(text: $0.text) : $0 }
+            proposal.remarks[name] = choice.remarks.map { profile.isPersonal(place) ? .init(text: $0.text) : $0 }
             if !isGiven, !isJoined, place < key[0], profile.rank(place) == .titledCode, !profile.isUnique(place) {
                 proposal.remarks[name]?.append(.init(text: "Not the key, because values repeat or are missing."))
+            }
+            if let digits = choice.lostZerosDigits {
+                proposal.warnings.append(
+                    "some codes may have lost leading zeros; --digits \(name)=\(digits) adds them")
             }
             guard !isKey else {
                 proposal.keyTitle = title.text.isEmpty || title.text == name ? nil : title.text
@@ -41,39 +45,26 @@ extension DatasetInference {
                 FieldDefinition(
                     id: FieldID(UInt16(proposal.fields.count + 1)), name: name,
                     title: title.text.isEmpty ? name : title.text, kind: choice.kind, scale: choice.scale,
-                    sensitivity: isPersonal(place) ? .personal : .internal))
+                    sensitivity: profile.isPersonal(place) ? .personal : .internal))
             if choice.decimal != options.decimal.all { proposal.options.decimal.columns[name] = choice.decimal }
             if choice.dates != options.dates.all { proposal.options.dates.columns[name] = choice.dates }
             if choice.lists != options.lists.all { proposal.options.lists.columns[name] = choice.lists }
-            proposal.options.nulls += choice.nulls.filter { !proposal.options.nulls.contains($0) }
+            proposal.options.nulls += choice.nulls.filter { !options.nulls.contains($0) }.map { "\(name)=\($0)" }
+                .filter { !options.nulls.contains($0) }
         }
         try setLengths(&proposal.fields)
         if !isGiven { proposal.remarks[proposal.keyName, default: []].insert(contentsOf: keyRemarks(key), at: 0) }
+        if proposal.isKeyPersonal {
+            let personal = key.filter(profile.isPersonal).map { names[$0] }.joined(separator: ", ")
+            let text =
+                "the key has personal data (\(personal)), and whoever sees a record sees its key; --key chooses another"
+            proposal.warnings.append(text)
+            proposal.remarks[proposal.keyName, default: []].append(
+                .init(text: "The key has personal data. Whoever sees a record sees its key."))
+        }
         describe(in: &proposal, kept: kept)
         return proposal
     }
-
-    /// By its title, or by values such as `Nguyễn Văn An`, `0912345678` or the 12 digits of an identity card.
-    private func isPersonal(_ place: Int) -> Bool {
-        let column = profile.columns[place]
-        let numbers = column.numbers
-        if profile.titles[place].isPersonal { return true }
-        guard column.values > 0 else { return false }
-        if numbers.digitCells == column.values, numbers.hasLeadingZeros, numbers.digitsMin == numbers.digitsMax {
-            return numbers.digitsMin == 12
-                || numbers.digitsMin == 10 && column.samples.allSatisfy { !"012".contains($0.prefix(2).suffix(1)) }
-        }
-        let people = column.samples.count { sample in
-            let words = sample.split(separator: " ")
-            return (2...5).contains(words.count) && Self.familyNames.contains(words[0].lowercased())
-                && words.allSatisfy { $0.first?.isUppercase == true }
-        }
-        return people * 2 > column.samples.count
-    }
-
-    private static let familyNames = Set(
-        "nguyễn trần lê phạm hoàng huỳnh phan vũ võ đặng bùi đỗ hồ ngô dương lý đinh trịnh trương nguyen tran pham"
-            .split(separator: " ").map(String.init))
 
     /// Gives long texts room to grow, and short ones less than the default if a record would be too large otherwise.
     private func setLengths(_ fields: inout [FieldDefinition]) throws(FileRefusal) {
@@ -100,7 +91,7 @@ extension DatasetInference {
         }
         guard profile.rank(key[0]) != .titledCode else { return [] }
         let text = "Check that this column identifies a record in later files too. --key chooses another."
-        let samples = isPersonal(key[0]) ? [] : profile.columns[key[0]].samples
+        let samples = profile.isPersonal(key[0]) ? [] : profile.columns[key[0]].samples
         return [.init(text: text, samples: samples)]
     }
 

@@ -139,7 +139,7 @@ struct DatasetInference {
     /// By title, or else by name, or else by title in another spelling.
     private func columns(called name: String) -> [Int] {
         let titles = profile.titles
-        let titled = titles.indices.filter { titles[$0].written == name }
+        let titled = titles.indices.filter { titles[$0].written == name || titles[$0].written.showingHidden == name }
         guard titled.isEmpty else { return titled }
         if let place = names.dropLast().firstIndex(of: name) { return [place] }
         return titles.indices.filter { !name.folded.isEmpty && titles[$0].written.folded == name.folded }
@@ -167,9 +167,13 @@ struct DatasetInference {
         }
         let left = titles.indices.filter { !kept.contains($0) }
         if table.layout.isJSON {
-            let lost = kept.filter { name(sought.target(of: titles[$0].written)) != names[$0] }
+            let ignored = left.map { titles[$0].written.showingHidden }
+            let lost = kept.filter { place in
+                let member = titles[place].written
+                return name(sought.target(of: member)) != names[place] || ignored.contains(member.showingHidden)
+            }
             guard lost.isEmpty || lost.contains(where: givenKey.contains) else { return lost }
-            proposal.options.ignored = left.map { titles[$0].written }
+            proposal.options.ignored = ignored
             guard table.hasRows(of: try layout()) else {
                 throw FileRefusal(
                     "an import would not find the list of records in this JSON",
@@ -189,7 +193,7 @@ struct DatasetInference {
                     ignored.showingHidden == ignored && found.columns.contains { $0.name == ignored }
                 }
         }
-        if !table.otherSheets.isEmpty { options.sheet = table.sheet }
+        if !table.otherSheets.isEmpty || options.sheet != nil { options.sheet = table.sheet?.showingHidden }
         defer { proposal.options = options }
         if options.columns == nil, let header = table.header {
             if fits() { return [] }

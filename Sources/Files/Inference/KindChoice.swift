@@ -10,6 +10,8 @@ struct KindChoice {
     private(set) var dates: DateOrder?
     private(set) var lists: ListSign?
     private(set) var nulls: [String] = []
+    /// The length of the codes, if some have leading zeros and others are shorter.
+    private(set) var lostZerosDigits: Int?
     /// What a person should check.
     private(set) var remarks: [DatasetProposal.Remark] = []
 
@@ -25,7 +27,9 @@ struct KindChoice {
         decimal = options.decimal.value(name)
         dates = options.dates.value(name)
         lists = options.lists.value(name)
-        let isCode = title.isCode || title.isTelephone || options.digits.columns[name] != nil
+        let isCode =
+            title.isCode || title.isTelephone || options.digits.columns[name] != nil
+            || title.isPlace && column.numbers.digitCells == column.values
         if isKey {
             if options.digits.value(name) == nil { remarkOnZeros(isTelephone: title.isTelephone) }
             return
@@ -33,16 +37,21 @@ struct KindChoice {
         if column.values == 0 {
             remark("The column has no values.")
         } else if column.typed > 0 {
-            chooseTyped()
+            chooseTyped(isCode: isCode)
         } else if isText {
             remark("Text, because an import would reject some values otherwise.")
         } else {
             choose(isCode: isCode, isGivenList: options.lists.columns[name] != nil)
         }
-        if kind == .string, isCode, options.digits.value(name) == nil { remarkOnZeros(isTelephone: title.isTelephone) }
+        if options.digits.value(name) == nil {
+            if kind == .string, isCode || column.numbers.hasLeadingZeros {
+                remarkOnZeros(isTelephone: title.isTelephone)
+            }
+            if kind == .int64 { remarkOnCodes() }
+        }
         guard kind != .string, !column.placeholders.isEmpty else { return }
         nulls = column.placeholders
-        remark("--null reads these words as no value, in every column.", nulls)
+        remark("--null reads these words as no value in this column.", nulls)
     }
 
     private mutating func choose(isCode: Bool, isGivenList: Bool) {
@@ -71,12 +80,19 @@ struct KindChoice {
     }
 
     /// A text field rejects some of the cells, so the commonest kind rejects the fewest.
-    private mutating func chooseTyped() {
+    private mutating func chooseTyped(isCode: Bool) {
         let moments = column.dates + column.times
         let counts = [column.numbers.count, moments, column.yeses + column.noes, column.values - column.typed]
         if column.lists.arrays > 0 { return kind = .list }
         switch counts.max().flatMap(counts.firstIndex) {
-        case 0: chooseNumber()
+        case 0:
+            // A number would hide that codes are damaged. The importer names such cells of a text.
+            let numbers = column.numbers
+            let hasTextCodes = numbers.hasLeadingZeros || numbers.digitCells > numbers.count
+            if hasTextCodes || numbers.hasRounded && (isCode || column.hasLongCodes) {
+                return remark("Text, because the digits may be codes.")
+            }
+            chooseNumber()
         case 1: chooseMoment()
         case 2: kind = .bool
         default: break
@@ -132,11 +148,23 @@ struct KindChoice {
 
     private mutating func remarkOnZeros(isTelephone: Bool) {
         let numbers = column.numbers
-        guard numbers.digitCells == column.values, column.values > 0, !numbers.hasLeadingZeros, !column.countsRows,
-            isTelephone ? numbers.digitsMax == 9 : numbers.digitsMin < numbers.digitsMax
+        guard numbers.digitCells == column.values, column.values > 0, !column.countsRows,
+            isTelephone ? numbers.digitsMin == 9 && numbers.digitsMax <= 10 : numbers.digitsMin < numbers.digitsMax
         else { return }
         let digits = isTelephone ? 10 : numbers.digitsMax
-        remark("Leading zeros may have been lost. To restore them, import with --digits \(name)=\(digits).")
+        remark("Leading zeros may have been lost. To add them, import with --digits \(name)=\(digits).")
+        if numbers.hasLeadingZeros { lostZerosDigits = digits }
+    }
+
+    /// Whole numbers of nearly one length that are seldom round, and no years.
+    private mutating func remarkOnCodes() {
+        let numbers = column.numbers
+        guard numbers.digitCells == column.values, numbers.digitsMax - numbers.digitsMin <= 1,
+            numbers.digitsMax >= (numbers.digitsMin < numbers.digitsMax ? 4 : 5), numbers.roundCells * 2 < column.values
+        else { return }
+        let digits = numbers.digitsMax
+        remark(
+            "If these are codes, they may have lost leading zeros. Then infer again with --digits \(name)=\(digits).")
     }
 
     private mutating func remark(_ text: String, _ samples: [String]? = nil) {

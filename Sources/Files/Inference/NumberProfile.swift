@@ -7,6 +7,8 @@ struct NumberProfile {
     private(set) var evidence = NumberEvidence()
     /// Some number has an exponent, or more digits than a spreadsheet keeps.
     private(set) var needsDouble = false
+    /// A spreadsheet has dropped the last digits of some number.
+    private(set) var hasRounded = false
     /// Numbers that are texts by the file's own word, and whether any text has a point or a comma.
     private(set) var strings = 0
     private(set) var hasSigns = false
@@ -40,7 +42,9 @@ struct NumberProfile {
         if !number.hasSign, digits.contains(where: { $0.decimalDigit == nil }) {
             return number.hasExponent && text.contains(UInt8(ascii: "-"))
         }
-        guard digits.count(where: { $0.decimalDigit != nil }) > digitsKept else { return true }
+        guard digits.count > digitsKept, digits.count(where: { $0.decimalDigit != nil }) > digitsKept else {
+            return true
+        }
         let written = String(decoding: text, as: UTF8.self)
         return number.hasSign && Double(written)?.description == written
     }
@@ -63,6 +67,7 @@ struct NumberProfile {
     mutating func add(certain text: UnsafeRawBufferPointer, isRounded: Bool = false) {
         let number = NumberText(text)
         count += 1
+        if isRounded { hasRounded = true }
         if isRounded || number.hasExponent { needsDouble = true }
         if number.hasSign { for sign in DecimalSign.allCases { add(places: number.places, sign) } }
     }
@@ -102,13 +107,32 @@ struct ListProfile {
     /// Bars separate any texts. Commas and semicolons separate only codes, since addresses have them too.
     mutating func add(_ text: UnsafeRawBufferPointer, isNumber: Bool = false) {
         guard !isRuledOut else { return }
+        switch text[0] {
+        case UInt8(ascii: "["), UInt8(ascii: "{"), UInt8(ascii: "="), UInt8(ascii: "'"): isRuledOut = true
+        default: if Self.hasSeparator(text) { add(separated: text, isNumber: isNumber) } else { count += 1 }
+        }
+    }
+
+    /// One look at each byte, for the many cells that are a single element.
+    private static func hasSeparator(_ text: UnsafeRawBufferPointer) -> Bool {
+        var place = 0
+        while place < text.count {
+            let byte = text[place]
+            if byte == 0x7C || byte == 0x2C || byte == 0x3B || byte == 0x0A { return true }
+            place += 1
+        }
+        return false
+    }
+
+    private mutating func add(separated text: UnsafeRawBufferPointer, isNumber: Bool) {
         let found = ListSign.allCases.first { text.contains($0.byte) }
-        let elements = text.split(separator: (found ?? .bar).byte, omittingEmptySubsequences: false)
-        isRuledOut =
-            text.contains(0x0A) || "[{='".utf8.contains(text[0])
-            || found != nil
-                && (isNumber || sign != nil && sign != found
-                    || !elements.allSatisfy { Self.isElement(UnsafeRawBufferPointer(rebasing: $0).trimmed, found) })
+        isRuledOut = text.contains(0x0A)
+        if let found, !isRuledOut {
+            let elements = text.split(separator: found.byte, omittingEmptySubsequences: false)
+            isRuledOut =
+                isNumber || sign != nil && sign != found
+                || !elements.allSatisfy { Self.isElement(UnsafeRawBufferPointer(rebasing: $0).trimmed, found) }
+        }
         guard !isRuledOut else { return }
         count += 1
         sign = found ?? sign

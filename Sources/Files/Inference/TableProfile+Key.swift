@@ -42,20 +42,30 @@ extension TableProfile {
     /// The key's columns in the order of the file; empty if no column can be one. If all columns together do not tell
     /// the records apart, those that tell as many apart.
     ///
+    /// Whoever sees a record sees its key, so personal columns come after the others. Only a code that identifies the
+    /// person comes before texts, which are unique by chance. Amounts come last, since later files correct them.
+    ///
     /// - Parameter allowed: the columns that are imported.
     func key(among allowed: [Int]) throws(FileRefusal) -> [Int] {
         let ranked = ranked.filter(allowed.contains)
-        if let single = ranked.first(where: { isUnique($0) && rank($0) ?? .amount < .date }) { return [single] }
-        // Years and other small numbers come before measured amounts.
+        let singles = ranked.filter { isUnique($0) && rank($0) ?? .amount < .date }
+        let open = singles.first { !isPersonal($0) }
+        if let open, rank(open) != .text { return [open] }
+        if let single = singles.first(where: { rank($0) == .titledCode }) ?? open { return [single] }
+        // Texts and dates; years and other small numbers; personal columns; measured amounts.
         func order(_ place: Int) -> Int {
             let column = columns[place]
+            if isPersonal(place) { return 2 }
             guard rank(place) == .amount else { return 0 }
             let isPeriod = column.numbers.digitCells == records && column.numbers.digitsMin == column.numbers.digitsMax
-            return isPeriod && column.numbers.digitsMax <= 4 && !isUnique(place) ? 1 : 2
+            return isPeriod && column.numbers.digitsMax <= 4 && !isUnique(place) ? 1 : 3
         }
         // No part of a key may be empty.
         let filled = ranked.filter { columns[$0].values == records }
-        let parts = Array((0...2).flatMap { group in filled.filter { order($0) == group } }.prefix(Self.partsMax))
+        var parts = Array((0...3).flatMap { group in filled.filter { order($0) == group } }.prefix(Self.partsMax))
+        if let personal = singles.first {
+            parts = parts.filter { order($0) < 2 }.prefix(Self.partsMax - 1) + [personal]
+        }
         guard parts.count > 1 else { return parts.isEmpty ? Array(ranked.prefix(1)) : parts }
         let hashes = try hashes(of: parts)
         func distinct(_ chosen: [Int]) -> Int {
@@ -73,8 +83,32 @@ extension TableProfile {
             let fewer = chosen.filter { $0 != part }
             if distinct(fewer) == most { chosen = fewer }
         }
-        return chosen.map { parts[$0] }.sorted()
+        let key = chosen.map { parts[$0] }.sorted()
+        if let personal = singles.first, key.contains(personal) { return [personal] }
+        return key
     }
+
+    /// By its title, or by values such as `Nguyễn Văn An`, `0912345678` or the 12 digits of an identity card.
+    func isPersonal(_ place: Int) -> Bool {
+        let column = columns[place]
+        let numbers = column.numbers
+        if titles[place].isPersonal { return true }
+        guard column.values > 0 else { return false }
+        if numbers.digitCells == column.values, numbers.hasLeadingZeros, numbers.digitsMin == numbers.digitsMax {
+            return numbers.digitsMin == 12
+                || numbers.digitsMin == 10 && column.samples.allSatisfy { !"012".contains($0.prefix(2).suffix(1)) }
+        }
+        let people = column.samples.count { sample in
+            let words = sample.split(separator: " ")
+            return (2...5).contains(words.count) && Self.familyNames.contains(words[0].lowercased())
+                && words.allSatisfy { $0.first?.isUppercase == true }
+        }
+        return people * 2 > column.samples.count
+    }
+
+    private static let familyNames = Set(
+        "nguyễn trần lê phạm hoàng huỳnh phan vũ võ đặng bùi đỗ hồ ngô dương lý đinh trịnh trương nguyen tran pham"
+            .split(separator: " ").map(String.init))
 
     /// Reads the file once more, for a hash of each record's cell in each of these columns.
     private func hashes(of parts: [Int]) throws(FileRefusal) -> [[UInt32]] {

@@ -78,7 +78,13 @@ struct TableProfile {
                 let text = UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end])
                 columns[place].add(cell.kind, text, line: row.line)
                 guard keys[place] != nil else { continue }
-                if let key = try? keyText.key(cell.kind, text) { keys[place]?.insert(key) } else { keys[place] = nil }
+                if KeyText.isKey(cell.kind, text) {
+                    keys[place]?.insert(text)
+                } else if let key = try? keyText.key(cell.kind, text) {
+                    keys[place]?.insert(key)
+                } else {
+                    keys[place] = nil
+                }
             }
         }
         guard records == Self.watchedFrom else { return }

@@ -51,6 +51,7 @@ struct CellReader {
         if reading.isExact {
             return try exact(kind, reading.dropsApostrophes ? Apostrophe.removed(from: text) ?? text : text, field)
         }
+        if !column.nulls.isEmpty, column.nulls.contains(where: { $0.elementsEqual(text.trimmed) }) { return .null }
         if kind == .quoted, !reading.hasIdleQuotes {
             // Marks that nothing asks for say that the text means itself, unless somebody has said otherwise.
             let (cell, text) = (text, text.trimmed)

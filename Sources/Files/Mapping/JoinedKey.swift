@@ -34,6 +34,17 @@ struct JoinedKey: Sendable {
         return key
     }
 
+    /// The reverse of `joined` for several parts.
+    static func parts(of key: [UInt8]) -> [[UInt8]] {
+        var (parts, rest) = ([[UInt8]()], key[...])
+        while let byte = rest.first {
+            let isEscaped = rest.starts(with: escaped)
+            if byte == separator, !isEscaped { parts.append([]) } else { parts[parts.count - 1].append(byte) }
+            rest.removeFirst(isEscaped ? escaped.count : 1)
+        }
+        return parts
+    }
+
     /// Throws if a part is empty or no value of its field, or if the key is too long.
     func key(of row: FileRow) throws(KeyText.Failure) -> [UInt8] {
         var texts: [[UInt8]] = []

@@ -22,6 +22,12 @@ package struct KeyText {
         return Array(text.utf8).withUnsafeBytes { Array($0.trimmed) }
     }
 
+    /// Whether the cell is a usual code, and so its own key unless it is padded. It costs no allocation.
+    static func isKey(_ kind: FileCell.Kind, _ cell: UnsafeRawBufferPointer) -> Bool {
+        (kind == .text || kind == .string || kind == .number) && cell.first?.decimalDigit != nil
+            && cell.count <= Limits.recordKeyBytes && cell.allSatisfy { $0 > 0x20 && $0 < 0x7F }
+    }
+
     func key(_ kind: FileCell.Kind, _ cell: UnsafeRawBufferPointer) throws(Failure) -> [UInt8] {
         switch kind {
         case .missing, .null: throw .missing

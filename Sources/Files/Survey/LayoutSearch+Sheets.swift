@@ -69,7 +69,8 @@ extension LayoutSearch {
         if let wanted = options.sheet {
             // A keyboard may compose accents otherwise than the workbook does.
             let exact = sheets.firstIndex { $0.name.utf8.elementsEqual(wanted.utf8) }
-            guard let place = exact ?? sheets.firstIndex(where: { $0.name == wanted }) else {
+            let alike = sheets.firstIndex { $0.name == wanted || $0.name.showingHidden == wanted }
+            guard let place = exact ?? alike else {
                 throw FileRefusal(
                     "the workbook has no sheet of this name; it has \(sheets.map(\.name).joined(separator: ", "))",
                     remedy: sheets.first.map { "\(option: "sheet", $0.name)" })

@@ -26,6 +26,8 @@ package struct Reading: Equatable, Sendable {
         /// A cross means yes.
         var takesCross = false
         var digits = 0
+        /// Words for no value in this column only.
+        var nulls: [[UInt8]] = []
         /// Some texts were damaged, so each has to be looked at.
         var isDamaged = false
 

@@ -54,6 +54,7 @@ struct ReadingDecision {
         for (place, found) in survey.columns.enumerated() {
             var column = found.column
             column.digits = options.digits.value(column.name, survey.name(of: column.target)) ?? 0
+            column.nulls = options.nulls(of: column.name, survey.name(of: column.target))
             column.takesCross = !found.hasOtherYes
             column.isDamaged = options.encoding == nil && texts(found).damagedTexts > 0
             if column.target == .unknown, !survey.layout.isJSON { column.target = try unknown(found, place) }
@@ -190,7 +191,9 @@ struct ReadingDecision {
                     line: texts.shortenedLine,
                     remedy: "format the column as text in the file that it came from, and save it again")
             }
-            if texts.fractionLine > 0, column.column.target == .key || column.column.target.field?.codeList != nil {
+            let target = column.column.target
+            let isCode = target == .key || target.field?.codeList != nil || survey.keyParts?.contains(target) == true
+            if texts.fractionLine > 0, isCode {
                 throw FileRefusal(
                     "a program has made numbers of the codes, as in 7687.0", column: name, line: texts.fractionLine,
                     remedy: "save the column as text in the program that it comes from")

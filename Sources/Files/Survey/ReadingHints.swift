@@ -53,10 +53,18 @@ package struct ReadingHints: Equatable, Sendable {
     package var digits = ColumnOption<Int>()
     /// Minutes east of UTC at which times without an offset are.
     package var zone: Int?
-    /// Words that stand for no value.
+    /// Words that stand for no value. `COLUMN=word` also makes the word one in that column.
     package var nulls: [String] = []
 
     package init() {}
+
+    /// The words for no value of a column that the file calls so, and the dataset perhaps otherwise.
+    func nulls(of names: String...) -> [[UInt8]] {
+        names.filter { !$0.isEmpty }.flatMap { name in
+            let prefix = Array(name.utf8) + [UInt8(ascii: "=")]
+            return nulls.filter { $0.utf8.starts(with: prefix) }.map { Array($0.utf8.dropFirst(prefix.count)) }
+        }
+    }
 
     /// The columns that options are for.
     var columnNames: Set<String> {

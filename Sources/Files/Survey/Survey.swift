@@ -163,6 +163,11 @@ struct Survey {
             column.target = .field(keyParts.fields[0])
             if keyParts.fields.count > 1 || digits == 0 { digits = codeDigits.of(column.target) }
         }
+        if digits == 0, let fields = keyParts?.fields, fields.count == codeDigits.parts.count,
+            let part = column.target.field.flatMap(fields.firstIndex)
+        {
+            digits = codeDigits.parts[part]
+        }
         columns.append(ColumnSurvey(column, codeDigits: digits))
     }
 
@@ -174,10 +179,10 @@ struct Survey {
     }
 
     /// Whether somebody leaves the column out. Written otherwise than in the file, the name holds for a column only where no
-    /// other one is called just so.
+    /// other one is called just so. Control characters may be written as messages show them.
     func isIgnored(_ name: String) -> Bool {
         options.ignored.contains { ignored in
-            ignored == name
+            ignored == name || ignored == name.showingHidden
                 || !layout.columns.contains { $0.name == ignored } && !layout.isJSON
                     && ignored.folded.utf8.elementsEqual(name.folded.utf8)
         }
@@ -286,36 +291,6 @@ private struct KeyOrder {
         count += 1
         ascends = ascends && last.lexicographicallyPrecedes(key)
         last = key
-    }
-}
-
-/// How many digits the codes of a dataset have, if all are digits of one length: codes that are shorter have lost zeros.
-package struct CodeDigits: Equatable, Sendable {
-    /// Of the dataset's own keys; 0 if they have no one length.
-    package var keys = 0
-    /// Of the keys of a field's code list.
-    package var lists: [FieldID: Int] = [:]
-    /// The dataset has no records yet.
-    package var isNew = false
-
-    package init() {}
-
-    func of(_ target: Reading.Target) -> Int {
-        switch target {
-        case .key: keys
-        case let .field(field): lists[field.id] ?? 0
-        case .none, .unknown: 0
-        }
-    }
-
-    /// The one length of these keys; 0 if there is none.
-    package static func commonLength(_ keys: some Sequence<[UInt8]>) -> Int {
-        var length = 0
-        for key in keys {
-            guard key.allSatisfy({ $0 &- 0x30 < 10 }), length == 0 || key.count == length else { return 0 }
-            length = key.count
-        }
-        return length
     }
 }
 

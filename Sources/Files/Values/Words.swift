@@ -3,12 +3,16 @@ import Records
 /// Words that stand for something else in a cell. All are compared as bytes.
 enum Words {
     /// What databases write for no value, in any field.
-    static func isNull(_ text: UnsafeRawBufferPointer) -> Bool { isOne(text, of: ["NULL", "null", "Null", "\\N"]) }
+    static func isNull(_ text: UnsafeRawBufferPointer) -> Bool {
+        (text.count == 4 || text.count == 2) && text[0] > 0x39 && isOne(text, of: ["NULL", "null", "Null", "\\N"])
+    }
 
     /// What programs and people write for no value where a number, a date or a truth value belongs. In a text it may be
     /// one: provinces are abbreviated so.
     static func isNullOutsideTexts(_ text: UnsafeRawBufferPointer) -> Bool {
-        isOne(text, of: ["NA", "N/A", "n/a", "NaN", "nan", "None", "-", "–", "—"])
+        guard text.count > 0, text.count <= 4, text[0] | 0x20 == UInt8(ascii: "n") || text[0] == 0x2D || text[0] == 0xE2
+        else { return false }
+        return isOne(text, of: ["NA", "N/A", "n/a", "NaN", "nan", "None", "-", "–", "—"])
     }
 
     /// What a spreadsheet shows instead of a value that it could not compute, or has no room for.
@@ -39,8 +43,8 @@ enum Words {
     /// A truth value as programs and people write it, in English and Vietnamese.
     static func truth(_ text: UnsafeRawBufferPointer) -> Bool? {
         guard !text.isEmpty, text.count <= 12 else { return nil }
-        if isOne(text, of: ["true", "TRUE", "1"]) { return true }
-        if isOne(text, of: ["false", "FALSE", "0"]) { return false }
+        if isOne(text, of: ["true", "TRUE", "1", "có", "Có"]) { return true }
+        if isOne(text, of: ["false", "FALSE", "0", "không", "Không"]) { return false }
         // Diacritics count: without them "dừng" (stopped) is "đúng" (right).
         switch String(decoding: text.dropLast(text.last == UInt8(ascii: ".") ? 1 : 0), as: UTF8.self).lowercased() {
         case "true", "t", "yes", "y", "có", "co", "đúng": return true
@@ -50,11 +54,16 @@ enum Words {
     }
 
     /// The mark in a box of a form. It means yes, unless the column has another way to say that.
-    static func isCross(_ text: UnsafeRawBufferPointer) -> Bool { isOne(text, of: ["x", "X", "×"]) }
+    static func isCross(_ text: UnsafeRawBufferPointer) -> Bool { text.count <= 2 && isOne(text, of: ["x", "X", "×"]) }
 
     /// The number of an amount with the sign or name of the đồng; nil if the text has none.
     static func amount(_ text: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {
         guard let first = text.first, let last = text.last, first > 0x39 || last > 0x39 else { return nil }
+        // Most texts neither begin nor end as one of the signs does.
+        guard
+            first == 0xC4 || first == 0xE2 || first | 0x20 == UInt8(ascii: "v") || last == UInt8(ascii: "g")
+                || last | 0x20 == UInt8(ascii: "d") || last == 0x90 || last == 0x91 || last == 0xAB
+        else { return nil }
         // The short signs are parts of the long ones.
         for sign in ["đồng", "Đồng", "VND", "VNĐ", "vnd", "vnđ", "₫", "đ", "Đ"] {
             let count = sign.utf8.count

@@ -16,9 +16,6 @@ struct DatasetInfer: ParsableCommand {
             --help-hidden also lists the options for the file's format, which are those of kho import.
             """)
 
-    /// The agency that `kho start` registers, and the context of its system.
-    private static let (firstAgency, ownerContext) = (FirstAgency.code, FirstAgency.system)
-
     @Argument(help: "File to read, or - for standard input.", completion: .file())
     var file: String
     @Option(help: "Dataset code. Default: from the file's name.")
@@ -58,11 +55,21 @@ struct DatasetInfer: ParsableCommand {
         let note: Message? = owner == nil ? "The agency that kho start registers. --owner chooses another." : nil
         StandardStreams.write(
             proposal.yaml(
-                code: code, name: file == "-" ? code : named.name, owner: owner ?? Self.firstAgency, ownerNote: note))
+                code: code, name: file == "-" ? code : named.name, owner: owner ?? FirstAgency.code, ownerNote: note))
         tell(proposal)
+        let owners = (try? ContextCommand.load()).map { OwnerContexts(in: $0) }
+        if let owners, !owners.others.isEmpty {
+            let others = owners.others.joined(separator: ", ")
+            if let chosen = owners.chosen {
+                StandardStreams.note("\(chosen) is for the current cluster; the contexts for others are: \(others)")
+            } else {
+                StandardStreams.warn(
+                    "add --context with the owner's context for the dataset's cluster, perhaps: \(others)")
+            }
+        }
         StandardStreams.note(
             "records found: \(HumanText.grouped(proposal.records)); apply the dataset, then import them with:")
-        StandardStreams.writeError(asItIs: "  " + command(code, proposal.options) + "\n")
+        StandardStreams.writeError(asItIs: "  " + command(code, proposal.options, context: owners?.chosen) + "\n")
     }
 
     /// Says what the import will leave out.
@@ -82,9 +89,8 @@ struct DatasetInfer: ParsableCommand {
         }
     }
 
-    private func command(_ code: String, _ options: ReadingHints) -> String {
-        let contexts = (try? ContextCommand.load())?.contexts.map(\.name) ?? []
-        let context = contexts.isEmpty || contexts.contains(Self.ownerContext) ? ["--context", Self.ownerContext] : []
+    private func command(_ code: String, _ options: ReadingHints, context: String?) -> String {
+        let context = context.map { ["--context", $0] } ?? []
         let path = file.hasPrefix("-") && file != "-" ? "./" + file : file
         return (["kho", "import", code, "-f", path] + options.arguments + context)
             .map { Message("\(shell: $0)").description }.joined(separator: " ")
