@@ -45,6 +45,11 @@ enum Comparison: String {
         where self == .among && new == [old, "null"] && path.hasSuffix(".type")
             && (path.contains(".schemas.Question.") || path.contains(".schemas.Keys.")):
             return []
+        // The pattern left out the words that the service has always taken.
+        case (.string(let old), .string(let new))
+        where self == .among && path.hasSuffix(".File.properties.lists.pattern")
+            && new == old.dropLast(2) + "|comma|semicolon|bar)$":
+            return []
         case (.null, _) where self == .kinds, (_, .null) where self == .kinds: return []
         default:
             let isKept = self == .kinds ? Self.kind(old) == Self.kind(new) : old == new
