@@ -4,6 +4,7 @@ import Glibc
 import Harness
 import KhoClient
 import Messages
+import Node
 import Synchronization
 
 /// Counts Ctrl-C, SIGTERM and SIGHUP.
@@ -34,6 +35,8 @@ final class Supervisor {
     /// How long a process may take to end in order; a node writes a checkpoint.
     static let stopLimit = Duration.seconds(60)
     private static let shownLines = 10
+    /// A disk with fewer free bytes is called full.
+    private static let fullBytes = 1 << 20
 
     private let folder: StartFolder
     private let lock: StartLock
@@ -88,10 +91,14 @@ final class Supervisor {
 
     private func failure(of child: (name: String, log: String, process: ChildProcess)) -> CommandError {
         let lines = ((try? FileAccess.bytes(child.log)) ?? []).split(separator: UInt8(ascii: "\n"))
+        var details: [Message] = lines.suffix(Self.shownLines).map { .verbatim(String(decoding: $0, as: UTF8.self)) }
+        // The log is on the same disk, so it cannot say this.
+        if let space = DiskSpace(at: folder.path), space.freeBytes < Self.fullBytes {
+            details.append("no space is left on the disk of \(folder.path)")
+        }
         return CommandError(
             ErrorCode.unavailable.rawValue,
             "\(child.name) has ended with status \(child.process.wait()); the last lines of \(child.log):",
-            details: lines.suffix(Self.shownLines).map { .verbatim(String(decoding: $0, as: UTF8.self)) },
-            remedy: "remove the cause, then \(folder.command("start"))")
+            details: details, remedy: "remove the cause, then \(folder.command("start"))")
     }
 }
