@@ -65,7 +65,7 @@ package struct OpenAPIDocument: Sendable {
         let common = [Self.problem] + (actions.write ? Self.uploadSchemas : [])
         return Self.document(
             edition, title: name.isEmpty ? code : name, url: url, tokenHeader: tokenHeader,
-            paths: paths(csvIsText: true),
+            paths: paths(isAlone: true),
             schemas: schemas(edition) + common)
     }
 

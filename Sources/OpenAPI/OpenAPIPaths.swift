@@ -3,9 +3,9 @@ import Records
 
 // What can be asked for, by the actions that the reader has.
 extension OpenAPIDocument {
-    /// - Parameter csvIsText: CSV is a string, not a file. Clients made of a dataset's document rely on that, but some
-    ///   generators parse such an answer as JSON.
-    func paths(csvIsText: Bool) -> [Document.Member] {
+    /// - Parameter isAlone: for a dataset's own document, where each file has one type and CSV is a string. Clients
+    ///   made of that document rely on it, but some generators parse such an answer as JSON, or drop it.
+    func paths(isAlone: Bool) -> [Document.Member] {
         let base = "/datasets/\(code)"
         var paths: [Document.Member] = []
         var record: [Document.Member] = [.init("parameters", [Self.key])]
@@ -16,8 +16,8 @@ extension OpenAPIDocument {
             paths.append(.init("\(base)/records", ["get": records]))
             for (end, type, words) in Self.files {
                 let isCSV = end == "csv"
-                let response =
-                    isCSV && csvIsText ? Self.answer("All records", type, ["type": "string"]) : Self.bytes(type)
+                let schema: Document = isCSV ? ["type": "string"] : ["type": "string", "format": "binary"]
+                let response = isAlone ? Self.answer("All records", type, schema) : Self.bytes(type)
                 let options = isCSV ? Self.dialect.map { Self.parameter($0.name, $0.words, $0.schema) } : []
                 let get = Self.operation("getRecords\(end.uppercased())", words, Self.selection + options, response)
                 let post = Self.posted(

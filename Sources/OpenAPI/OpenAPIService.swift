@@ -35,7 +35,7 @@ package struct OpenAPIService: Sendable {
             schemas += Part.uploadSchemas + Self.batchSchemas(edition)
         }
         for dataset in datasets {
-            let own = dataset.schemas(edition), ownPaths = dataset.paths(csvIsText: false)
+            let own = dataset.schemas(edition), ownPaths = dataset.paths(isAlone: false)
             guard dataset.code != Part.anyCode else {
                 paths += ownPaths.map { .init($0.name, Self.withDatasetParameter($0.value)) }
                 schemas += own
