@@ -14,6 +14,8 @@ import Testing
         (["12", "NA", "-3"], "int64 12;;-3"), (["12", "đang cập nhật"], "int64 12; --null v=đang cập nhật"),
         (["3.359,80", "7,25"], "decimal 3359.80;7.25 --decimal v=comma"), (["21.0001", "3.5"], "double 21.0001;3.5"),
         (["1.250", "2.375"], "string 1.250;2.375"), (["2.5", "500.000"], "string 2.5;500.000"),
+        (["1.1", "1.10"], "string 1.1;1.10"), (["1,2", "1,30"], "string 1,2;1,30"),
+        (["1.25", "1.10"], "decimal 1.25;1.10"),
         (["1.5", "2,5"], "string 1.5;2,5"), (["500.000", "20.000"], "int64 500000;20000 --decimal v=comma"),
         (["25/12/1980", "3/4/1980"], "date 1980-12-25;1980-04-03"),
         (["3/4/1980", "5/6/1981"], "string 3/4/1980;5/6/1981"),
@@ -70,6 +72,39 @@ import Testing
         let words = [file.proposal.keyName + ":"] + file.proposal.fields.map(\.name) + file.proposal.options.arguments
         #expect((words + ["\(file.records.count)"]).joined(separator: " ") == expected)
         #expect(file.proposal.rejected == [])
+    }
+
+    @Test func zerosAtTheEndAreDroppedOnlyWhereTheySayNothing() throws {
+        #expect(try InferredFile(text: "ma,v\nA,2.0\nB,1.25\n").proposal.fields.map(\.kind) == [.double])
+        var options = ReadingHints()
+        options.decimal.columns["v"] = .point
+        #expect(try InferredFile(text: "ma,v\nA,2.50\nB,1.2\n", options).proposal.fields.map(\.kind) == [.double])
+    }
+
+    @Test(arguments: [true, false], ["_id", "id"])
+    func theRecordsOfCKANAreFoundBesideItsFields(_ areFieldsFirst: Bool, _ id: String) throws {
+        let fields = #""fields": [{"id": "ma", "type": "text"}, {"id": "ten", "type": "text"}]"#
+        let rows = (1...5).map { #"{"\#(id)": \#($0), "ma": "X\#($0)", "ten": "An"}"# }
+        let records = #""records": [\#(rows.joined(separator: ", "))]"#
+        let lists = (areFieldsFirst ? [fields, records] : [records, fields]).joined(separator: ", ")
+        let file = try InferredFile(text: #"{"success": true, "result": {\#(lists), "total": 5}}"#)
+        #expect(file.records.count == 5)
+    }
+
+    @Test func aTotalThatBecomesARecordIsNamed() throws {
+        let text = "Tên xã,Số hộ,Số khẩu\nXã A,10,41\nXã B,20,83\nXã C,35,120\nXã D,17,60\n"
+        #expect(try InferredFile(text: text).proposal.doubts == [])
+        let doubts = try InferredFile(text: text + "Toàn tỉnh,82,304\n").proposal.doubts
+        #expect(doubts == ["line 6 as a record although it looks like a total or a heading"])
+    }
+
+    @Test func anImportWithoutTheColumnsOfAJoinedKeyAsksForThem() throws {
+        let text = "TT,Xã,Năm,Dân số\n1,An,2024,51\n2,An,2025,52\n3,Hòa,2024,53\n"
+        let names = try InferredFile(text: text).proposal.names
+        let refusal = #expect(throws: FileRefusal.self) {
+            try SurveyedFile(InputFile(Array(text.utf8), name: "f"), names: names)
+        }
+        #expect(refusal?.remedy?.commandLine.hasPrefix("--key-from") == true)
     }
 
     @Test func totalsAndSignaturesAreNamedAndSpoilNoKind() throws {

@@ -27,6 +27,21 @@ import Testing
         #expect(try proposal(workbook("Mã thẻ", ["123456789012345", "00123"])).fields.map(\.kind) == [.string])
     }
 
+    @Test(arguments: [["1975", "25/12/1980"], ["1975", "1954"]])
+    func datesBesideYearsBecomeTexts(_ others: [String]) throws {
+        var made = workbook("Ngày sinh", ["7"] + others)
+        made["xl/worksheets/sheet1.xml"] = made["xl/worksheets/sheet1.xml"]
+            .replacing("<c><v>7</v></c>", with: #"<c t="d"><v>1990-02-28</v></c>"#)
+        let proposal = try proposal(made)
+        #expect(proposal.options.arguments == ["--dates", "ngay_sinh=ymd"])
+        func values(_ options: ReadingHints) throws -> [Value] {
+            let file = InputFile(try made.container(), name: "f.xlsx")
+            return try SampleFileTests.read(file, options, names: proposal.names).records.map { $0.values[0].1 }
+        }
+        #expect(try values(proposal.options) == (["1990-02-28"] + others).map(Value.string))
+        #expect(try values(ReadingHints()) == others.map(Value.string))
+    }
+
     @Test func controlCharactersOfASheetsNameAreEscapedInTheOptions() throws {
         var made = workbook("Tên", ["An", "Hà"])
         made["xl/workbook.xml"] = made["xl/workbook.xml"].replacing("Dữ liệu", with: "a&#x9B;b")

@@ -7,6 +7,8 @@ struct ColumnProfile {
     private(set) var values = 0
     /// Of these, the cells that only a field of their own kind takes, such as the dates of a workbook.
     private(set) var typed = 0
+    /// Of those, the dates of a workbook.
+    private(set) var dateCells = 0
     /// Objects of JSON, and lists with other elements than texts.
     private var nested = 0
     /// Times of a workbook that have no day.
@@ -76,7 +78,7 @@ struct ColumnProfile {
             addTruth(text)
         case .date:
             typed += 1
-            if !addMoment(text, line: line) { timesOfDay += 1 }
+            if addMoment(text, line: line) { dateCells += 1 } else { timesOfDay += 1 }
         case .roundedNumber:
             typed += 1
             numbers.add(certain: text, isRounded: true)

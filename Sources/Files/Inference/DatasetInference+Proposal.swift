@@ -48,6 +48,7 @@ extension DatasetInference {
                     sensitivity: profile.isPersonal(place) ? .personal : .internal))
             if choice.decimal != options.decimal.all { proposal.options.decimal.columns[name] = choice.decimal }
             if choice.dates != options.dates.all { proposal.options.dates.columns[name] = choice.dates }
+            if choice.takesDates { proposal.options.dates.columns[name] = choice.dates ?? .ymd }
             if choice.lists != options.lists.all { proposal.options.lists.columns[name] = choice.lists }
             proposal.options.nulls += choice.nulls.filter { !options.nulls.contains($0) }.map { "\(name)=\($0)" }
                 .filter { !options.nulls.contains($0) }

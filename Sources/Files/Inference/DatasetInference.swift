@@ -72,6 +72,7 @@ struct DatasetInference {
                 confirmed.keyName == proposal.keyName
             {
                 (proposal.records, proposal.rejected) = (confirmed.records, confirmed.rejected)
+                proposal.doubts = confirmed.doubts
                 return proposal
             }
             confirmed = nil
@@ -105,8 +106,9 @@ struct DatasetInference {
 
     /// Reads the file as an import does. Returns the lines of the rows that were kept aside and are records.
     private func confirm(_ proposal: inout DatasetProposal) throws(FileRefusal) -> [Int] {
-        let records = try SurveyedFile(table.layout.file, names: proposal.names, proposal.options)
-            .records(requiresAll: true)
+        let file = try SurveyedFile(table.layout.file, names: proposal.names, proposal.options)
+        proposal.doubts = file.doubts.map(\.commandLine)
+        let records = try file.records(requiresAll: true)
         var doubted: [Int] = []
         while let (line, outcome) = try records.next() {
             var isRecord = true

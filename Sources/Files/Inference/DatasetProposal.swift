@@ -31,6 +31,8 @@ package struct DatasetProposal {
     package var notes: [String] = []
     /// What the import leaves out, apart from `rejected`.
     package var warnings: [String] = []
+    /// What the import reads as it stands, though the file may mean something else.
+    package var doubts: [String] = []
     /// The options that the import needs, with those that were given.
     package var options = ReadingHints()
     /// How many records the import writes.

@@ -10,6 +10,8 @@ struct KindChoice {
     private(set) var dates: DateOrder?
     private(set) var lists: ListSign?
     private(set) var nulls: [String] = []
+    /// A text that needs `--dates` for its column, to take the dates of a workbook.
+    private(set) var takesDates = false
     /// The length of the codes, if some have leading zeros and others are shorter.
     private(set) var lostZerosDigits: Int?
     /// What a person should check.
@@ -17,6 +19,7 @@ struct KindChoice {
 
     private let column: ColumnProfile
     private let name: String
+    private let isGivenNumber: Bool
 
     /// - Parameter isText: an import has rejected values of another kind.
     init(
@@ -24,6 +27,7 @@ struct KindChoice {
     ) {
         self.column = column
         self.name = name
+        isGivenNumber = options.decimal.columns[name] != nil
         decimal = options.decimal.value(name)
         dates = options.dates.value(name)
         lists = options.lists.value(name)
@@ -84,6 +88,14 @@ struct KindChoice {
         let moments = column.dates + column.times
         let counts = [column.numbers.count, moments, column.yeses + column.noes, column.values - column.typed]
         if column.lists.arrays > 0 { return kind = .list }
+        // A few dates among other values are rather what a spreadsheet has made of `1/2`.
+        let hasYears = column.numbers.digitsMin == 4 && column.numbers.digitsMax == 4
+        if column.dateCells == column.typed, moments < column.values,
+            moments * 2 >= column.values || hasYears && moments + column.numbers.digitCells == column.values
+        {
+            takesDates = true
+            return remark("Text, because not all values are whole dates. --dates stores date cells as YYYY-MM-DD.")
+        }
         switch counts.max().flatMap(counts.firstIndex) {
         case 0:
             // A number would hide that codes are damaged. The importer names such cells of a text.
@@ -120,6 +132,11 @@ struct KindChoice {
             return remark(
                 "Text, because the decimal separator is unclear. For a number, infer again with "
                     + "--decimal \(name)=comma or --decimal \(name)=point.")
+        }
+        if numbers.mayBeSections(sign), column.typed == 0, !isGivenNumber {
+            return remark(
+                "Text, because a number would lose the last zero, as of section 1.10. For a number, infer again with "
+                    + "--decimal \(name)=\(sign.rawValue).")
         }
         if sign == .comma || evidence.ambiguousLine > 0 { decimal = sign }
         kind = numbers.needsDouble ? .double : .int64

@@ -16,6 +16,8 @@ struct NumberProfile {
     private(set) var hasQuotedPoint = false
     /// The fewest and the most places of fractions, read with a decimal point and with a decimal comma.
     private var places: [ClosedRange<Int>?] = [nil, nil]
+    /// The signs behind which some text has several places and a zero at the end.
+    private var zeroEndings: Set<DecimalSign> = []
 
     /// Cells that are only digits, and their lengths.
     private(set) var digitCells = 0
@@ -30,6 +32,9 @@ struct NumberProfile {
 
     /// Nil if there are only whole numbers.
     func places(_ sign: DecimalSign) -> ClosedRange<Int>? { places[sign == .point ? 0 : 1] }
+
+    /// `1.10` beside `1.2` may be a section or a version, whose zero counts. `2.0` is how programs write a number.
+    func mayBeSections(_ sign: DecimalSign) -> Bool { zeroEndings.contains(sign) && places(sign)?.count != 1 }
 
     /// Whether a number keeps all that the text says: no zero or plus in front, no blanks, and not too many digits.
     static func isAmount(_ cell: UnsafeRawBufferPointer) -> Bool {
@@ -59,7 +64,10 @@ struct NumberProfile {
         if number.hasSign { hasSigns = true }
         if number.hasExponent { needsDouble = true }
         if kind == .quoted, number.isAmbiguous, number.lastSign == .point { hasQuotedPoint = true }
-        if let sign = number.lastSign, number.fits(sign) { add(places: number.places, sign) }
+        if let sign = number.lastSign, number.fits(sign) {
+            add(places: number.places, sign)
+            if number.places > 1, cell.last == UInt8(ascii: "0") { zeroEndings.insert(sign) }
+        }
         return true
     }
 

@@ -40,6 +40,7 @@ struct CellReader {
             guard let shown = cell.shown else { throw Failure(.schema(.wrongKind), FormattedNumber.notText) }
             let string = try string(shown, column)
             return field.kind == .list ? .list([string]) : .string(string)
+        case .date where column.takesDates: return .string(try string(text, column))
         case .date: return try date(text, field)
         case .list where field.kind == .list: return .list(try elements(json: text))
         case .bool, .list, .other: throw .expected(Self.described(field.kind))

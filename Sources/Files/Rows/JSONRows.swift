@@ -180,7 +180,13 @@ package final class JSONRows: RowReader {
                 var member = cursor
                 switch cursor.next {
                 case 0x22:
-                    if let name = member.memberName(), isOfARecord(name, isListed: lists > 0) { return false }
+                    if let name = member.memberName() {
+                        if lists == 0, name == "fields", Self.skipColumns(&member) {
+                            cursor = member
+                            continue
+                        }
+                        if isOfARecord(name, isListed: lists > 0) { return false }
+                    }
                     if cursor.jsonString() != nil { continue }
                 case UInt8(ascii: "["), UInt8(ascii: "{"):
                     open.append(cursor.next)
@@ -199,6 +205,17 @@ package final class JSONRows: RowReader {
                 remedy: "put all records into one list, or one object a line")
         }
         guard open.isEmpty else { throw cutOff }
+    }
+
+    /// Takes the list in which CKAN describes the columns. Its objects have an `id`, as records may have.
+    private static func skipColumns(_ cursor: inout TextCursor) -> Bool {
+        guard let names = cursor.firstObject?.members().map(\.name), names.contains("id"), names.contains("type"),
+            names.allSatisfy(["id", "type", "info", "schema"].contains)
+        else { return false }
+        var end = cursor
+        guard end.skipNested() else { return false }
+        cursor = end
+        return true
     }
 
     /// Whether a member behind the list shows further records: in another list, or under their names as the first ones.

@@ -256,6 +256,14 @@ struct LayoutSearch {
             return FileRefusal("this row does not name the key \(name)", line: options.header ?? 0)
         }
         let example = ([name] + names.schema.fields.prefix(2).map(\.name)).joined(separator: ",")
+        // A key that `kho dataset infer` makes of columns is called so.
+        if name == "key", options.keyColumns.isEmpty {
+            return FileRefusal(
+                "no row names the key \(name): it may be made of other columns",
+                remedy:
+                    "\(option: "key-from", "COLUMN,COLUMN") joins them, as in the command that kho dataset infer printed; only for a file without a header line: \(option: "columns", example)"
+            )
+        }
         return FileRefusal(
             "no row names the key \(name): the file has no header line, or calls the key otherwise",
             remedy:

@@ -96,7 +96,11 @@ struct JSONRecognition {
         let features = members.first { $0.name == "features" }.flatMap { records(inList: $0.value, depth: depth + 1) }
         if features?.member != nil { return features }
         let before = members.prefix { names.target(of: $0.name) != .key }
-        if let list = before.lazy.compactMap({ records(inList: $0.value, depth: depth + 1) }).first { return list }
+        // CKAN describes the columns in a list beside the records, whose objects have an `id` too.
+        let lists = before.compactMap { member in
+            records(inList: member.value, depth: depth + 1).map { (list: $0, named: named(in: member.value, $0)) }
+        }
+        if let best = lists.max(by: { $0.named < $1.named }) { return best.list }
         if before.count == members.count, depth < Self.depthMax {
             for member in members {
                 if let list = records(inObject: member.value, depth: depth + 1) { return list }
@@ -112,6 +116,13 @@ struct JSONRecognition {
         return .init(start: list.value.position + 1, depth: 1)
     }
 
+    /// Whether the list's first record names the key, and how many names it has.
+    private func named(in value: TextCursor, _ list: JSONRows.List) -> (Int, Int) {
+        let outer = value.firstObject?.members() ?? []
+        let members = outer.first { $0.name == list.member }?.value.members() ?? outer
+        return (namesKey(members) ? 1 : 0, members.count { names.target(of: $0.name).isNamed })
+    }
+
     private func namesKey(_ members: [(name: String, value: TextCursor)]) -> Bool {
         members.contains { names.target(of: $0.name) == .key }
     }
@@ -119,7 +130,7 @@ struct JSONRecognition {
 
 extension TextCursor {
     /// The first element of the list that begins here, if that is an object.
-    fileprivate var firstObject: TextCursor? {
+    var firstObject: TextCursor? {
         var cursor = self
         guard cursor.take(UInt8(ascii: "[")) else { return nil }
         cursor.skipSpace()

@@ -25,6 +25,8 @@ package struct Reading: Equatable, Sendable {
         var splitsLines = false
         /// A cross means yes.
         var takesCross = false
+        /// A text takes the dates of a workbook, as YYYY-MM-DD.
+        var takesDates = false
         var digits = 0
         /// Words for no value in this column only.
         var nulls: [[UInt8]] = []

@@ -7,6 +7,8 @@ package struct SurveyedFile {
     package let reading: Reading
     /// What a person should know of how the file is read. Empty for a file in the form of an own export.
     package let assumptions: [OptionText]
+    /// Of these, what the file's writer may have meant otherwise.
+    var doubts: ArraySlice<OptionText> { assumptions.suffix(doubtCount) }
     /// Fields of the dataset that the file does not name.
     package let missing: [FieldDefinition]
     /// Rows with something in them, and the last one's line.
@@ -18,6 +20,7 @@ package struct SurveyedFile {
     private let names: ColumnNames
     private let asides: [(line: Int, kind: RowSorter.Aside)]
     private let widthMax: Int
+    private let doubtCount: Int
     private let joinedKey: JoinedKey?
     private let omission: FileRefusal?
 
@@ -37,9 +40,14 @@ package struct SurveyedFile {
         let places = try parts?.places(in: survey) ?? []
         var decision = ReadingDecision(parts == nil ? survey : survey.withJoinedKey, options)
         var reading = try decision.reading()
+        for (place, column) in reading.columns.enumerated() {
+            guard let field = column.target.field, field.kind == .string else { continue }
+            reading.columns[place].takesDates = [column.name, field.name].contains { options.dates.columns[$0] != nil }
+        }
         let joinedKey = parts?.finish(&reading, at: places, survey)
         (self.reading, self.joinedKey) = (reading, joinedKey)
-        assumptions = layout.notes + decision.assumptions + survey.doubts
+        let doubts = survey.doubts
+        (assumptions, doubtCount) = (layout.notes + decision.assumptions + doubts, doubts.count)
         (asides, widthMax, omission) = (survey.asides, survey.widthMax, survey.omission)
         let columns = reading.columns
         missing = names.schema.fields.filter { field in !columns.contains { $0.target.field?.id == field.id } }

@@ -61,7 +61,9 @@ struct ReadingArguments: ParsableArguments {
     var zone: String?
     @Option(
         name: .customLong("null"),
-        help: ArgumentHelp("Additional text to read as null; may be repeated.", valueName: "word", visibility: .hidden))
+        help: ArgumentHelp(
+            "Additional text to read as null; may be repeated. COLUMN=WORD sets it for one column.", valueName: "word",
+            visibility: .hidden))
     var nulls: [String] = []
     @Flag(
         help: ArgumentHelp(
