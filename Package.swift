@@ -46,7 +46,7 @@ let package = Package(
         .executableTarget(
             name: "kho",
             dependencies: [
-                "Console", "Messages", "OpenAPI", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Wire", "Access", "Catalogue", "Records", "DemoData", "Cryptography", "JSON", "Core", "CKhoPlatform", arguments,
+                "Console", "Messages", "OpenAPI", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Disclosures", "Wire", "Access", "Catalogue", "Records", "DemoData", "Cryptography", "JSON", "Core", "CKhoPlatform", arguments,
             ],
             // Commands wait for nodes and people; their loops over records are in lower rooms. Optimising them would take a tenth of a first build.
             swiftSettings: common + [.unsafeFlags(["-Onone"], .when(configuration: .release))]),
@@ -86,7 +86,7 @@ let package = Package(
         .target(
             name: "Node",
             dependencies: [
-                "Backup", "Configuration", "QueryService", "Tokens", "Reads", "Wire", "Peers", "Admission", "Transport", "Replica", "SegmentLog", "Raft", "Store", "Access",
+                "Backup", "Configuration", "QueryService", "Tokens", "Reads", "Disclosures", "Wire", "Peers", "Admission", "Transport", "Replica", "SegmentLog", "Raft", "Store", "Access",
                 "Catalogue", "Records", "Cryptography", "Prometheus", "JSON", "Core", "CKhoPlatform", "CZlib", log, http1,
             ] + nio,
             swiftSettings: common),
@@ -99,11 +99,13 @@ let package = Package(
             name: "KhoClient", dependencies: ["Wire", "Transport", "Records", "Core"] + nio, swiftSettings: common),
         .target(
             name: "QueryService",
-            dependencies: ["Tokens", "Reads", "Wire", "Transport", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"] + nio,
+            dependencies: ["Tokens", "Reads", "Disclosures", "Wire", "Transport", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"] + nio,
             swiftSettings: common),
         // Tokens that say who asks.
         .target(name: "Tokens", dependencies: ["Catalogue", "Records", "Cryptography", "Core"], swiftSettings: common),
         .target(name: "Reads", dependencies: ["Wire", "Store", "Access", "Records", "Core"], swiftSettings: common),
+        // Who was shown what: the files of the disclosure log.
+        .target(name: "Disclosures", dependencies: ["Records", "Cryptography", "JSON", "Core", "CZlib"], swiftSettings: common),
         .target(name: "Wire", dependencies: ["Records", "Core", "CKhoPlatform"], swiftSettings: strict),
 
         // Nodes talk to each other.
@@ -241,7 +243,7 @@ let package = Package(
         .testTarget(
             name: "NodeTests",
             dependencies: [
-                "TestSupport", "Node", "Backup", "Reads", "Replica", "Raft", "Harness", "Wire", "Transport", "Store", "Cryptography", "Configuration", "Core", .product(name: "NIOPosix", package: "swift-nio"),
+                "TestSupport", "Node", "Backup", "Reads", "Disclosures", "Replica", "Raft", "Harness", "Wire", "Transport", "Store", "Cryptography", "Configuration", "Core", .product(name: "NIOPosix", package: "swift-nio"),
                 .product(name: "NIOEmbedded", package: "swift-nio"),
             ], path: "Tests/NodeTests",
             swiftSettings: common),
@@ -253,12 +255,14 @@ let package = Package(
             name: "FilesTests", dependencies: ["TestSupport", "Files", "Configuration", "Wire", "Records", "JSON", "Core"], path: "Tests/FilesTests", exclude: ["Samples"],
             swiftSettings: common),
         .testTarget(name: "TokensTests", dependencies: ["TestSupport", "Tokens", "Catalogue", "Cryptography", "Core"], path: "Tests/TokensTests", swiftSettings: common),
+        .testTarget(
+            name: "DisclosuresTests", dependencies: ["Disclosures", "SimulatedDisk", "Cryptography", "Core"], path: "Tests/DisclosuresTests", swiftSettings: common),
         .testTarget(name: "BackupTests", dependencies: ["Backup", "Core"], path: "Tests/BackupTests", swiftSettings: common),
         .testTarget(name: "ConfigurationTests", dependencies: ["Configuration", "Core"], path: "Tests/ConfigurationTests", swiftSettings: common),
         .testTarget(
             name: "QueryServiceTests",
             dependencies: [
-                "TestSupport", "QueryService", "Tokens", "KhoClient", "Reads", "Wire", "Transport", "Replica", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Core",
+                "TestSupport", "QueryService", "Tokens", "KhoClient", "Reads", "Disclosures", "Wire", "Transport", "Replica", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Core",
             ] + nio, path: "Tests/QueryServiceTests", swiftSettings: common),
         .testTarget(
             name: "SimulatorTests", dependencies: ["Simulation", "kho-sim", "Replica", "Store", "Core"], path: "Tests/SimulatorTests", swiftSettings: common),

@@ -57,6 +57,10 @@ package final class AccessPlan: Sendable {
     /// Whether some of the grants, without the others, would allow a put only by a condition. Such a writer may put if absent, and
     /// a further grant must not take that away. False below `Level.withdrawals`.
     package let putsByCondition: Bool
+    /// Nil if nothing that the plan shows has to be logged: it is not personal, or the level keeps no log.
+    package let personal: PersonalData?
+    /// What was read by this plan.
+    package let tally: ReadTally
 
     /// Compiles a plan. Costs by the number of agreements between the two.
     ///
@@ -96,9 +100,7 @@ package final class AccessPlan: Sendable {
                         condition: agreement.condition?.substituting(attributes), source: .agreement(code: agreement.code)))
             }
         }
-        return AccessPlan(
-            principal: principal.id, dataset: dataset, policyIndex: catalogue.policyIndex, grants: grants,
-            validUntil: validUntil, level: level)
+        return AccessPlan(principal: principal, dataset: dataset, in: catalogue, grants: grants, validUntil: validUntil, level: level)
     }
 
     /// Whether every registered system sees the dataset's records, at the least their keys. A class that shows no field
@@ -123,18 +125,23 @@ package final class AccessPlan: Sendable {
     }
 
     private init(
-        principal: PrincipalID, dataset: Dataset, policyIndex: LogIndex, grants: [Grant], validUntil: LogTime?,
+        principal: Principal, dataset: Dataset, in catalogue: Catalogue, grants: [Grant], validUntil: LogTime?,
         level: Level
     ) {
-        self.principal = principal
+        self.principal = principal.id
         self.dataset = dataset.id
-        self.policyIndex = policyIndex
+        policyIndex = catalogue.policyIndex
         self.grants = grants
         self.validUntil = validUntil
         actions = grants.reduce(into: Actions()) { $0.formUnion($1.actions) }
         let readable = grants.filter { !$0.actions.isDisjoint(with: .read) }
         let visible = readable.reduce(FieldMask.none) { $0.union($1.fields) }
         self.visible = visible
+        let isLogged = catalogue.level.logsDisclosures
+        personal = isLogged ? PersonalData(dataset, grants: grants, visible: visible, in: catalogue) : nil
+        let name = principal.id == .anonymous ? principal.code : "\(principal.role.rawValue)/\(catalogue.path(of: principal.id))"
+        let owner = catalogue.agency(dataset.owner)?.code ?? ""
+        tally = ReadTally(key: UsageKey(owner: owner, dataset: dataset.code, principal: name), isKept: isLogged)
         let seesEveryField = dataset.schema.mask.isSubset(of: visible)
         schema = Schema(version: seesEveryField ? dataset.schema.version : 0, fields: dataset.schema.fields.filter { visible.contains($0.id) })
         // At the first level one grant must have all of the actions, the reserved ones too.

@@ -4,12 +4,12 @@ import Records
 
 /// A record behind the gate: what leaves the store. Shows what the plan shows in this record and no more.
 package struct MaskedRecord: ~Escapable {
-    private let record: RecordView
+    let record: RecordView
     // Borrowed, as the record is: it is not counted for each.
-    private unowned(unsafe) let plan: AccessPlan
+    unowned(unsafe) let plan: AccessPlan
     /// The fields that this record shows.
     package let mask: FieldMask
-    private let key: RawSpan
+    let key: RawSpan
 
     /// Nil if the plan hides the record: hidden and absent are the same to the caller.
     @_lifetime(copy record, copy key, borrow plan)

@@ -13,6 +13,8 @@ package struct PlanCache {
     private var last: AccessPlan?
     /// Plans kept; when there are more, all are dropped, which a next use makes good.
     private let limit: Int
+    /// What was read by plans that were dropped since `takeCounts`.
+    private var dropped: [ReadTally] = []
 
     package init(limit: Int = 10_000) { self.limit = limit }
 
@@ -37,14 +39,29 @@ package struct PlanCache {
         }
         let known = principal == .anonymous ? .anonymous : catalogue.principal(principal)
         guard let principal = known, principal.active, let dataset = catalogue.dataset(dataset) else {
-            plans[key] = nil
+            drop(plans.removeValue(forKey: key))
             last = nil
             return nil
         }
         let plan = AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: time, level: level)
-        if plans.count >= limit { plans.removeAll(keepingCapacity: true) }
-        plans[key] = plan
+        if plans.count >= limit {
+            for old in plans.values { drop(old) }
+            plans.removeAll(keepingCapacity: true)
+        }
+        drop(plans.updateValue(plan, forKey: key))
         last = plan
         return plan
+    }
+
+    private mutating func drop(_ plan: AccessPlan?) {
+        if let tally = plan?.tally, !tally.counts.isZero { dropped.append(tally) }
+    }
+
+    /// What was read by the plans since the last call, in no order. A key may come more than once.
+    package mutating func takeCounts() -> [(key: UsageKey, counts: ReadCounts)] {
+        let tallies = dropped + plans.values.lazy.map(\.tally).filter { !$0.counts.isZero }
+        dropped = []
+        defer { for tally in tallies { tally.counts = ReadCounts() } }
+        return tallies.filter(\.isKept).map { ($0.key, $0.counts) }
     }
 }

@@ -99,6 +99,8 @@ package struct Dataset: Equatable, Sendable {
     package var keyTitle: String?
     /// How carefully the keys are to be handled: who sees a record sees its key.
     package var keySensitivity = Sensitivity.public
+    /// Where a record has the number of the person whom it is about.
+    package var person: Person?
     package var schema: Schema
     /// The number that the next new field gets.
     package var nextField: UInt16
@@ -108,6 +110,14 @@ package struct Dataset: Equatable, Sendable {
     package var about: AboutDataset? { told.map { told in switch told { case let .about(about): about } } }
 
     package indirect enum Told: Equatable, Sendable { case about(AboutDataset) }
+
+    package enum Person: Equatable, Sendable {
+        case key
+        case field(FieldID)
+    }
+
+    /// The fields that are `personal` or `sensitive`.
+    package var personalFields: FieldMask { FieldMask(schema.fields.lazy.filter { $0.sensitivity >= .personal }.map(\.id)) }
 }
 
 /// What an agreement allows.
@@ -159,6 +169,8 @@ package struct Agreement: Equatable, Sendable {
     /// The dataset's `nextField` when the agreement first had all fields. 0 until then, and only then does `fields: "*"` add
     /// any. Nil in one that was made below `Level.withdrawals`.
     package var starBound: UInt16?
+    /// Records with personal data that it shows in a day; nil for any number.
+    package var recordsADay: UInt32?
 }
 
 /// The kinds of object; the raw value is the first byte of an object's key in the store.

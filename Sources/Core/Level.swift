@@ -31,6 +31,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - A write is refused if a name that it used may have moved (`checksDescriptions`).
     /// - Issuers can require more forms of claims (`knowsClaimForms`).
     /// - A dataset's key has a title (`knowsKeyTitles`).
+    /// - Reads are logged and counted; datasets name their person, and agreements have a daily limit (`logsDisclosures`).
     package static let withdrawals = Level(rawValue: 3)
 
     /// The newest level that this build knows.
@@ -81,6 +82,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether a dataset's key can have a title.
     package var knowsKeyTitles: Bool { self >= .withdrawals }
+
+    /// Whether nodes keep a disclosure log, and the state takes its marks.
+    package var logsDisclosures: Bool { self >= .withdrawals }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }

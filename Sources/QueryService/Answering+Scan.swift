@@ -57,6 +57,14 @@ extension Answering {
             .sealed(key: view.catalogue.tokenKey, selection: selection, fields: fields)
     }
 
+    /// Writes the `asked` line of a request that selects by personal data, once. False if a limit refuses the request.
+    private func ask(_ selection: Selection, _ filter: Condition?, in read: inout LoggedRead) -> Bool {
+        let fields = (filter?.fields ?? .none).intersection(read.personal.fields)
+        if worker.turnLines.ask(selection, about: fields, in: &read) { return true }
+        refuseForLimit()
+        return false
+    }
+
     // MARK: Counting
 
     func count(_ message: Count, _ view: borrowing ReadView, _ plans: inout PlanCache) {
@@ -72,6 +80,11 @@ extension Answering {
         // A total of two policies would be nobody's.
         guard state.policyIndex == view.state.policyIndex else { return count(message, view, &plans) }
         guard let plan = plan(message.preamble.dataset, for: .count, view, &plans), let filter = filter(message.selection.filter, plan) else { return }
+        if state.receipt.id == 0, let personal = plan.personal, personal.isAsked(by: message.selection, filter) {
+            guard var read = beginLogged(.count, plan, personal, asked: filter?.fields, view), ask(message.selection, filter, in: &read)
+            else { return }
+            state.receipt = receipt(of: read)
+        }
         do throws(StoreError) {
             state.basis = basis.older(of: state.basis)
             let end = try view.scan(
@@ -91,7 +104,10 @@ extension Answering {
                 token = self.token(state.position, .count, message.selection, nil, plan, view)
             }
             let info = info(view, plan.schema.version, with: state.basis)
-            connection.reply(Counted(info: info, records: state.total, token: token), on: stream)
+            if message.token.isEmpty { plan.tally.counts.requests += 1 }
+            let start = connection.out.beginFrame(.counted, stream: stream)
+            Counted(info: info, records: state.total, token: token).encode(into: &connection.out)
+            self.end(frame: start, state.receipt)
         } catch { damaged(error) }
     }
 
@@ -120,6 +136,16 @@ extension Answering {
             scan.position = partial.start
             scan.partial = nil
         }
+        var read: LoggedRead?
+        let fields = message.preamble.fields?.union(filter?.fields ?? .none)
+        if let personal = plan.personal, personal.isShown(by: fields) {
+            guard var logged = beginLogged(.scan, plan, personal, asked: fields, id: scan.receipt.id, view) else { return }
+            if !scan.isAsked, personal.isAsked(by: message.selection, filter) {
+                guard ask(message.selection, filter, in: &logged) else { return }
+                scan.isAsked = true
+            }
+            read = logged
+        }
         let partial = scan.partial
         let began = partial?.began ?? MonotonicTime.now()
         let from = scan.position
@@ -132,8 +158,10 @@ extension Answering {
         if let partial { writer.append(rows: partial.rows, bytes: partial.bytes, into: &connection.out) }
         let soft = min(settings.batchBytes, connection.frameBytesMax / 2)
         let hard = connection.frameBytesMax - Limits.pageTokenBytes - 64
+        // The key of a record that the batch has to leave out, and why.
         var overflow: [UInt8]?
-        let connection = connection
+        var cause = Lookup.tooLarge
+        let (connection, lines) = (connection, worker.turnLines)
         let end: ReadView.ScanEnd
         do throws(StoreError) {
             end = try view.scan(
@@ -143,7 +171,9 @@ extension Answering {
                 guard filter.map({ record.fulfils($0) }) ?? true else { return true }
                 let place = connection.out.count
                 writer.append(key: key, into: &connection.out) { record.write(into: &$0, requested: message.preamble.fields) }
-                if connection.out.count - start > hard {
+                let isTooLarge = connection.out.count - start > hard
+                if isTooLarge || read?.show(record, key: key, in: lines) == false {
+                    cause = isTooLarge ? .tooLarge : .limitReached
                     connection.out.bytes.removeSubrange(place...)
                     overflow = key.withUnsafeBytes { [UInt8]($0) }
                     writer.removedLast()
@@ -152,10 +182,8 @@ extension Answering {
                 return writer.rows < most && connection.out.count - start < soft
             }
         } catch { return damaged(error, frame: start) }
-        if overflow != nil && writer.rows == 0 {
-            connection.out.cancelFrame(at: start)
-            return fail(.tooLarge)
-        }
+        if overflow != nil && writer.rows == 0 { return refuse(cause, frame: start) }
+        scan.receipt = receipt(of: read, after: scan.receipt)
         if let overflow { scan.position = .at(overflow) } else if let last = end.lastKey { scan.position = .after(last) }
         let isFull = overflow != nil || writer.rows >= most || connection.out.count - start >= soft
         if !isFull, !end.isComplete, !isTimeOver(since: began, partial?.basis) {
@@ -173,6 +201,7 @@ extension Answering {
         scan.remaining = scan.remaining.map { $0 - writer.rows }
         scan.credit -= 1
         scan.isStepping = false
+        plan.tally.counts += scan.count(rows: writer.rows)
         finish(scan, writer, frame: start, isComplete: end.isComplete, plan, view)
     }
 
@@ -183,13 +212,20 @@ extension Answering {
         let token = isComplete ? [] : token(scan.position, .scan, scan.message.selection, scan.message.preamble.fields, plan, view)
         writer.end(progress: progress, token: token, into: &connection.out)
         worker.requests.scans.add(nanoseconds: MonotonicTime.now().nanoseconds(since: scan.askedAt))
-        guard progress == .more else { return end(frame: start) }
-        do throws(FrameError) { try connection.out.endFrame(at: start, max: connection.frameBytesMax) } catch { return fail(.tooLarge) }
+        guard progress == .more else { return end(frame: start, scan.receipt) }
+        guard send(frame: start, scan.receipt) else { return }
         connection.scans[stream] = scan
         connection.continueScan(stream)
     }
 
     private func damaged(_ error: StoreError) { connection.fail(stream, worker.found(error)) }
+}
+
+extension PersonalData {
+    /// Whether the selection itself tells of a person: by a filter on a personal field, or by personal keys.
+    fileprivate func isAsked(by selection: Selection, _ filter: Condition?) -> Bool {
+        hasKeys && selection.hasKeys || filter?.fields.intersection(fields).isEmpty == false
+    }
 }
 
 extension ReadView.Start {

@@ -16,7 +16,7 @@ struct Answering {
     /// Whoever the connection's certificate presented; nil if its own principal asks.
     private(set) var party: PresentedHandles.Party?
     /// By which the party asks.
-    private var handle: UInt32 = 0
+    private(set) var handle: UInt32 = 0
     let connection: ClientConnection
     let worker: LoopWorker
     var settings: QuerySettings { worker.settings }
@@ -139,14 +139,16 @@ struct Answering {
     }
 
     /// Answers the request behind a barrier instead.
-    func again() {
+    func again() { connection.submit(postponed()) }
+
+    /// The request, or the one GET at hand, to be answered later from the newest state.
+    func postponed() -> Request {
         if case let .gets(batch) = request.body {
             worker.requests.postponedGet()
-            return connection.submit(
-                Request(stream: request.stream, caller: request.caller, body: .gets(batch.last()), mustBeNewest: true, came: request.came))
+            return Request(stream: request.stream, caller: request.caller, body: .gets(batch.last()), mustBeNewest: true, came: request.came)
         }
         request.mustBeNewest = true
-        connection.submit(request)
+        return request
     }
 
     // MARK: Writes
@@ -199,6 +201,9 @@ struct Answering {
     func answer(_ get: GetBatch.Get, _ key: RawSpan, at place: RecordPlace, _ view: borrowing ReadView, _ plans: inout PlanCache) {
         guard !connection.isCancelled(stream) else { return fail(.cancelled) }
         guard let plan = plan(get.dataset, for: .get, view, &plans) else { return }
+        if let personal = plan.personal, personal.isShown(by: get.fields) {
+            return answerLogged(key, at: place, fields: get.fields, plan, personal, view)
+        }
         do throws(StoreError) {
             let isWritten = try connection.out.writeRecordFrame(
                 stream: stream, info: info(view, plan.schema.version), key, at: place, fields: get.fields, through: plan, view, max: connection.frameBytesMax)
@@ -209,34 +214,51 @@ struct Answering {
 
     private func multiGet(_ message: MultiGetBody, _ view: borrowing ReadView, _ plans: inout PlanCache) {
         guard let plan = plan(message.head.dataset, for: .get, view, &plans) else { return }
-        let start = connection.out.beginFrame(.records, stream: stream)
-        info(view, plan.schema.version).encode(into: &connection.out)
+        let fields = message.head.fields
+        var read: LoggedRead?
+        if let personal = plan.personal, personal.isShown(by: fields) {
+            read = beginLogged(.multiGet, plan, personal, asked: fields, view)
+            guard read != nil else { return }
+        }
+        let start = connection.out.beginFrame(.records, stream: stream, info(view, plan.schema.version))
         let countPlace = connection.out.count
         connection.out.write(UInt16(0))
-        var answered = 0
+        var counts = ReadCounts(requests: 1)
         do throws(StoreError) {
             let bytes = message.bytes
             var keys = message.keys
-            while let key = keys.next() {
-                let place = connection.out.count
-                try connection.out.writeRecord(bytes.span.bytes.extracting(key), fields: message.head.fields, through: plan, view)
-                // The client asks again for those that do not fit.
-                if connection.out.count - start > connection.frameBytesMax, answered > 0 {
-                    connection.out.bytes.removeSubrange(place...)
-                    break
+            answering: while let key = keys.next() {
+                let lookup = try writeRecord(
+                    bytes.span.bytes.extracting(key), fields: fields, through: plan, end: start + connection.frameBytesMax, &read, view)
+                switch lookup {
+                case .found: counts.records += 1
+                case .notFound: counts.notFound += 1
+                case .tooLarge, .limitReached:
+                    // The client asks again for the rest.
+                    if counts.records + counts.notFound > 0 { break answering }
+                    return refuse(lookup, frame: start)
                 }
-                answered += 1
             }
         } catch { return damaged(error, frame: start) }
-        connection.out.overwrite(UInt16(answered), at: countPlace)
-        end(frame: start)
+        connection.out.overwrite(UInt16(counts.records + counts.notFound), at: countPlace)
+        plan.tally.counts += counts
+        end(frame: start, receipt(of: read))
     }
 
     // MARK: Frames
 
-    func end(frame start: Int) {
-        do throws(FrameError) { try connection.out.endFrame(at: start, max: connection.frameBytesMax) } catch { return fail(.tooLarge) }
-        connection.answered(stream)
+    /// Completes the last frame of an answer.
+    func end(frame start: Int, _ receipt: Receipt) { if send(frame: start, receipt) { connection.answered(stream) } }
+
+    /// Completes a frame, which leaves when the request's lines are durable. False after an error.
+    func send(frame start: Int, _ receipt: Receipt) -> Bool {
+        connection.out.setDisclosure(receipt.id, ofFrameAt: start)
+        do throws(FrameError) { try connection.out.endFrame(at: start, max: connection.frameBytesMax) } catch {
+            fail(.tooLarge)
+            return false
+        }
+        worker.hold(from: start, of: connection, until: receipt.ticket)
+        return true
     }
 
     /// A record that fails its checksum is an error, never data.

@@ -5,7 +5,7 @@ import Wire
 /// From a frame's body to the worker: what is asked, whether there is room for it, and when the worker gets it.
 extension ClientConnection {
     /// Decodes the body and passes the request on.
-    func take(_ opcode: Opcode, _ stream: UInt32, _ body: inout ByteReader) throws(DecodingError) {
+    func take(_ opcode: Opcode, _ stream: UInt32, flags: UInt16, _ body: inout ByteReader) throws(DecodingError) {
         switch opcode {
         case .hello: greet(try Hello(from: &body))
         case .ping: write(Pong(number: try Ping(from: &body).number), on: 0)
@@ -28,7 +28,9 @@ extension ClientConnection {
             submit(message.preamble.handle, stream, .count(message))
         case .scan:
             let message = try Scan(from: &body)
-            if let caller = caller(message.preamble.handle) { scans[stream] = ScanState(message: message, caller: caller) }
+            if let caller = caller(message.preamble.handle) {
+                scans[stream] = ScanState(message: message, caller: caller, isDownload: flags & FrameHeader.download != 0)
+            }
             submit(message.preamble.handle, stream, .scan(message))
         case .put, .update, .delete, .batch:
             if body.remaining > Limits.lightRequestBytes, worker.mustHoldLargeWrite(of: body.remaining) {
@@ -112,7 +114,7 @@ extension ClientConnection {
     // MARK: Requests on their way to the worker
 
     /// So many bytes wait to be written that no more answers are made.
-    var isFull: Bool { !isWritable || out.count >= outgoingBytesMax || context == nil }
+    var isFull: Bool { !isWritable || out.count &+ held.bytes >= outgoingBytesMax || context == nil }
 
     func submit(_ request: Request) {
         if !request.isLong, queue.isWithoutShort, !isFull { return worker.submit(request, from: self) }

@@ -58,6 +58,8 @@ final class ClientConnection: ChannelInboundHandler {
     @exclusivity(unchecked) var reservedBytes = 0
     /// Frames that wait to be written.
     @exclusivity(unchecked) var out = ByteWriter()
+    /// Frames that wait for the disclosure log.
+    @exclusivity(unchecked) var held = HeldAnswers()
     /// Bytes of the largest frame that the client takes.
     private(set) var frameBytesMax = Limits.frameBytes
     private(set) var isOpen = false
@@ -110,6 +112,7 @@ final class ClientConnection: ChannelInboundHandler {
         gathered = GetBatch.Gathered()
         queue.removeAll()
         inbound = []
+        held = HeldAnswers()
         giveEverythingBack()
         worker.occupancy.handlesEnded(presented?.count ?? 0)
         presented = nil
@@ -218,7 +221,7 @@ final class ClientConnection: ChannelInboundHandler {
         case let .accept(opcode):
             guard admit(header, opcode) else { return fail(header.stream, WireError(.throttled, retryAfterMilliseconds: 50)) }
             if let context = RequestContext(of: opcode, in: body) { requestContexts[header.stream] = context }
-            do throws(DecodingError) { try take(opcode, header.stream, &body) } catch {
+            do throws(DecodingError) { try take(opcode, header.stream, flags: header.flags, &body) } catch {
                 if opcode == .hello || opcode == .ping { return misbehaved(state.failed(.badBody)) }
                 if state.isUnderWay(header.stream) { fail(header.stream, WireError(.badBody)) }
             }
@@ -269,7 +272,10 @@ final class ClientConnection: ChannelInboundHandler {
     func fail(_ stream: UInt32, _ error: WireError) {
         guard isOpen, state.isUnderWay(stream) else { return }
         worker.requests.failed(requestBytes.operation(of: stream), .init(error.code))
+        let start = out.count
         write(error, on: stream)
+        // It must not pass batches that are held.
+        if let scan = scans[stream] { worker.hold(from: start, of: self, until: scan.receipt.ticket) }
         answered(stream)
     }
 
@@ -282,6 +288,13 @@ final class ClientConnection: ChannelInboundHandler {
     func flushOutgoing() {
         writeOutgoing()
         giveToWorker()
+    }
+
+    /// Held frames have come to `out`.
+    func sendReleased() {
+        guard isOpen else { return }
+        flushOutgoing()
+        if state.isDrained { finish() }
     }
 
     private func writeOutgoing() {
@@ -318,7 +331,7 @@ final class ClientConnection: ChannelInboundHandler {
         flushOutgoingAndClose()
     }
 
-    private func flushOutgoingAndClose() {
+    func flushOutgoingAndClose() {
         flushOutgoing()
         close()
     }
@@ -343,7 +356,7 @@ final class ClientConnection: ChannelInboundHandler {
     /// Everything is answered. Closes once the system has taken all that was written, since a TLS connection that is closed has
     /// only half a second left for what still waits. Whoever drains it bounds how long that may take.
     private func finish() {
-        guard isOpen, !isFinishing, let context else { return }
+        guard isOpen, !isFinishing, held.isEmpty, let context else { return }
         isFinishing = true
         patience.paused(now: worker.settings.clock())
         writeOutgoing()
@@ -373,6 +386,6 @@ final class ClientConnection: ChannelInboundHandler {
         QueryLoad(
             connections: 1, requestsUnderWay: state.requestsInFlight, scans: scans.count, requestsKeptBack: queue.count,
             receivedBytes: inbound.count, heldBytes: heldBytes + reservedBytes,
-            outgoingBytes: outgoingBytes, paused: isReadingPaused ? 1 : 0)
+            outgoingBytes: outgoingBytes + held.bytes, paused: isReadingPaused ? 1 : 0)
     }
 }

@@ -8,6 +8,7 @@ extension LoopWorker {
         let now = settings.clock()
         let wall = settings.wallClock()
         for connection in Array(connections.values) { connection.checkPatience(now, wallMilliseconds: wall) }
+        sweepDisclosures()
         if isDrained { drainAll(.goingAway) }
     }
 

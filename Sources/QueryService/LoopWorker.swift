@@ -2,6 +2,7 @@ import Access
 import Catalogue
 import Core
 import Cryptography
+import Disclosures
 import NIOCore
 import Reads
 import Replica
@@ -26,6 +27,9 @@ final class LoopWorker: @unchecked Sendable {
     let occupancy: Occupancy
     // It calls nothing while it changes.
     @exclusivity(unchecked) var plans = PlanCache()
+    let disclosures: DisclosureLog
+    let turnLines: TurnLines
+    var unsynced: UnsyncedLines
     /// Checks what gateways present.
     var tokens = TokenVerifier(entriesMax: Limits.checkedTokens)
     let tokenHash = SHA256()
@@ -74,7 +78,7 @@ final class LoopWorker: @unchecked Sendable {
 
     init(
         eventLoop: any EventLoop, number: Int, replica: Replica, store: StateStore, settings: QuerySettings, occupancy: Occupancy,
-        certificateEnds: CertificateEnds,
+        certificateEnds: CertificateEnds, disclosures: DisclosureLog, charges: DailyCharges, backlogBytes: Int,
         audit: @escaping @Sendable (QueryEvent) -> Void
     ) {
         self.eventLoop = eventLoop
@@ -87,6 +91,9 @@ final class LoopWorker: @unchecked Sendable {
         self.occupancy = occupancy
         self.certificateEnds = certificateEnds
         self.audit = audit
+        self.disclosures = disclosures
+        turnLines = TurnLines(log: disclosures, charges: charges, wallClock: settings.wallClock)
+        unsynced = UnsyncedLines(bytesMax: backlogBytes)
     }
 
     // MARK: Connections
@@ -262,13 +269,15 @@ final class LoopWorker: @unchecked Sendable {
         upcoming.removeAll(keepingCapacity: true)
         ahead.removeAll()
         figures.longMax = max(figures.longMax, longs)
+        let isSyncing = writeLines()
         // One write for each connection, however many answers it got, but for what was written above.
         for connection in answered { connection.flushOutgoing() }
         answered.removeAll(keepingCapacity: true)
         swap(&answered, &answeredRoom)
         guard longs > 0 || !(short.isEmpty && long.isEmpty) else {
             // Who gives way while it looks waits longer beside an import than who sleeps and is woken.
-            guard !occupancy.hasLargeWrites else { return }
+            // The log's thread may need this processor.
+            guard !occupancy.hasLargeWrites, !isSyncing else { return }
             figures.lookedOn += 1
             return polling.extend()
         }

@@ -1,4 +1,5 @@
 import Core
+import Disclosures
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
@@ -27,7 +28,7 @@ package final class QueryServer: Sendable {
     ///   - audit: called on event loops; must not block.
     package init(
         settings: QuerySettings, group: any EventLoopGroup, replica: Replica, store: StateStore,
-        audit: @escaping @Sendable (QueryEvent) -> Void
+        disclosures: DisclosureLog, audit: @escaping @Sendable (QueryEvent) -> Void
     ) {
         self.settings = settings
         self.group = group
@@ -36,10 +37,12 @@ package final class QueryServer: Sendable {
             connectionsPerPrincipalMax: settings.connectionsPerPrincipalMax, bytesMax: settings.receivedBytesMax,
             bytesPerPrincipalMax: settings.receivedBytesPerPrincipalMax)
         let certificateEnds = certificateEnds
+        let charges = DailyCharges(earlier: disclosures.chargedAtOpening)
+        let backlogBytes = settings.disclosureBacklogBytes / Array(group.makeIterator()).count
         workers = group.makeIterator().enumerated().map {
             LoopWorker(
                 eventLoop: $1, number: $0, replica: replica, store: store, settings: settings, occupancy: occupancy,
-                certificateEnds: certificateEnds, audit: audit)
+                certificateEnds: certificateEnds, disclosures: disclosures, charges: charges, backlogBytes: backlogBytes, audit: audit)
         }
     }
 
@@ -124,6 +127,11 @@ package final class QueryServer: Sendable {
         return sum
     }
 
+    /// Hands the disclosure log what was read until now, as otherwise once a second.
+    package func flushCounts() async {
+        for worker in workers { try? await worker.eventLoop.submit { worker.sweepDisclosures() }.get() }
+    }
+
     /// Closes what is too slow now, as otherwise once a second.
     func sweep() async { for worker in workers { try? await worker.eventLoop.submit { worker.sweep() }.get() } }
 
@@ -140,5 +148,6 @@ package final class QueryServer: Sendable {
             worker.eventLoop.execute { worker.closeAll() }
             worker.polling.close()
         }
+        await flushCounts()
     }
 }

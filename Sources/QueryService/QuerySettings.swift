@@ -46,6 +46,8 @@ package struct QuerySettings: Sendable {
     package var busyPollMicroseconds = Limits.busyPollMicroseconds
     /// Bytes after which a batch of a scan ends.
     package var batchBytes = 1 << 20
+    /// Bytes of lines that wait for the disclosure log before logged requests wait too.
+    package var disclosureBacklogBytes = Limits.disclosureBacklogBytes
     /// How far apart large writes are begun before anybody has waited.
     var writePace = WritePace()
 

@@ -143,6 +143,7 @@ struct CountState {
     let began: MonotonicTime
     /// That of the oldest snapshot so far; nil before the first.
     var basis: Basis?
+    var receipt = Receipt()
 }
 
 /// Rows of a batch that is not full yet. A short batch would tell how many hidden records the step examined.
@@ -174,8 +175,21 @@ struct ScanState {
     var askedAt = MonotonicTime.now()
     /// Its last step was behind a barrier, and so are those that follow.
     var mustBeNewest = false
+    var receipt = Receipt()
+    /// It has its `asked` line.
+    var isAsked = false
+    /// What its first batch is counted as, beside the records.
+    private var uncounted: ReadCounts
 
-    init(message: Scan, caller: Caller) {
+    /// What a batch adds to the statistics.
+    mutating func count(rows: Int) -> ReadCounts {
+        defer { uncounted = ReadCounts() }
+        uncounted.records = UInt64(rows)
+        return uncounted
+    }
+
+    init(message: Scan, caller: Caller, isDownload: Bool) {
+        uncounted = message.token.isEmpty ? ReadCounts(requests: 1, downloads: isDownload ? 1 : 0) : ReadCounts()
         self.message = message
         self.caller = caller
         credit = Int(message.credit)

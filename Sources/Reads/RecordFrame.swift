@@ -15,27 +15,36 @@ extension ByteWriter {
         max: Int = Limits.frameBytes
     ) throws(StoreError) -> Bool {
         let start = beginFrame(.record, stream: stream, info)
-        do throws(StoreError) { try writeRecord(key, at: place, fields: fields, through: plan, view) } catch {
+        let isFound: Bool
+        do throws(StoreError) { isFound = try writeRecord(key, at: place, fields: fields, through: plan, view) } catch {
             cancelFrame(at: start)
             throw error
         }
         do throws(FrameError) { try endFrame(at: start, max: max) } catch { return false }
+        plan.tally.addGet(isFound: isFound)
         return true
     }
 
     /// Appends whether the record is found, and what the plan shows of it: `found u8`, then the record with its length.
+    ///
+    /// - Returns: whether it is found.
     package mutating func writeRecord(
         _ key: RawSpan, at place: RecordPlace = .unknown, fields: FieldMask?, through plan: AccessPlan, _ view: borrowing ReadView
-    ) throws(StoreError) {
-        let found: Void? = try view.get(key, at: place, through: plan) { record in
-            let start = count
-            record.write(into: &bytes, leaving: 5, requested: fields)
-            let length = count - start - 5
-            bytes.withUnsafeMutableBytes { bytes in
-                bytes.storeBytes(of: 1, toByteOffset: start, as: UInt8.self)
-                bytes.storeBytes(of: UInt32(length).bigEndian, toByteOffset: start + 1, as: UInt32.self)
-            }
-        }
+    ) throws(StoreError) -> Bool {
+        let found: Void? = try view.get(key, at: place, through: plan) { record in write(found: record, fields: fields) }
         if found == nil { write(false) }
+        return found != nil
+    }
+
+    /// Appends the same of a record that is found.
+    @inline(__always)
+    package mutating func write(found record: borrowing MaskedRecord, fields: FieldMask?) {
+        let start = count
+        record.write(into: &bytes, leaving: 5, requested: fields)
+        let length = count - start - 5
+        bytes.withUnsafeMutableBytes { bytes in
+            bytes.storeBytes(of: 1, toByteOffset: start, as: UInt8.self)
+            bytes.storeBytes(of: UInt32(length).bigEndian, toByteOffset: start + 1, as: UInt32.self)
+        }
     }
 }

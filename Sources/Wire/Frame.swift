@@ -9,12 +9,14 @@ package struct FrameHeader: Equatable, Sendable {
     /// The version of the header's layout, and of the protocol.
     package static let version: UInt8 = 1
     static let checksumOffset = 12
+    /// The flag of a SCAN whose records go into a file: it is counted as a download.
+    package static let download: UInt16 = 0x0100
 
     /// Bytes of the body.
     package var length: Int
     /// The opcode's byte, which may be of a newer version.
     package var opcodeByte: UInt8
-    /// The low half must be understood by the receiver, the high half may be ignored. None is defined yet.
+    /// The low half must be understood by the receiver, the high half may be ignored.
     package var flags: UInt16
     /// The request's number on this connection; 0 for the connection itself.
     package var stream: UInt32
@@ -140,6 +142,11 @@ extension ByteWriter {
         return start
     }
 
+    /// Sets `disclosure` in the info of the frame that was begun at `start` and is not complete yet.
+    package mutating func setDisclosure(_ id: UInt64, ofFrameAt start: Int) {
+        overwrite(id, at: start + Limits.frameHeaderBytes + ReplyInfo.bytes - 8)
+    }
+
     /// Completes the frame begun at `start` with everything appended since. Throws `tooLarge`, and takes the frame out of the
     /// buffer again, if it has more than `max` bytes, header included.
     package mutating func endFrame(at start: Int, max: Int = Limits.frameBytes) throws(FrameError) {
@@ -161,8 +168,10 @@ extension ByteWriter {
     package mutating func cancelFrame(at start: Int) { bytes.removeSubrange(start...) }
 
     /// Appends a whole frame.
-    package mutating func writeFrame(_ message: some WireMessage, stream: UInt32, max: Int = Limits.frameBytes) throws(FrameError) {
-        let start = beginFrame(message.opcode, stream: stream)
+    package mutating func writeFrame(
+        _ message: some WireMessage, stream: UInt32, flags: UInt16 = 0, max: Int = Limits.frameBytes
+    ) throws(FrameError) {
+        let start = beginFrame(message.opcode, stream: stream, flags: flags)
         message.encode(into: &self)
         try endFrame(at: start, max: max)
     }

@@ -144,6 +144,17 @@ extension WireError {
         error.vietnamese = "danh mục dữ liệu đã thay đổi kể từ khi tập dữ liệu được mô tả"
         return error
     }()
+
+    /// `LIMIT_REACHED`, 4002: the agreement has shown all the personal data that it allows in a day. Its `code` is
+    /// `throttled`, but it is not to be sent again; `retryAfterMilliseconds` says when the day ends.
+    public static let limitReached: WireError = {
+        var error = WireError(.throttled)
+        error.number = 4002
+        error.retry = .never
+        error.english = "the agreement's daily limit of records is reached"
+        error.vietnamese = "đã đạt giới hạn số bản ghi trong ngày của thỏa thuận"
+        return error
+    }()
 }
 
 extension WireError: WireMessage {

@@ -1,5 +1,6 @@
 import Catalogue
 import Core
+import Disclosures
 import Foundation
 import KhoClient
 import NIOCore
@@ -25,6 +26,7 @@ final class World: Sendable {
     let store: StateStore
     let partners: Partners
     let server: QueryServer
+    let disclosures: DisclosureLog
     let port: Int
     let events = Mutex<[QueryEvent]>([])
     static let cluster = "thu-nghiem"
@@ -38,7 +40,11 @@ final class World: Sendable {
     /// - Parameters:
     ///   - count: voters beside the one that serves.
     ///   - readMode: with leases, the one that serves asks for them as long as another one leads.
-    init(partners count: Int = 0, readMode: ReadMode = .readIndex, settings change: (inout QuerySettings) -> Void = { _ in }) async throws {
+    ///   - disk: of the disclosure log.
+    init(
+        partners count: Int = 0, readMode: ReadMode = .readIndex, disk: any Disk = SystemDisk.shared,
+        settings change: (inout QuerySettings) -> Void = { _ in }
+    ) async throws {
         folder = FileManager.default.temporaryDirectory.appendingPathComponent("kho-query-tests-\(UUID().uuidString)")
         try FileManager.default.createDirectory(at: folder, withIntermediateDirectories: true)
         let certificates = try Certificates.shared.get()
@@ -51,7 +57,11 @@ final class World: Sendable {
         var settings = QuerySettings(node: "n1", version: "0", clusterName: Self.cluster, clusterID: clusterID)
         change(&settings)
         let sink = EventSink()
-        server = QueryServer(settings: settings, group: group, replica: replica, store: store, audit: { sink.add($0) })
+        var options = DisclosureLog.Options(folder: folder.path + "/disclosures", node: "n1")
+        (options.disk, options.clock, options.wallClock) = (disk, settings.clock, settings.wallClock)
+        disclosures = DisclosureLog(options)
+        server = QueryServer(
+            settings: settings, group: group, replica: replica, store: store, disclosures: disclosures, audit: { sink.add($0) })
         port = try await server.start(host: "127.0.0.1", port: 0, identity: RenewableIdentity(try certificates.identity("node")))
         sink.world.withLock { $0 = self }
         try await makeRights()
@@ -72,6 +82,7 @@ final class World: Sendable {
 
     func stop() async {
         await server.stop(withinMilliseconds: 200)
+        disclosures.stop()
         replica.stop()
         partners.stop()
         try? await group.shutdownGracefully()

@@ -1,5 +1,6 @@
 import Admission
 import Core
+import Disclosures
 import Logging
 import NIOCore
 import Peers
@@ -100,7 +101,9 @@ final class ReplicaStack: Sendable {
             settings.connectionsMax = bounds.connections
             settings.busyPollMicroseconds = bounds.busyPollMicroseconds
             let lines = QueryAudit(audit, loop: loops.peers.next())
-            query = QueryServer(settings: settings, group: loops.clients, replica: replica, store: store, audit: { lines.take($0) })
+            let disclosures = DisclosureLog(.init(folder: configuration.data + "/../disclosures", node: identity.name))
+            query = QueryServer(
+                settings: settings, group: loops.clients, replica: replica, store: store, disclosures: disclosures, audit: { lines.take($0) })
             queryAudit = lines
         } else {
             (query, queryAudit) = (nil, nil)

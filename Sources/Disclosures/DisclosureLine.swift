@@ -1,0 +1,82 @@
+import Core
+
+/// One event of the disclosure log. Members that are empty are not written.
+package struct DisclosureLine: Equatable, Sendable {
+    package enum Event: String, Sendable, CaseIterable {
+        /// Personal data of these records was shown.
+        case read
+        /// A scan or a count selected records by personal data.
+        case asked
+        /// An administrator had the access to a record explained.
+        case explained
+        /// An administrator searched the log.
+        case searched
+        /// All reads of a principal in a dataset, in at most ten minutes.
+        case counts
+    }
+
+    /// One part of what was asked for, such as `filter`.
+    package struct Criterion: Equatable, Sendable {
+        package var name: String
+        package var value: String
+
+        package init(_ name: String, _ value: String) { (self.name, self.value) = (name, value) }
+    }
+
+    /// Milliseconds since 1970. The log sets it when it writes the line.
+    package var time: Int64 = 0
+    /// The node's name. The log sets it.
+    package var node = ""
+    package var event: Event
+    /// `disclosure` in the answer's info; 0 where there is no answer.
+    package var id: UInt64 = 0
+    /// The applied index of the state that was read.
+    package var index: UInt64 = 0
+    /// `role/agency/system`, or `anonymous`.
+    package var principal: String
+    /// The certificate's principal, where it presented another one's token.
+    package var gateway = ""
+    /// Of `counts`: the agency that owns the dataset.
+    package var owner = ""
+    package var dataset = ""
+    /// `GET`, `MULTIGET`, `SCAN` or `COUNT`.
+    package var operation = ""
+    /// Codes of agreements, or `owner`. An agreement that has the code `owner` is `agreement/owner`.
+    package var right: [String] = []
+    /// The personal fields that were shown, or that the filter names.
+    package var fields: [String] = []
+    package var purpose = ""
+    package var caseNumber = ""
+    package var endUser = ""
+    /// Which of `purpose`, `case` and `endUser` come from a signed token.
+    package var signed: [String] = []
+    /// Of `asked`: prefix, from, to and filter. Of `explained` and `searched`: the options but key and person.
+    package var selection: [Criterion] = []
+    package var keys = TextList()
+    /// The keys were absent or hidden, and are written as `notFound`.
+    package var isNotFound = false
+    /// For each key its person's number, or null. Empty if the dataset names none. A `searched` line may have a person
+    /// without a key.
+    package var persons = TextList()
+    /// Of `counts`: the day of the reads, which may be the one before the line's time.
+    package var day: LocalDay?
+    /// Of `counts`.
+    package var counts = ReadCounts()
+
+    package init(_ event: Event, principal: String) { (self.event, self.principal) = (event, principal) }
+
+    /// What `right` says of the dataset's owner.
+    package static let ownerRight = "owner"
+    private static let agreementNamedOwner = "agreement/owner"
+
+    /// What `right` says of an agreement.
+    package static func right(ofAgreement code: String) -> String { code == ownerRight ? agreementNamedOwner : code }
+
+    /// The codes of the agreements in `right`.
+    package var agreements: [String] {
+        right.compactMap { $0 == Self.ownerRight ? nil : $0 == Self.agreementNamedOwner ? Self.ownerRight : $0 }
+    }
+
+    /// What the line counts against the `recordsADay` of each of its agreements.
+    package var charge: UInt64 { event == .read ? UInt64(keys.count) : event == .asked ? 1 : 0 }
+}

@@ -1,0 +1,71 @@
+import Access
+import Catalogue
+import Core
+import Disclosures
+import Records
+import Wire
+
+/// A request that can show personal data, while one turn answers it: what all of its lines have in common.
+struct LoggedRead {
+    enum Operation: String {
+        case get = "GET"
+        case multiGet = "MULTIGET"
+        case scan = "SCAN"
+        case count = "COUNT"
+
+        var action: Actions {
+            switch self {
+            case .get, .multiGet: .get
+            case .scan: .scan
+            case .count: .count
+            }
+        }
+    }
+
+    /// Who asks what, and why. GETs share a line only if this is the same.
+    struct Origin: Hashable {
+        let principal: PrincipalID
+        let dataset: DatasetID
+        let operation: Operation
+        /// Empty if the certificate's own principal asks.
+        let gateway: String
+        /// What the token says, and what the request says.
+        let signed: RequestContext
+        let said: RequestContext
+    }
+
+    let origin: Origin
+    let plan: AccessPlan
+    let personal: PersonalData
+    /// The fields that are requested or that the filter names.
+    let asked: FieldMask
+    let index: LogIndex
+    /// By grant: the agreement's `recordsADay`, less what other nodes have marked. Empty if the plan has no limit.
+    let allowances: [UInt64?]
+    /// `disclosure` in the answer; 0 before the first line.
+    var id: UInt64
+    /// A line was added in this turn.
+    var hasLines = false
+
+    /// A line without keys.
+    ///
+    /// - Parameter rights: places of the plan's grants.
+    func line(_ event: DisclosureLine.Event, id: UInt64, fields: FieldMask, rights: [Int]) -> DisclosureLine {
+        var line = DisclosureLine(event, principal: plan.tally.key.principal)
+        (line.id, line.index, line.gateway) = (id, index.rawValue, origin.gateway)
+        (line.dataset, line.operation) = (plan.tally.key.dataset, origin.operation.rawValue)
+        line.right = rights.map {
+            personal.rights[$0].agreement.map(DisclosureLine.right(ofAgreement:)) ?? DisclosureLine.ownerRight
+        }
+        line.fields = plan.schema.fields.compactMap { fields.contains($0.id) ? $0.name : nil }
+        let context = origin.signed.completed(by: origin.said)
+        (line.purpose, line.caseNumber, line.endUser) = (context.purpose, context.caseNumber, context.endUser)
+        if line.purpose.isEmpty {
+            line.purpose = rights.map { personal.rights[$0].purpose }.filter { !$0.isEmpty }.joined(separator: "; ")
+        }
+        if !origin.signed.purpose.isEmpty { line.signed.append("purpose") }
+        if !origin.signed.caseNumber.isEmpty { line.signed.append("case") }
+        if !origin.signed.endUser.isEmpty { line.signed.append("endUser") }
+        return line
+    }
+}

@@ -1,0 +1,204 @@
+import Access
+import Core
+import Disclosures
+import Records
+import Store
+import Wire
+
+/// The lines of the disclosure log that one turn of an event loop makes, and the daily limits that they count against.
+/// Owned by that loop.
+///
+/// Each call that adds a line returns false if a limit forbids it. Then nothing was added or charged.
+final class TurnLines {
+    /// Records share a line if this is the same.
+    private struct Key: Hashable {
+        let origin: LoggedRead.Origin
+        /// Of the request; 0 for GETs, which share lines with each other.
+        let id: UInt64
+        let fields: FieldMask
+        let rights: [Int]
+        let isNotFound: Bool
+    }
+
+    private var lines: [DisclosureLine] = []
+    /// For each line the agreements that were not charged record by record, since they have no limit.
+    private var unlimited: [[String]] = []
+    private var places: [Key: Int] = [:]
+    /// Most records go into the line of the record before.
+    private var last: (key: Key, place: Int)?
+    /// Roughly those that the lines will have in the file.
+    private(set) var bytes = 0
+    /// The grants of the record at hand; kept for its memory.
+    private var rights: [Int] = []
+    private var randomBytes: [UInt8] = []
+
+    private let log: DisclosureLog
+    private let charges: DailyCharges
+    private let wallClock: @Sendable () -> Int64
+    /// What other nodes' marks have charged to agreements, as of this turn's snapshot.
+    private var chargedElsewhere: [String: UInt64] = [:]
+
+    private static let headBytes = 400
+
+    init(log: DisclosureLog, charges: DailyCharges, wallClock: @escaping @Sendable () -> Int64) {
+        (self.log, self.charges, self.wallClock) = (log, charges, wallClock)
+    }
+
+    private var today: LocalDay { LocalDay(at: wallClock()) }
+
+    /// Ends the turn.
+    func take() -> [DisclosureLine] {
+        if !chargedElsewhere.isEmpty { chargedElsewhere = [:] }
+        guard !lines.isEmpty else { return [] }
+        _ = charges.update(on: today) { records in
+            for (line, codes) in zip(lines, unlimited) {
+                for code in codes { records[code, default: 0] &+= line.charge }
+            }
+            return true
+        }
+        defer {
+            (lines, last, bytes) = ([], nil, 0)
+            unlimited.removeAll(keepingCapacity: true)
+            places.removeAll(keepingCapacity: true)
+        }
+        return lines
+    }
+
+    // MARK: Lines
+
+    /// A record is in the answer. It gets a line if it shows personal data.
+    func show(_ record: borrowing MaskedRecord, key: RawSpan, in read: inout LoggedRead) -> Bool {
+        let action = read.origin.operation.action
+        guard let fields = record.personalFields(among: read.asked, for: action, rights: &rights) else { return true }
+        let plan = read.plan
+        guard charge(read, isEnough: { others, _ in plan.shows(fields, by: others) }) else { return false }
+        let place = line(of: &read, fields: fields, isNotFound: false)
+        key.withUnsafeBytes { lines[place].keys.append($0) }
+        bytes += 3 + key.byteCount
+        guard read.personal.person != nil else { return true }
+        record.withPersonForLog { number in
+            if let number { lines[place].persons.append(number) } else { lines[place].persons.appendNull() }
+            bytes += 5 + (number?.count ?? 0)
+        }
+        return true
+    }
+
+    /// A key is absent or hidden. It gets a line if keys are personal and a record could have it.
+    func miss(_ key: RawSpan, in read: inout LoggedRead) -> Bool {
+        guard read.personal.hasKeys, key.byteCount > 0,
+            TextRules.isPlain(key) || key.withUnsafeBytes({ String(validating: $0, as: UTF8.self) != nil })
+        else { return true }
+        guard chargeWholePlan(read, about: .none, andKeys: true) else { return false }
+        let place = line(of: &read, fields: .none, isNotFound: true)
+        key.withUnsafeBytes { text in
+            lines[place].keys.append(text)
+            if read.personal.person == .key { lines[place].persons.append(text) }
+        }
+        bytes += 2 * (3 + key.byteCount)
+        return true
+    }
+
+    /// Records are selected by personal data.
+    ///
+    /// - Parameter fields: the personal fields that the filter names.
+    func ask(_ selection: Selection, about fields: FieldMask, in read: inout LoggedRead) -> Bool {
+        guard chargeWholePlan(read, about: fields, andKeys: read.personal.hasKeys && selection.hasKeys) else {
+            return false
+        }
+        if read.id == 0 { read.id = newID() }
+        read.hasLines = true
+        var line = read.line(.asked, id: read.id, fields: fields, rights: rights)
+        let parts = [
+            ("prefix", selection.prefix), ("from", selection.from), ("to", selection.to ?? []),
+            ("filter", Array(selection.filter.utf8)),
+        ]
+        for (name, text) in parts where !text.isEmpty {
+            line.selection.append(.init(name, String(decoding: text, as: UTF8.self)))
+            bytes += text.count
+        }
+        add(line, of: read)
+        return true
+    }
+
+    /// The place of the `read` line for `rights`.
+    private func line(of read: inout LoggedRead, fields: FieldMask, isNotFound: Bool) -> Int {
+        let isShared = read.origin.operation == .get
+        if !isShared, read.id == 0 { read.id = newID() }
+        let key = Key(
+            origin: read.origin, id: isShared ? 0 : read.id, fields: fields, rights: rights, isNotFound: isNotFound)
+        if last?.key != key {
+            let place = places[key] ?? lines.count
+            if place == lines.count {
+                var line = read.line(.read, id: isShared ? newID() : read.id, fields: fields, rights: rights)
+                line.isNotFound = isNotFound
+                add(line, of: read)
+                places[key] = place
+            }
+            last = (key, place)
+        }
+        let place = last?.place ?? 0
+        (read.id, read.hasLines) = (lines[place].id, true)
+        return place
+    }
+
+    private func add(_ line: DisclosureLine, of read: LoggedRead) {
+        lines.append(line)
+        unlimited.append(rights.map { read.personal.rights[$0] }.compactMap { $0.recordsADay == nil ? $0.agreement : nil })
+        bytes += Self.headBytes
+    }
+
+    /// From the kernel: with a generator whose state a client can work out, ids would tell how much others read.
+    private func newID() -> UInt64 {
+        if randomBytes.isEmpty { randomBytes = SystemRandom.bytes(4_096) }
+        let id = randomBytes.suffix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) } >> 1
+        randomBytes.removeLast(8)
+        return max(1, id)
+    }
+
+    // MARK: Limits
+
+    /// For `LoggedRead.allowances`.
+    func allowances(_ personal: PersonalData, _ view: borrowing ReadView) throws(StoreError) -> [UInt64?] {
+        guard personal.isLimited else { return [] }
+        var allowances: [UInt64?] = []
+        for right in personal.rights {
+            guard let code = right.agreement, let limit = right.recordsADay.map(UInt64.init) else {
+                allowances.append(nil)
+                continue
+            }
+            if chargedElsewhere[code] == nil {
+                let own = log.numbers
+                chargedElsewhere[code] = try view.charges(toAgreement: code, on: today)
+                    .reduce(0) { own.contains($1.log) ? $0 : $0 &+ $1.records }
+            }
+            allowances.append(limit - min(limit, chargedElsewhere[code] ?? 0))
+        }
+        return allowances
+    }
+
+    /// Sets `rights` to all of the plan, for an answer that does not come from one record.
+    private func chargeWholePlan(_ read: LoggedRead, about fields: FieldMask, andKeys: Bool) -> Bool {
+        rights = read.plan.rightPlaces(for: read.origin.operation.action)
+        return charge(read) { read.plan.answers(about: fields, andKeys: andKeys, by: $0, without: $1) }
+    }
+
+    /// Takes the agreements out of `rights` whose limit is reached, and charges one record to the other limited ones.
+    private func charge(_ read: LoggedRead, isEnough: (_ others: [Int], _ spent: [Int]) -> Bool) -> Bool {
+        guard !read.allowances.isEmpty else { return true }
+        func code(_ place: Int) -> String { read.personal.rights[place].agreement ?? "" }
+        return charges.update(on: today) { records in
+            let spent = rights.filter { place in read.allowances[place].map { records[code(place)] ?? 0 >= $0 } ?? false }
+            if !spent.isEmpty {
+                rights.removeAll(where: spent.contains)
+                guard isEnough(rights, spent) else { return false }
+            }
+            for place in rights where read.allowances[place] != nil { records[code(place), default: 0] += 1 }
+            return true
+        }
+    }
+}
+
+extension Selection {
+    /// It has a prefix or a bound.
+    var hasKeys: Bool { !prefix.isEmpty || !from.isEmpty || to != nil }
+}
