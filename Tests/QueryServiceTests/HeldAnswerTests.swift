@@ -1,0 +1,123 @@
+import Core
+import Disclosures
+import TestSupport
+import Testing
+import Wire
+
+@testable import QueryService
+
+/// No personal data leaves before its line is on the disk, whatever the disk does.
+@Suite(.serialized) struct HeldAnswerTests {
+    private let disk = GatedDisk()
+
+    /// Reads without personal data are answered, on the same connection too.
+    private func othersGoOn(_ asker: Asker) async throws {
+        #expect(try await asker.get(World.key(0), fields: [1]).record != nil)
+    }
+
+    @Test func anAnswerWaitsForItsSyncAndOtherStreamsPassIt() async throws {
+        let world = try await World.logged(disk: disk)
+        let owner = try await Asker(world, as: "own")
+        disk.set(.wait)
+        let get = try owner.send(Get(preamble: owner.preamble, key: World.key(0)))
+        let many = try owner.send(MultiGet(preamble: owner.preamble, keys: [World.key(1)]))
+        let count = try owner.send(Count(preamble: owner.preamble, selection: Selection(filter: "owner = 'x'")))
+        try await until("the log syncs") { disk.isSyncing }
+        for _ in 0..<3 { try await othersGoOn(owner) }
+        #expect(!owner.client.frames.contains { [get, many, count].contains($0.stream) })
+        disk.set(.pass)
+        for stream in [get, many, count] { #expect(try await owner.client.answer(stream).error == nil) }
+        await world.stop()
+    }
+
+    @Test func theFramesOfAScanKeepTheirOrder() async throws {
+        let world = try await World.logged(disk: disk)
+        // Only the first batch has a line.
+        try await world.agree("stat-first", "stat/sys", on: "houses", where: "capital = 1000")
+        let stat = try await Asker(world, as: "stat")
+        disk.set(.wait)
+        let scan = try stat.send(Scan(preamble: stat.preamble, selection: Selection(), batchRecords: 2, credit: 3))
+        while await world.server.requests().scans.cumulative.last != 3 { try await othersGoOn(stat) }
+        try stat.client.send(Cancel(), scan)
+        try await othersGoOn(stat)
+        #expect(!stat.client.frames.contains { $0.stream == scan })
+        disk.set(.pass)
+        let (batches, error) = try await stat.batches(of: scan)
+        #expect(batches.flatMap { $0.rows.map(\.key) } == (0..<6).map(World.key) && error?.code == .cancelled)
+        await world.stop()
+    }
+
+    @Test func aNodeThatIsDrainedDeliversItsHeldAnswers() async throws {
+        let world = try await World.logged(disk: disk)
+        let owner = try await Asker(world, as: "own")
+        disk.set(.wait)
+        let get = try owner.send(Get(preamble: owner.preamble, key: World.key(0)))
+        try await until("the log syncs") { disk.isSyncing }
+        await world.server.drain()
+        _ = try await owner.client.wait { $0.first { $0.opcode == Opcode.goAway.rawValue } }
+        disk.set(.pass)
+        #expect(try await owner.client.answer(get).error == nil)
+        try await owner.client.waitUntilClosed()
+        await world.stop()
+    }
+
+    @Test(arguments: [true, false])
+    func afterASyncThatFailsOrHangsNoPersonalFieldLeavesAndOtherDataDoes(_ hangs: Bool) async throws {
+        let clock = TestClock()
+        let world = try await World.logged(disk: disk, settings: clock.set)
+        let (owner, other) = (try await Asker(world, as: "own"), try await Asker(world, as: "near"))
+        disk.set(hangs ? .wait : .fail)
+        _ = try owner.send(Get(preamble: owner.preamble, key: World.key(0)))
+        if hangs {
+            try await until("the log syncs") { disk.isSyncing }
+            clock.advance(milliseconds: Limits.disclosureHangMilliseconds + 1)
+            await world.server.sweep()
+        }
+        try await owner.client.waitUntilClosed()
+        // A second sync would prove nothing.
+        disk.set(.pass)
+        let unavailable = ErrorCode.unavailable.rawValue
+        // Also for an absent record: the answer must not depend on what is there.
+        for key in [World.key(0), World.key(99)] {
+            #expect(try await refusal { try await other.get(key) } == unavailable)
+        }
+        #expect(try await refusal { try await other.count(Selection(filter: "owner = 'x'")) } == unavailable)
+        #expect(try await other.scan().error?.number == unavailable)
+        try await othersGoOn(other)
+        #expect(!owner.hasCanary && !other.hasCanary)
+        await world.stop()
+    }
+
+    /// Stands for a scan of a million persons: what the node holds does not grow with the dataset.
+    @Test(arguments: [true, false])
+    func aLongScanBeforeASlowDiskHoldsBoundedMemoryAndDelaysNobody(_ isBoundByLines: Bool) async throws {
+        let world = try await World.logged(houses: 3_000, disk: disk) {
+            if isBoundByLines { $0.disclosureBacklogBytes = 8 << 10 } else { $0.outgoingBytesMax = 32 << 10 }
+        }
+        let (owner, tax) = (try await Asker(world, as: "own"), try await Asker(world, as: "tax"))
+        disk.set(.wait)
+        let scan = try owner.send(
+            Scan(preamble: owner.preamble, selection: Selection(), batchRecords: 50, credit: .max))
+        try await until("the log syncs") { disk.isSyncing }
+        for _ in 0..<100 { try await othersGoOn(tax) }
+        #expect(await world.server.load().outgoingBytes < 48 << 10 && !owner.hasCanary)
+        disk.set(.pass)
+        #expect(try await owner.batches(of: scan).batches.flatMap(\.rows).count == 3_000)
+        #expect(try world.lines().flatMap(\.keys.strings).count == 3_000)
+        await world.stop()
+    }
+
+    @Test func getsWaitWhileTooManyLinesWait() async throws {
+        let world = try await World.logged(houses: 200, disk: disk) { $0.disclosureBacklogBytes = 2 << 10 }
+        let (owner, tax) = (try await Asker(world, as: "own"), try await Asker(world, as: "tax"))
+        disk.set(.wait)
+        let streams = try (0..<200).map { try owner.send(Get(preamble: owner.preamble, key: World.key($0))) }
+        for _ in 0..<20 { try await othersGoOn(tax) }
+        #expect(await world.server.requests().successes(.get) < 20 + 50)
+        disk.set(.pass)
+        for stream in streams { #expect(try await owner.client.answer(stream).error == nil) }
+        #expect(try world.lines().flatMap(\.keys.strings).count == 200)
+        #expect(await world.server.requests().successes(.get) == 220)
+        await world.stop()
+    }
+}
