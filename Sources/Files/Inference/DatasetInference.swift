@@ -110,16 +110,11 @@ struct DatasetInference {
         proposal.doubts = file.doubts.map(\.commandLine)
         let records = try file.records(requiresAll: true)
         var doubted: [Int] = []
-        while let (line, outcome) = try records.next() {
-            var isRecord = true
-            if case let .rejected(rejects) = outcome {
-                let aside = rejects.first { $0.rule == .missingKey || $0.rule == .cells }
-                isRecord = aside == nil
-                for reject in aside.map({ [$0] }) ?? rejects { Self.add(reject, to: &proposal.rejected) }
-            } else {
-                proposal.records += 1
-            }
-            if isRecord, profile.doubted[line] != nil { doubted.append(line) }
+        while let (line, rejects) = try records.nextRejects() {
+            let aside = rejects.first { $0.rule == .missingKey || $0.rule == .cells }
+            for reject in aside.map({ [$0] }) ?? rejects { Self.add(reject, to: &proposal.rejected) }
+            if rejects.isEmpty { proposal.records += 1 }
+            if aside == nil, profile.doubted[line] != nil { doubted.append(line) }
         }
         return doubted
     }

@@ -3,7 +3,7 @@ import JSON
 import Records
 
 /// Makes a record's key of a text that somebody wrote.
-package struct KeyText {
+package struct KeyText: Sendable {
     let reading: Reading
     /// To how many digits a number is filled up; 0 for none.
     let digits: Int

@@ -38,6 +38,8 @@ package struct RecordMapping: Sendable {
     private let required: [FieldDefinition]
     private let repeated: KeyHashes?
     private var lines: [KeyDigest: UInt32] = [:]
+    /// Nil if each row has to be mapped.
+    var check: RowCheck?
 
     /// - Parameter requiresAll: a record without a value for a required field is rejected here; otherwise the file may speak of
     ///   some fields only.
@@ -53,6 +55,7 @@ package struct RecordMapping: Sendable {
     /// Adds columns that the file named only now, as objects of JSON may.
     package mutating func add(columns: ArraySlice<Reading.Column>) {
         reading.columns += columns
+        check = nil
         cells = CellReader(reading: reading)
     }
 
@@ -88,6 +91,13 @@ package struct RecordMapping: Sendable {
             }
         }
         return finish(draft)
+    }
+
+    /// What `map` finds wrong with the row; nothing for a record.
+    mutating func rejects(of row: FileRow) -> [Reject] {
+        if let check, row.line != reading.totalLine, wrongWidth(row) == nil, check.passes(row) { return [] }
+        guard case let .rejected(rejects) = map(row) else { return [] }
+        return rejects
     }
 
     private func wrongWidth(_ row: FileRow) -> Reject? {

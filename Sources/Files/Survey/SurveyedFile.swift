@@ -65,8 +65,10 @@ package struct SurveyedFile {
     ///
     /// - Parameter requiresAll: a record without a value for a required field is rejected.
     package func records(requiresAll: Bool) throws(FileRefusal) -> FileRecords {
-        var mapping = RecordMapping(reading, names: names, requiresAll: requiresAll, repeated: keys.repeated)
+        let repeated = keys.repeated
+        var mapping = RecordMapping(reading, names: names, requiresAll: requiresAll, repeated: repeated)
         mapping.joinedKey = joinedKey
+        mapping.check = RowCheck(reading, schema: names.schema, joinedKey: joinedKey, repeated: repeated)
         let records = FileRecords(try layout.open(), mapping)
         (records.asides, records.widthMax, records.omission) = (asides[...], widthMax, omission)
         return records
@@ -103,24 +105,33 @@ package final class FileRecords {
 
     /// The next record, or why it is none; nil at the end. Throws where the file cannot be read any further.
     package func next() throws(FileRefusal) -> (line: Int, outcome: RecordMapping.Outcome)? {
+        guard let rejects = try advance() else { return nil }
+        return (row.line, rejects.isEmpty ? mapping.map(row) : .rejected(rejects))
+    }
+
+    /// The same as `next`, and quicker, for who needs no values: a record has no rejects.
+    func nextRejects() throws(FileRefusal) -> (line: Int, rejects: [Reject])? {
+        guard let rejects = try advance() else { return nil }
+        return (row.line, rejects.isEmpty ? mapping.rejects(of: row) : rejects)
+    }
+
+    /// Reads the next row. Returns what is wrong with it whatever its cells say; nil at the end.
+    private func advance() throws(FileRefusal) -> [Reject]? {
         while try reader.next(&row) {
-            if let fault = row.fault {
-                return (row.line, .rejected([Reject(line: row.line, rule: .notJSON, message: fault)]))
-            }
+            if let fault = row.fault { return [Reject(line: row.line, rule: .notJSON, message: fault)] }
             guard mapping.reading.isExact || row.hasContent else { continue }
             if let aside = asides.first, aside.line == row.line {
                 asides.removeFirst()
                 let column = mapping.names.keyName
-                let reject = Reject(line: row.line, column: column, rule: .missingKey, message: aside.kind.rawValue)
-                return (row.line, .rejected([reject]))
+                return [Reject(line: row.line, column: column, rule: .missingKey, message: aside.kind.rawValue)]
             }
             let known = mapping.reading.columns.count
             if row.cells.count > widthMax {
                 let message = "the line has \(row.cells.count) cells, but the header has \(known)"
-                return (row.line, .rejected([Reject(line: row.line, rule: .cells, message: message)]))
+                return [Reject(line: row.line, rule: .cells, message: message)]
             }
             if reader.names.count > known { mapping.add(columns: columns(reader.names[known...])) }
-            return (row.line, mapping.map(row))
+            return []
         }
         return nil
     }
