@@ -24,7 +24,7 @@ package struct RescannedDataset: Equatable, Sendable {
 extension ReadView {
     /// Reads every stored record, checks it against its checksum and adds up the digests anew. By dataset, ascending: those that have figures
     /// and those that have records. The snapshot lives as long as it takes: about a microsecond for a record, so seconds for millions, while which
-    /// LMDB cannot use freed pages again.
+    /// LMDB cannot use freed pages again. Throws damage if the rows of a `SummedDatabase` are not those that were written.
     ///
     /// - Parameter goOn: asked after each `every` records with their number so far; false ends it, and the answer is nil.
     package func rescan(every: Int = 10_000, _ goOn: (_ examined: UInt64) -> Bool = { _ in true }) throws(StoreError) -> [RescannedDataset]? {
@@ -48,6 +48,8 @@ extension RescannedDataset {
     ) throws(StoreError) -> [RescannedDataset]? {
         let kept = try DatasetFigures.readAll(transaction, databases)
         guard var all = try records(transaction, databases, catalogue, every, goOn) else { return nil }
+        let examined = all.reduce(0) { $0 + $1.found.records }
+        guard try SummedDatabase.verifyAll(transaction, databases, every: every, { goOn(examined) }) else { return nil }
         for (dataset, figures) in kept {
             let place = all.firstIndex { $0.dataset >= dataset } ?? all.count
             if place == all.count || all[place].dataset != dataset { all.insert(RescannedDataset(dataset), at: place) }

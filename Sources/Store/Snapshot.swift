@@ -77,6 +77,8 @@ package final class SnapshotSource: @unchecked Sendable {
     let reader: Reader
     private var database = 0
     private var after: [UInt8]?
+    /// What the rows of the current database add up to so far, if it is a `SummedDatabase`.
+    private var found = DatasetFigures()
     private var number: UInt32 = 0
     /// Entries in the chunks so far, of `header.entries`.
     package private(set) var entries: UInt64 = 0
@@ -131,6 +133,7 @@ package final class SnapshotSource: @unchecked Sendable {
 
     /// Adds entries of the current database until the chunk is full or the database ends.
     private func fill(_ transaction: borrowing ReadTransaction, _ out: inout ByteWriter) throws(StoreError) {
+        let summed = SummedDatabase(place: database)
         do {
             let cursor = try transaction.cursor(generation.databases.all[database])
             var more: Bool
@@ -139,6 +142,7 @@ package final class SnapshotSource: @unchecked Sendable {
                 out.write(UInt8(database))
                 let key = cursor.key.withUnsafeBytes { [UInt8]($0) }
                 if database == Databases.recordsPlace { try Self.verify(key, cursor.value) }
+                if summed != nil { found.add(key: cursor.key, value: cursor.value) }
                 out.write16(key)
                 out.write(UInt32(cursor.value.byteCount))
                 out.write(raw: cursor.value)
@@ -148,6 +152,9 @@ package final class SnapshotSource: @unchecked Sendable {
                 more = try cursor.next()
             }
         } catch let error as LMDBError { throw .environment(error) } catch { throw (error as? StoreError) ?? .corrupt(path: generation.folder, what: "\(error)") }
+        // Like a record's damage, this is found where the state can be repaired.
+        try summed?.expect(found, transaction, generation.databases)
+        found = DatasetFigures()
         database += 1
         after = nil
     }
@@ -263,6 +270,7 @@ package final class SnapshotSink: @unchecked Sendable {
         guard held == header else { throw .badSnapshot("it holds another time or membership than its header says") }
         let reader = try lmdb { [generation] () throws(LMDBError) in try Reader(generation.environment) }
         _ = try CatalogueLoader.load(reader.transaction, generation.databases)
+        _ = try SummedDatabase.verifyAll(reader.transaction, generation.databases)
         let stated = try DatasetFigures.readAll(reader.transaction, generation.databases).filter { !$0.1.hasRecords(of: DatasetFigures()) }
         guard stated.count == figures.count, zip(stated, figures).allSatisfy({ $0.0 == $1.0 && $0.1.hasRecords(of: $1.1) }) else {
             throw .badSnapshot("the digests of its records are not those that it states")

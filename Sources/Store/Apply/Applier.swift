@@ -21,6 +21,8 @@ final class Applier {
     var records: [UInt8] = []
     /// Figures of the datasets that this transaction touches, written back at its end. In the order of first touch.
     var figures: [(dataset: DatasetID, figures: DatasetFigures)] = []
+    /// The same of each `SummedDatabase`; nil for one that it has not touched.
+    var summed = [DatasetFigures?](repeating: nil, count: SummedDatabase.allCases.count)
     /// That of the entry at hand.
     private var time = LogTime.zero
     /// Sessions that this transaction uses, written back at its end.
@@ -49,13 +51,13 @@ final class Applier {
         // Compiled from a catalogue that is not.
         plans = PlanCache()
         target = nil
-        figures = []
-        sessions.forget()
+        begin()
     }
 
     /// Before the first entries of a transaction.
     func begin() {
         figures = []
+        forgetSummed()
         sessions.forget()
     }
 
@@ -79,6 +81,7 @@ final class Applier {
         for (dataset, figures) in figures {
             try put(&transaction, databases.meta, DatasetFigures.key(dataset), figures.encoded())
         }
+        try writeSummed(&transaction)
         try writeSessions(&transaction)
         state.policyIndex = catalogue.policyIndex
         try put(&transaction, databases.meta, AppliedState.key, state.encoded())
@@ -121,6 +124,7 @@ final class Applier {
         case let .catalogueChanges(changes, actor):
             return try apply(changes, by: actor, at: entry, &transaction) { ["objects": .array($0)] }
         case let .level(level, actor): return try raise(to: level, by: actor, at: entry, &transaction)
+        case let .mark(mark): return try take(mark, at: entry, &transaction)
         case let .openSession(principal):
             guard holds(bearer, as: principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
             return try openSession(principal, at: entry, &transaction)

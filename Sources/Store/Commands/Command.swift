@@ -18,6 +18,9 @@ package enum Command: Equatable, Sendable {
     /// A write, or the opening of a session, by a signed token. Refused unless the bearer still is the principal that the command names, as of its
     /// entry. Above the first level only.
     indirect case byToken(Bearer, Command)
+    /// A node's hash and sums of its disclosure log. The outcome is `catalogueChanged(["taken": …])`, although the
+    /// catalogue stays as it is. From `Level.logsDisclosures` on.
+    case mark(DisclosureMark)
 
     package struct Genesis: Equatable, Sendable {
         package var clusterName: String
@@ -53,6 +56,7 @@ package enum Command: Equatable, Sendable {
     static let writeKind: UInt8 = 3
     /// Behind it come the bearer, and then the kind of the command that came by the token.
     private static let tokenKind: UInt8 = 7
+    static let markKind: UInt8 = 8
 
     /// Reads a command up to its body: its kind, and whose token it came by.
     static func readHead(_ reader: inout ByteReader) throws(DecodingError) -> (kind: UInt8, bearer: Bearer?) {
@@ -112,6 +116,9 @@ package enum Command: Equatable, Sendable {
             out.bytes.removeAll(keepingCapacity: true)
             Self.writeHead(whole[1], by: bearer, into: &out)
             out.write(raw: Array(whole[2...]))
+        case let .mark(mark):
+            out.write(Self.markKind)
+            mark.encode(into: &out)
         }
         return out.bytes
     }
@@ -135,7 +142,7 @@ package enum Command: Equatable, Sendable {
         case let .openSession(principal): .session(principal)
         case let .catalogue(command): command.change.verb.takesAway ? .urgent : .patient
         case let .catalogueChanges(changes, _): changes.allSatisfy(\.verb.takesAway) ? .urgent : .patient
-        case .genesis, .level: .patient
+        case .genesis, .level, .mark: .patient
         }
     }
 
@@ -171,6 +178,7 @@ package enum Command: Equatable, Sendable {
                 // A change has a format, a verb's length, a kind and a document's tag at the least.
                 for _ in 0..<(try reader.readCount32(minimumSize: 5)) { changes.append(try CatalogueChange(from: &reader)) }
                 command = .catalogueChanges(changes, actor: actor)
+            case Self.markKind: command = .mark(try DisclosureMark(from: &reader))
             default: throw .invalid(at: 1, "unknown kind of command")
             }
             try reader.expectEnd()

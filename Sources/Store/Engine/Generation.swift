@@ -14,10 +14,14 @@ struct Databases: Sendable {
     var sessions: Database
     /// dataset u32, then the record's key → record.
     var records: Database
+    /// One for each `SummedDatabase`. Inline, since every read copies this value.
+    private var summed: InlineArray<1, Database>
+
+    subscript(database: SummedDatabase) -> Database { summed[database.rawValue] }
 
     /// In the order of a snapshot.
-    var all: [Database] { [meta, catalogue, sessions, records] }
-    static let count = 4
+    var all: [Database] { [meta, catalogue, sessions, records] + SummedDatabase.allCases.map { self[$0] } }
+    static let count = 4 + SummedDatabase.allCases.count
     /// Where the records stand in it.
     static let recordsPlace = 3
 
@@ -26,6 +30,11 @@ struct Databases: Sendable {
         catalogue = try lmdb { () throws(LMDBError) in try environment.openDatabase("catalogue") }
         sessions = try lmdb { () throws(LMDBError) in try environment.openDatabase("sessions") }
         records = try lmdb { () throws(LMDBError) in try environment.openDatabase("\(Databases.recordsName)") }
+        // Made if they are missing. Releases that do not know them leave them alone.
+        summed = InlineArray(repeating: records)
+        for database in SummedDatabase.allCases {
+            summed[database.rawValue] = try lmdb { () throws(LMDBError) in try environment.openDatabase(database.name) }
+        }
     }
 }
 

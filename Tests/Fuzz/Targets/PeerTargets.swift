@@ -35,12 +35,19 @@ let peerTargets = [
         seeds: {
             [
                 Command.openSession(PrincipalID(3)).encoded(),
+                Command.mark(mark).encoded(),
                 [1, 7] + [UInt8](repeating: 1, count: 24) + [2, 0, 0, 0, 3],
                 [1, 1, 0, 1, 97, 0, 2, 1, 2, 0, 1, 98, 0, 1, 99],
                 [1, 3] + [UInt8](repeating: 0, count: 3) + [1] + [UInt8](repeating: 0, count: 24) + [0, 1, 3, 0, 0, 0, 7, 0, 1, 65, 0, 0, 0],
             ]
         }),
 ]
+
+private let mark = DisclosureMark(
+    log: 7, node: "q1", previous: .init(file: 1, bytes: 10), place: .init(file: 1, bytes: 900),
+    hash: [UInt8](repeating: 5, count: DisclosureMark.hashBytes),
+    usage: [.init(day: LocalDay(rawValue: 20_000), key: UsageKey(owner: "a", dataset: "d", principal: "anonymous"), counts: ReadCounts(requests: 1))],
+    agreements: [.init(day: LocalDay(rawValue: 20_000), agreement: "g", records: 2)])
 
 /// One for all inputs, since it is large, and how many were noted; one thread notes at a time.
 private let noted = Mutex<(touched: TouchedRecords, count: UInt64)>((TouchedRecords(), 0))
@@ -61,6 +68,8 @@ private func expectTouched(_ bytes: [UInt8]) throws {
             }
         // What cannot be read ends whoever applies it, and is acknowledged to nobody.
         case .openSession?, nil: break
+        case .mark?:
+            if noted.touched.newest(DatasetID(1)) == index { throw FuzzFinding(what: "a mark touches records") }
         case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?:
             if noted.touched.newest(DatasetID(1)) != index { throw FuzzFinding(what: "what is no write does not touch everything") }
         }

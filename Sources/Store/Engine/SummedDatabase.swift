@@ -1,0 +1,81 @@
+import Core
+import LMDB
+
+/// A database after the records, for which a count and a digest under its name in `meta` stand.
+///
+/// So comparing `meta` compares these databases, and rescans and snapshots check their rows against it. One that was
+/// never written has no entry in `meta`: it adds nothing to a state's digest or snapshot, whatever the level.
+/// A further one needs a case at the end, and a place in `Databases.summed`.
+enum SummedDatabase: Int, CaseIterable {
+    case usage
+
+    /// In LMDB and in `meta`.
+    var name: String {
+        switch self {
+        case .usage: "usage"
+        }
+    }
+
+    var metaKey: [UInt8] { Array(name.utf8) }
+
+    /// The one that has this number in a snapshot, if any has.
+    init?(place: Int) { self.init(rawValue: place - Databases.recordsPlace - 1) }
+
+    /// The count and the digest that `meta` states.
+    func figures(
+        _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
+    ) throws(StoreError) -> DatasetFigures {
+        let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in
+            try transaction.copied(databases.meta, metaKey)
+        }
+        guard let bytes else { return DatasetFigures() }
+        return try DatasetFigures(decoding: bytes)
+    }
+
+    /// Throws damage unless `meta` states what all rows were found to add up to.
+    func expect(
+        _ found: DatasetFigures, _ transaction: borrowing ReadTransaction, _ databases: Databases
+    ) throws(StoreError) {
+        guard try figures(transaction, databases).hasRecords(of: found) else {
+            throw .corrupt(path: name, what: "the stored rows are not those that were written")
+        }
+    }
+
+    /// Reads every row of all these databases, and throws damage unless they add up to what `meta` states.
+    ///
+    /// - Parameter goOn: asked after each `every` rows of a database; false ends the check.
+    /// - Returns: whether all rows were read.
+    static func verifyAll(
+        _ transaction: borrowing ReadTransaction, _ databases: Databases, every: Int = 10_000,
+        _ goOn: () -> Bool = { true }
+    ) throws(StoreError) -> Bool {
+        for database in allCases {
+            var found = DatasetFigures()
+            do throws(LMDBError) {
+                let cursor = try transaction.cursor(databases[database])
+                var more = try cursor.first()
+                while more {
+                    found.add(key: cursor.key, value: cursor.value)
+                    if found.records % UInt64(every) == 0, !goOn() { return false }
+                    more = try cursor.next()
+                }
+            } catch { throw .environment(error) }
+            try database.expect(found, transaction, databases)
+        }
+        return true
+    }
+}
+
+extension DatasetFigures {
+    /// Counts a row.
+    mutating func add(key: RawSpan, value: RawSpan) {
+        records &+= 1
+        digest = digest &+ RecordsDigest(key: key, record: value)
+    }
+
+    /// Takes out a row that was counted.
+    mutating func remove(key: RawSpan, value: RawSpan) {
+        records &-= 1
+        digest = digest &- RecordsDigest(key: key, record: value)
+    }
+}

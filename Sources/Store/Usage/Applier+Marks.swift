@@ -1,0 +1,65 @@
+import Core
+import LMDB
+import Records
+
+extension Applier {
+    /// Takes a mark if it continues its log's last one, so that a mark which is sent twice counts once.
+    ///
+    /// It may pass over files: a node whose oldest files are gone goes on from the last mark of a restored state, or
+    /// from `Place.zero`, with the first file that it has.
+    func take(
+        _ mark: DisclosureMark, at entry: LogEntry, _ transaction: inout WriteTransaction
+    ) throws(StoreError) -> CommandOutcome {
+        // Releases of the earlier levels stop at such an entry.
+        guard catalogue.level.logsDisclosures else { throw .unknownCommand(entry.index) }
+        let lastKey = UsageRows.lastPlaceKey(log: mark.log)
+        var last = DisclosureMark.Place.zero
+        if let value = try UsageRows.value(of: lastKey, transaction, databases) {
+            last = try UsageRows.place(decoding: value)
+        }
+        guard mark.previous == last, mark.place > last else { return .catalogueChanged(["taken": false]) }
+
+        var place = ByteWriter(capacity: 12)
+        place.write(mark.place)
+        try set(lastKey, to: place.bytes, in: .usage, &transaction)
+        let stored = StoredMark(mark, time: entry.time)
+        try set(UsageRows.markKey(log: mark.log, mark.place), to: stored.encoded(), in: .usage, &transaction)
+        for sum in mark.usage { try add(sum, &transaction) }
+        for sum in mark.agreements { try add(sum, ofLog: mark.log, &transaction) }
+        if let newest = mark.agreements.map(\.day).max() {
+            // By the earlier of two clocks, so that one which runs ahead does not end everybody's day.
+            try forgetCharges(beforeEveOf: min(newest, LocalDay(at: entry.time.milliseconds)), &transaction)
+        }
+        return .catalogueChanged(["taken": true])
+    }
+
+    private func add(_ sum: DisclosureMark.Usage, _ transaction: inout WriteTransaction) throws(StoreError) {
+        let date = CalendarDate(day: sum.day.rawValue).components
+        let key = UsageRows.monthKey(year: date.year, month: date.month, sum.key)
+        var counts = sum.counts
+        if let old = try UsageRows.value(of: key, transaction, databases) {
+            counts += try UsageRows.month(decoding: old).counts
+        }
+        try set(key, to: UsageRows.month(sum.key, counts), in: .usage, &transaction)
+    }
+
+    private func add(
+        _ sum: DisclosureMark.AgreementUsage, ofLog log: UInt64, _ transaction: inout WriteTransaction
+    ) throws(StoreError) {
+        let key = UsageRows.chargeKey(day: sum.day, agreement: sum.agreement, log: log)
+        var records = sum.records
+        if let old = try UsageRows.value(of: key, transaction, databases) {
+            records &+= try UsageRows.charge(decoding: old)
+        }
+        try set(key, to: UsageRows.charge(sum.agreement, records), in: .usage, &transaction)
+    }
+
+    /// Yesterday's charges stay, for a node whose midnight comes a little later.
+    private func forgetCharges(beforeEveOf day: LocalDay, _ transaction: inout WriteTransaction) throws(StoreError) {
+        let eve = Int32(clamping: Int64(day.rawValue) - 1)
+        let end = UsageRows.key(.charge) { $0.write(eve ^ .min) }
+        for row in try UsageRows.rows(UsageRows.key(.charge), to: end, transaction, databases) {
+            try set(row.key, to: nil, in: .usage, &transaction)
+        }
+    }
+}

@@ -1,0 +1,63 @@
+import Core
+
+/// What the marks of the disclosure logs have left in the state.
+extension ReadView {
+    /// The mark that the log's next one must continue; nil if it has none.
+    package func lastMark(ofLog log: UInt64) throws(StoreError) -> StoredMark? {
+        guard let place = try UsageRows.value(of: UsageRows.lastPlaceKey(log: log), reader.transaction, databases)
+        else { return nil }
+        return try mark(ofLog: log, at: try UsageRows.place(decoding: place))
+    }
+
+    /// The last mark of each log, ascending by log.
+    package func lastMarks() throws(StoreError) -> [StoredMark] {
+        var marks: [StoredMark] = []
+        for row in try UsageRows.rows(UsageRows.key(.lastPlace), reader.transaction, databases) {
+            let place = try UsageRows.place(decoding: row.value)
+            marks.append(try mark(ofLog: UsageRows.log(endingKey: row.key), at: place))
+        }
+        return marks
+    }
+
+    /// The first `max` marks of the log after a place, ascending. All marks are after `Place.zero`.
+    package func marks(
+        ofLog log: UInt64, after place: DisclosureMark.Place, max: Int
+    ) throws(StoreError) -> [StoredMark] {
+        let start = UsageRows.markKey(log: log, place) + [0]
+        let rows = try UsageRows.rows(UsageRows.markKey(log: log), from: start, max: max, reader.transaction, databases)
+        return try rows.map { row throws(StoreError) in try UsageRows.mark(decoding: row) }
+    }
+
+    /// The sums of all logs in these months (1 to 12) of a year, ascending by month and key.
+    package func usage(
+        year: Int, months: ClosedRange<Int>
+    ) throws(StoreError) -> [(month: Int, key: UsageKey, counts: ReadCounts)] {
+        var sums: [(month: Int, key: UsageKey, counts: ReadCounts)] = []
+        for month in 1...12 where months.contains(month) {
+            for row in try UsageRows.rows(UsageRows.monthKey(year: year, month: month), reader.transaction, databases) {
+                let (key, counts) = try UsageRows.month(decoding: row.value)
+                sums.append((month, key, counts))
+            }
+        }
+        return sums.sorted { ($0.month, $0.key) < ($1.month, $1.key) }
+    }
+
+    /// What the marks of each log have charged to the agreement on this day, ascending by log. Costs one seek.
+    /// Days before yesterday are not kept.
+    package func charges(
+        toAgreement code: String, on day: LocalDay
+    ) throws(StoreError) -> [(log: UInt64, records: UInt64)] {
+        let rows = try UsageRows.rows(UsageRows.chargeKey(day: day, agreement: code), reader.transaction, databases)
+        return try rows.map { row throws(StoreError) in
+            (UsageRows.log(endingKey: row.key), try UsageRows.charge(decoding: row.value))
+        }
+    }
+
+    private func mark(ofLog log: UInt64, at place: DisclosureMark.Place) throws(StoreError) -> StoredMark {
+        let key = UsageRows.markKey(log: log, place)
+        guard let value = try UsageRows.value(of: key, reader.transaction, databases) else {
+            throw .corrupt(path: SummedDatabase.usage.name, what: "the last mark of a log is missing")
+        }
+        return try UsageRows.mark(decoding: (key, value))
+    }
+}

@@ -1,0 +1,159 @@
+import Core
+import LMDB
+
+/// The rows of the database `usage`.
+///
+///     0 | log u64                             the place of the log's last mark
+///     1 | log u64 | file u32 | bytes u64      a `StoredMark`
+///     2 | year i32 | month u8 | XXH3 16       owner, dataset, principal string16 | four counts u64
+///     3 | day i32 | XXH3 16 | log u64         agreement string16 | records u64
+///
+/// Keys have a hash of the codes, since three codes can be longer than the 511 bytes of a key. Signed numbers in keys
+/// have their first bit inverted, so that they ascend.
+enum UsageRows {
+    typealias Row = (key: [UInt8], value: [UInt8])
+
+    enum Kind: UInt8 { case lastPlace, mark, month, charge }
+
+    // MARK: Keys
+
+    static func key(_ kind: Kind, _ rest: (inout ByteWriter) -> Void = { _ in }) -> [UInt8] {
+        var out = ByteWriter(capacity: 32)
+        out.write(kind.rawValue)
+        rest(&out)
+        return out.bytes
+    }
+
+    static func lastPlaceKey(log: UInt64) -> [UInt8] { key(.lastPlace) { $0.write(log) } }
+
+    /// Without a place, what the keys of all the log's marks begin with.
+    static func markKey(log: UInt64, _ place: DisclosureMark.Place? = nil) -> [UInt8] {
+        key(.mark) { out in
+            out.write(log)
+            if let place { out.write(place) }
+        }
+    }
+
+    /// Without names, what all keys of the month begin with.
+    static func monthKey(year: Int, month: Int, _ names: UsageKey? = nil) -> [UInt8] {
+        key(.month) { out in
+            out.write(Int32(clamping: year) ^ .min)
+            out.write(UInt8(clamping: month))
+            if let names { write(hashOf: [names.owner, names.dataset, names.principal], into: &out) }
+        }
+    }
+
+    /// Without a log, what the agreement's keys of the day begin with.
+    static func chargeKey(day: LocalDay, agreement: String, log: UInt64? = nil) -> [UInt8] {
+        key(.charge) { out in
+            out.write(day.rawValue ^ .min)
+            write(hashOf: [agreement], into: &out)
+            if let log { out.write(log) }
+        }
+    }
+
+    private static func write(hashOf codes: [String], into out: inout ByteWriter) {
+        var names = ByteWriter(capacity: 128)
+        for code in codes { names.write16(code) }
+        let bytes = names.bytes, none: [UInt8] = []
+        let hash = XXH3.hash(bytes.span.bytes, none.span.bytes)
+        out.write(UInt64(truncatingIfNeeded: hash >> 64))
+        out.write(UInt64(truncatingIfNeeded: hash))
+    }
+
+    // MARK: Values
+
+    static func month(_ names: UsageKey, _ counts: ReadCounts) -> [UInt8] {
+        var out = ByteWriter(capacity: 128)
+        for code in [names.owner, names.dataset, names.principal] { out.write16(code) }
+        for number in [counts.requests, counts.records, counts.notFound, counts.downloads] { out.write(number) }
+        return out.bytes
+    }
+
+    static func month(decoding value: [UInt8]) throws(StoreError) -> (key: UsageKey, counts: ReadCounts) {
+        try decode(value) { reader throws(DecodingError) in
+            let names = UsageKey(
+                owner: try reader.readString16(), dataset: try reader.readString16(),
+                principal: try reader.readString16())
+            let counts = ReadCounts(
+                requests: try reader.readUInt64(), records: try reader.readUInt64(), notFound: try reader.readUInt64(),
+                downloads: try reader.readUInt64())
+            return (names, counts)
+        }
+    }
+
+    static func charge(_ agreement: String, _ records: UInt64) -> [UInt8] {
+        var out = ByteWriter(capacity: 64)
+        out.write16(agreement)
+        out.write(records)
+        return out.bytes
+    }
+
+    static func charge(decoding value: [UInt8]) throws(StoreError) -> UInt64 {
+        try decode(value) { reader throws(DecodingError) in
+            _ = try reader.readString16()
+            return try reader.readUInt64()
+        }
+    }
+
+    static func place(decoding value: [UInt8]) throws(StoreError) -> DisclosureMark.Place {
+        try decode(value) { reader throws(DecodingError) in try reader.readPlace() }
+    }
+
+    /// The log with which the key of a last place or of a charge ends.
+    static func log(endingKey key: [UInt8]) -> UInt64 { key.suffix(8).reduce(0) { $0 << 8 | UInt64($1) } }
+
+    static func mark(decoding row: Row) throws(StoreError) -> StoredMark {
+        try decode(row.key + row.value) { reader throws(DecodingError) in
+            _ = try reader.readUInt8()
+            let log = try reader.readUInt64(), place = try reader.readPlace()
+            return try StoredMark(log: log, place: place, from: &reader)
+        }
+    }
+
+    private static func decode<T>(
+        _ bytes: [UInt8], _ body: (inout ByteReader) throws(DecodingError) -> T
+    ) throws(StoreError) -> T {
+        do throws(DecodingError) {
+            return try bytes.reading { reader throws(DecodingError) in
+                let value = try body(&reader)
+                try reader.expectEnd()
+                return value
+            }
+        } catch { throw .corrupt(path: SummedDatabase.usage.name, what: "\(error)") }
+    }
+
+    // MARK: Reading
+
+    static func value(
+        of key: [UInt8], _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
+    ) throws(StoreError) -> [UInt8]? {
+        try lmdbBorrowing(transaction) { transaction throws(LMDBError) in
+            try transaction.copied(databases[.usage], key)
+        }
+    }
+
+    /// Copies of the rows whose keys begin with `prefix`, ascending.
+    ///
+    /// - Parameters:
+    ///   - start: the least key; nil for the prefix.
+    ///   - end: the first key that is left out.
+    static func rows(
+        _ prefix: [UInt8], from start: [UInt8]? = nil, to end: [UInt8]? = nil, max: Int = .max,
+        _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
+    ) throws(StoreError) -> [Row] {
+        var rows: [Row] = []
+        let first = start ?? prefix
+        do throws(LMDBError) {
+            let cursor = try transaction.cursor(databases[.usage])
+            var more = try cursor.seek(first.span.bytes)
+            while more, rows.count < max {
+                let key = cursor.key.withUnsafeBytes { [UInt8]($0) }
+                guard key.starts(with: prefix), end.map({ key.lexicographicallyPrecedes($0) }) ?? true else { break }
+                rows.append((key, cursor.value.withUnsafeBytes { [UInt8]($0) }))
+                more = try cursor.next()
+            }
+        } catch { throw .environment(error) }
+        return rows
+    }
+}
