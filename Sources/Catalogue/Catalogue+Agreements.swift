@@ -28,11 +28,16 @@ extension Catalogue {
 
     /// The agreement that a whole document makes of the one of its code, if there is one.
     func agreement(describedBy document: Document) throws(CatalogueError) -> Agreement {
-        let reader = try DocumentReader(
-            document, level: level,
-            allowed: [
-                "code", "dataset", "consumer", "consumerAgency", "actions", "fields", "where", "purpose", "from", "until", "state",
-            ])
+        var members = [
+            "code", "dataset", "consumer", "consumerAgency", "actions", "fields", "where", "purpose", "from", "until", "state",
+        ]
+        if level.logsDisclosures {
+            members.append("recordsADay")
+        } else if document["recordsADay"] != nil {
+            throw CatalogueError(
+                path: "recordsADay", message: "agreements have it from level \(Level.withdrawals) on; kho cluster upgrade raises the level")
+        }
+        let reader = try DocumentReader(document, level: level, allowed: members)
         let code = try reader.code("code")
         let datasetCode = try reader.text("dataset")
         guard let dataset = dataset(code: datasetCode) else {
@@ -72,9 +77,11 @@ extension Catalogue {
         if let from, let until, from >= until { throw CatalogueError(path: "until", message: "the term ends before it begins") }
         let state: AgreementState = try reader.choice("state", default: old?.state ?? .approved)
         let purpose = try reader.text("purpose", maxBytes: 1_000)
+        let recordsADay = try reader.int("recordsADay", in: 1...Int64(UInt32.max)).map { UInt32($0) }
         return Agreement(
             id: AgreementID(try freshID(keeping: old?.id.rawValue, agreements.count)), code: code, dataset: dataset.id, consumer: consumer, actions: actions,
-            fields: fields, condition: condition, purpose: purpose, from: from, until: until, state: state, starBound: starBound)
+            fields: fields, condition: condition, purpose: purpose, from: from, until: until, state: state, starBound: starBound,
+            recordsADay: recordsADay)
     }
 
     /// Attributes are texts, and a value is never equal to one of another kind, nor unequal.

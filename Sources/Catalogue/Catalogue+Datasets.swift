@@ -12,8 +12,10 @@ extension Catalogue {
         var members = ["code", "name", "owner", "class", "kind", "key", "fields"]
         if level.keepsWithdrawals { members.append("removed") }
         if level.knowsKeyTitles { members.append("keyTitle") }
+        if level.logsDisclosures { members.append("person") }
         if document["about"] != nil, !level.knowsAbout { throw Self.tooEarly("about", for: .completedDocuments) }
         if document["keyTitle"] != nil, !level.knowsKeyTitles { throw Self.tooEarly("keyTitle", for: .withdrawals) }
+        if document["person"] != nil, !level.logsDisclosures { throw Self.tooEarly("person", for: .withdrawals) }
         let reader = try DocumentReader(
             document, level: level, allowed: level.correctsRights ? members + ["keySensitivity", "about"] : members)
         let code = try reader.code("code")
@@ -66,10 +68,11 @@ extension Catalogue {
         let sorted = Schema(version: 0, fields: fields).fields
         let version = old.map { $0.schema.fields == sorted ? $0.schema.version : $0.schema.version + 1 } ?? 1
         let name = try reader.optionalText("name") ?? code
-        let dataset = Dataset(
+        var dataset = Dataset(
             id: DatasetID(try freshID(keeping: old?.id.rawValue, datasets.count)), code: code, name: name, owner: owner.id, sharing: sharing, kind: kind,
             keyName: keyName, keyTitle: keyTitle, keySensitivity: keySensitivity, schema: Schema(version: version, fields: sorted),
             nextField: nextField, told: try about(reader).map { .about($0) })
+        dataset.person = try dataset.person(describedBy: reader, replacing: old)
         let result = try result(dataset, replacing: old, code: code)
         put(dataset)
         return result

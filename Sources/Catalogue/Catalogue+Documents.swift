@@ -30,6 +30,7 @@ extension Catalogue {
         if dataset.keySensitivity != .public {
             members.append(.init("keySensitivity", .string(dataset.keySensitivity.name)))
         }
+        if let person = dataset.personName { members.append(.init("person", .string(person))) }
         if let about = dataset.about { members.append(.init("about", document(of: about))) }
         members.append(.init("fields", .array(dataset.schema.fields.map(document(of:)))))
         return .object(members)
@@ -65,6 +66,7 @@ extension Catalogue {
         members.append(.init("purpose", .string(agreement.purpose)))
         if let from = agreement.from { members.append(.init("from", .string(TimestampText.write(from.milliseconds)))) }
         if let until = agreement.until { members.append(.init("until", .string(TimestampText.write(until.milliseconds)))) }
+        if let limit = agreement.recordsADay { members.append(.init("recordsADay", .int(Int64(limit)))) }
         members.append(.init("state", .string(agreement.state.rawValue)))
         return .object(members)
     }

@@ -130,11 +130,17 @@ extension Dataset: CatalogueObject {
     }
 
     /// The tagged members in which format 4 ends.
-    private enum Tag: UInt8 { case keyTitle = 1 }
+    private enum Tag: UInt8 { case keyTitle = 1, person }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
-        guard let keyTitle else { return [] }
-        return [(.keyTitle, Array(keyTitle.utf8))]
+        var members: [(tag: Tag, value: [UInt8])] = []
+        if let keyTitle { members.append((.keyTitle, Array(keyTitle.utf8))) }
+        switch person {
+        case nil: break
+        case .key: members.append((.person, [0, 0]))
+        case let .field(field): members.append((.person, field.rawValue.bigEndianBytes))
+        }
+        return members
     }
 
     private mutating func readTaggedMembers(from reader: inout ByteReader) throws(DecodingError) {
@@ -145,6 +151,11 @@ extension Dataset: CatalogueObject {
                     throw .invalid(at: reader.position, "a title is a text in UTF-8")
                 }
                 keyTitle = title
+            case .person:
+                guard let number = UInt16(bigEndianBytes: value), number == 0 || schema.fields.contains(where: { $0.id.rawValue == number }) else {
+                    throw .invalid(at: reader.position, "the person is the key or a field")
+                }
+                person = number == 0 ? .key : .field(FieldID(number))
             }
         }
     }
@@ -225,21 +236,24 @@ extension Agreement: CatalogueObject {
     }
 
     /// The tagged members in which format 2 ends.
-    private enum Tag: UInt8 { case starBound = 1 }
+    private enum Tag: UInt8 { case starBound = 1, recordsADay }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
-        guard let starBound else { return [] }
-        var value = ByteWriter(capacity: 2)
-        value.write(starBound)
-        return [(.starBound, value.bytes)]
+        var members: [(tag: Tag, value: [UInt8])] = []
+        if let starBound { members.append((.starBound, starBound.bigEndianBytes)) }
+        if let recordsADay { members.append((.recordsADay, recordsADay.bigEndianBytes)) }
+        return members
     }
 
     private mutating func readTaggedMembers(from reader: inout ByteReader) throws(DecodingError) {
         for (tag, value) in try reader.readTagged(Tag.self) {
             switch tag {
             case .starBound:
-                guard value.count == 2 else { throw .invalid(at: reader.position, "a field's number has 2 bytes") }
-                starBound = UInt16(value[0]) << 8 | UInt16(value[1])
+                guard let bound = UInt16(bigEndianBytes: value) else { throw .invalid(at: reader.position, "a field's number has 2 bytes") }
+                starBound = bound
+            case .recordsADay:
+                guard let limit = UInt32(bigEndianBytes: value), limit > 0 else { throw .invalid(at: reader.position, "a limit has 4 bytes and is not 0") }
+                recordsADay = limit
             }
         }
     }
@@ -273,6 +287,17 @@ extension Agreement: CatalogueObject {
             if format == 2 { try agreement.readTaggedMembers(from: &reader) }
             return agreement
         }
+    }
+}
+
+/// Numbers as values of tagged members.
+extension FixedWidthInteger where Self: UnsignedInteger {
+    fileprivate var bigEndianBytes: [UInt8] { (0..<Self.bitWidth / 8).reversed().map { UInt8(truncatingIfNeeded: self >> (8 * $0)) } }
+
+    /// Nil unless there are as many bytes as the type has.
+    fileprivate init?(bigEndianBytes bytes: [UInt8]) {
+        guard bytes.count == Self.bitWidth / 8 else { return nil }
+        self = bytes.reduce(0) { $0 << 8 | Self($1) }
     }
 }
 
