@@ -5,9 +5,9 @@ extension CatalogueDifference {
     /// Members that say less than they would if nobody had set them, so that a file which leaves them out is no picture of
     /// the object.
     private static let telling: [ObjectKind: [(name: String, usual: Document)]] = [
-        .dataset: [("keySensitivity", "public")],
+        .dataset: [("keySensitivity", "public"), ("person", .null)],
         .principal: [("role", "consumer"), ("attributes", .object([])), ("identities", .object([])), ("active", true)],
-        .agreement: [("where", .null), ("from", .null), ("until", .null), ("state", "approved")],
+        .agreement: [("where", .null), ("from", .null), ("until", .null), ("recordsADay", .null), ("state", "approved")],
         .issuer: [("maxLifetime", 3_600), ("endUser", .null), ("purpose", .null), ("case", .null), ("active", true)],
     ]
 
@@ -18,7 +18,8 @@ extension CatalogueDifference {
         guard let object = catalogue.document(of: kind, code: code) else { return }
         for (name, usual) in Self.telling[kind] ?? [] where document[name] == nil {
             guard let value = object[name], value != usual else { continue }
-            let text = value.string.map { name == "where" ? "" : " \($0)" } ?? value.bool.map { " \($0)" } ?? ""
+            var text = value.string.map { name == "where" ? "" : " \($0)" } ?? value.bool.map { " \($0)" } ?? ""
+            if name == "recordsADay", let limit = value.int { text = " \(limit)" }
             let line = Line("= \(name)\(text)", detail: "the file does not mention it")
             if !lines.contains(where: { $0.change == line.change }) { lines.append(line) }
         }

@@ -11,6 +11,8 @@ package struct CatalogueDifference: Equatable, Sendable {
         case showsMore = "SHOWS MORE"
         /// A consumer can no longer put or delete records.
         case stopsWrites = "STOPS WRITES"
+        /// Reads of a field or of the keys leave no line in the disclosure log any more.
+        case stopsLogging = "STOPS LOGGING"
     }
 
     package struct Line: Equatable, Sendable {
@@ -148,7 +150,7 @@ package struct CatalogueDifference: Equatable, Sendable {
         // To show a field is to show the keys of all records; those of a code list are shown without any.
         let opensKeys = AccessPlan.showsEverybody(after) && !AccessPlan.showsEverybody(before)
         let opens = opensKeys || before.schema.fields.contains { isOpened($0.id) }
-        compare(old, new, besides: ["fields"]) { member in
+        compare(old, new, besides: ["fields", "person"]) { member in
             switch member {
             case "owner": .showsMore
             case "class": opens ? .showsMore : .none
@@ -182,6 +184,7 @@ package struct CatalogueDifference: Equatable, Sendable {
             ]
             for (member, differs) in others where differs { lines.append(Line("~ \(field.name).\(member)")) }
         }
+        if new.level.logsDisclosures { compareLogging(before, after) }
     }
 
     private mutating func compareAgreement(_ old: Catalogue, _ new: Catalogue, _ time: LogTime) {
@@ -204,6 +207,7 @@ package struct CatalogueDifference: Equatable, Sendable {
                 case "where": after.condition != nil && before.condition != nil || after.condition == nil
                 case "from": (after.from ?? .zero) < (before.from ?? .zero)
                 case "until": after.until == nil || before.until.map { $0 < after.until ?? $0 } ?? false
+                case "recordsADay": after.recordsADay.map { $0 > before.recordsADay ?? .max } ?? true
                 case "consumer", "consumerAgency": true
                 default: false
                 }
