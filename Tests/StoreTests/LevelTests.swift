@@ -114,6 +114,19 @@ import Testing
         #expect(try other.store.digest() == world.store.digest())
     }
 
+    @Test(arguments: [Level.first, .completedDocuments, .revocations])
+    func aMarkIsAnUnknownCommandBelowLevel3(_ level: Level) throws {
+        let world = try Fixture.world(at: level)
+        let next = world.store.applied.position.index.next
+        #expect(throws: StoreError.unknownCommand(next)) { try world.take(Fixture.mark(1)) }
+    }
+
+    @Test func aStateWithoutMarksHasNothingOfThem() throws {
+        let world = try Fixture.world()
+        #expect(try !world.take(Fixture.mark(2)))
+        #expect(try !world.dump().contains { $0.database > 3 || $0.key == Array("usage".utf8) })
+    }
+
     // MARK: Several changes
 
     @Test func changesTakeEffectTogetherOrNotAtAll() throws {
