@@ -7,7 +7,9 @@ extension CatalogueDifference {
     private static let telling: [ObjectKind: [(name: String, usual: Document)]] = [
         .dataset: [("keySensitivity", "public"), ("person", .null)],
         .principal: [("role", "consumer"), ("attributes", .object([])), ("identities", .object([])), ("active", true)],
-        .agreement: [("where", .null), ("from", .null), ("until", .null), ("recordsADay", .null), ("state", "approved")],
+        .agreement: [
+            ("where", .null), ("from", .null), ("until", .null), ("recordsADay", .null), ("state", "approved"),
+        ],
         .issuer: [("maxLifetime", 3_600), ("endUser", .null), ("purpose", .null), ("case", .null), ("active", true)],
     ]
 
