@@ -10,7 +10,7 @@ extension ChangeOutcome {
         guard member == "effect" else { return nil }
         switch value {
         case "LOSES DATA": return .bad
-        case "SHOWS MORE": return .warning
+        case "SHOWS MORE", "STOPS LOGGING": return .warning
         default: return nil
         }
     }

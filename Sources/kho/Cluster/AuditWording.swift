@@ -48,7 +48,7 @@ enum AuditWording {
         if text.hasPrefix("- field "), let range = text.firstRange(of: " " + loss) {
             return (String(text[..<range.lowerBound]), loss, String(text[range.upperBound...].dropFirst()))
         }
-        let effects = [CatalogueDifference.Effect.showsMore, .stopsWrites].map(\.rawValue)
+        let effects = [CatalogueDifference.Effect.showsMore, .stopsWrites, .stopsLogging].map(\.rawValue)
         guard let effect = effects.first(where: { text.hasSuffix(" " + $0) }) else { return (text, "", "") }
         return (String(text.dropLast(effect.count + 1)), effect, "")
     }

@@ -64,7 +64,7 @@ struct ModelState {
             guard founded > 0 else { return .rejected(Rejection(.unauthenticated)) }
             return change(command.change, entry)
         // The workload has none of these.
-        case .level, .catalogueChanges, .byToken: return .rejected(Rejection(.invalid, text: "not in the model"))
+        case .level, .catalogueChanges, .byToken, .mark: return .rejected(Rejection(.invalid, text: "not in the model"))
         case let .openSession(principal): return open(principal, entry)
         case let .write(write): return applyOnce(write, entry)
         }
