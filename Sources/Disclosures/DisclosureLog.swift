@@ -1,64 +1,156 @@
 import Core
 import Synchronization
 
-/// A node's disclosure log. (First form: it writes in the caller's thread.)
+/// A node's disclosure log: lines from any thread, written and synced together by a thread of its own.
 package final class DisclosureLog: Sendable {
-    package struct Options: Sendable {
-        package var folder: String
-        package var node: String
-        package var disk: any Disk = SystemDisk.shared
-        /// Milliseconds since 1970.
-        package var wallClock: @Sendable () -> Int64 = { WallClock.now() }
-        /// By which a write counts as hanging.
-        package var clock: @Sendable () -> MonotonicTime = { MonotonicTime.now() }
-        /// With fewer free bytes on the folder's disk the condition is `lowSpace`.
-        package var freeBytesMin = 0
+    /// What waits for the log's thread.
+    struct Work {
+        var appends: [(lines: [DisclosureLine], done: @Sendable (Bool) -> Void)] = []
+        /// Those who wait for `counts` and a mark.
+        var cuts: [@Sendable (Bool) -> Void] = []
+        /// A log whose files do not fit its marks.
+        var brokenLog: UInt64?
+        var isLast = false
 
-        package init(folder: String, node: String) { (self.folder, self.node) = (folder, node) }
+        var isEmpty: Bool { appends.isEmpty && cuts.isEmpty && brokenLog == nil && !isLast }
     }
 
-    /// Whether lines can be written.
-    package enum Condition: Sendable {
-        case ready
-        /// Until there is room again. Lines that were accepted are still written.
-        case lowSpace
-        /// A write or a sync failed or hangs. Until the node starts again.
-        case failed
+    struct Inbox {
+        var work = Work()
+        /// The thread must be woken for new work.
+        var isAsleep = false
+        var isClosed = false
     }
 
-    private let options: Options
-    private let bytes = Mutex<[UInt8]>([])
+    /// What the log's thread has done, for the others.
+    struct Progress {
+        var queue: MarkQueue
+        var numbers: [UInt64]
+        /// Files before this one are closed. Nil while this process does not hold the folder.
+        var open: LogFile?
+        var figures = Figures()
+        /// The trouble that stays until the node starts again.
+        var failure: Trouble?
+        var brokenAt: Int64?
+    }
 
-    /// Opens the log and starts its thread. Makes no folder and no file before the first line.
-    package init(_ options: Options) { self.options = options }
+    let options: Options
+    let inbox = Mutex(Inbox())
+    let progress: Mutex<Progress>
+    /// Reads that are in no `counts` line yet.
+    let reads = Mutex<[LocalDay: [UsageKey: ReadCounts]]>([:])
+    let wake = Doorbell()
+    let ended = Doorbell()
+    /// The condition as the last look at the folder found it.
+    let lookedCondition = Atomic(Condition.ready.rawValue)
+    let hasFailed = Atomic(false)
+    /// The time by `options.clock` after which the call of the disk that is in progress hangs; `.max` without one.
+    let deadline = Atomic(UInt64.max)
+    let isStopping = Atomic(false)
+    let hasEnded = Atomic(false)
+    /// What `tidy` has finished. Locked while it works.
+    let tidied = Mutex<(open: LogFile, day: LocalDay)?>(nil)
+
+    /// What this log's lines of the day of its opening had charged to each agreement by then.
+    package let chargedAtOpening: [DisclosureMark.AgreementUsage]
+
+    /// Opens the log and starts its thread. Makes no folder and no file before the first line. Blocks: it reads the
+    /// file of the last mark, and today's lines after that.
+    package init(_ options: Options) {
+        self.options = options
+        let writer = LogWriter(options)
+        let opening = LogOpening(writer, options)
+        chargedAtOpening = opening.charges
+        progress = Mutex(
+            Progress(
+                queue: MarkQueue(first: writer.first, at: options.wallClock()), numbers: [writer.first.log],
+                brokenAt: opening.brokenAt))
+        // The thread is its only owner from its start on.
+        nonisolated(unsafe) let thread = LogThread(self, writer)
+        thread.look()
+        thread.publish(at: options.wallClock())
+        DetachedThread.start { thread.run() }
+    }
 
     /// Cheap: some atomic loads and a look at the clock.
-    package var condition: Condition { .ready }
+    package var condition: Condition {
+        // The clock first: a call that had not ended at that time has really taken so long.
+        let now = options.clock().nanoseconds
+        if now > deadline.load(ordering: .sequentiallyConsistent) { fail(.hangs) }
+        if hasFailed.load(ordering: .relaxed) { return .failed }
+        return Condition(rawValue: lookedCondition.load(ordering: .relaxed)) ?? .failed
+    }
+
     /// The logs that `chargedAtOpening` and the lines since then belong to.
-    package var numbers: [UInt64] { [1] }
-    /// What this log's lines of the day of its opening had charged to each agreement by then.
-    package var chargedAtOpening: [DisclosureMark.AgreementUsage] { [] }
+    package var numbers: [UInt64] { progress.withLock { $0.numbers } }
+
+    package var figures: Figures {
+        _ = condition
+        let now = options.wallClock()
+        return progress.withLock { progress in
+            var figures = progress.figures
+            figures.trouble = progress.failure ?? figures.trouble
+            figures.unmarkedSince = progress.queue.unmarkedSince
+            figures.wasBroken = progress.brokenAt.map { now - $0 < 86_400_000 } ?? false
+            return figures
+        }
+    }
 
     /// Sets time and node of the lines and writes them. From any thread; does not wait.
     ///
     /// - Parameter done: called once, in the order of the calls: true when the lines are durable, false if they may
     ///   never be. Not called while a write hangs.
     package func append(_ lines: [DisclosureLine], done: @escaping @Sendable (Bool) -> Void) {
-        bytes.withLock { bytes in
-            for var line in lines {
-                (line.time, line.node) = (options.wallClock(), options.node)
-                line.write(into: &bytes)
-            }
-            _ = try? options.disk.makeFolder(options.folder)
-            let path = options.folder + "/" + LogFile(log: 1, number: 1).name
-            let file = try? options.disk.open(path, .replace)
-            done((try? file?.write(bytes, at: 0)) != nil && (try? file?.syncData()) != nil)
-        }
+        if !submit({ $0.appends.append((lines, done)) }) { done(false) }
     }
 
     /// Adds reads to the next `counts` lines. From any thread; does not wait.
-    package func count(_ reads: [(key: UsageKey, counts: ReadCounts)]) {}
+    package func count(_ more: [(key: UsageKey, counts: ReadCounts)]) {
+        let day = LocalDay(at: options.wallClock())
+        reads.withLock { reads in
+            for (key, counts) in more where !counts.isZero { reads[day, default: [:]][key, default: .init()] += counts }
+        }
+    }
 
-    /// Writes the counts so far and ends the thread. Blocks.
-    package func stop() {}
+    /// Writes the counts so far and cuts a mark, as otherwise every ten minutes. Does not wait.
+    ///
+    /// - Parameter done: as for `append`; true if `missingMarks` now covers everything.
+    package func cut(done: @escaping @Sendable (Bool) -> Void) {
+        if !submit({ $0.cuts.append(done) }) { done(false) }
+    }
+
+    /// Writes the counts so far, ends the thread and gives up the folder. Blocks, but not for a write that hangs.
+    package func stop() {
+        isStopping.store(true, ordering: .relaxed)
+        submit { $0.isLast = true }
+        while !hasEnded.load(ordering: .acquiring) {
+            guard options.clock().nanoseconds <= deadline.load(ordering: .sequentiallyConsistent) else { return }
+            ended.sleep(nanoseconds: 50_000_000)
+        }
+    }
+
+    /// False after `stop`.
+    @discardableResult
+    func submit(_ add: (inout Work) -> Void) -> Bool {
+        let (isTaken, wakes) = inbox.withLock { inbox in
+            guard !inbox.isClosed else { return (false, false) }
+            add(&inbox.work)
+            defer { (inbox.isAsleep, inbox.isClosed) = (false, inbox.work.isLast) }
+            return (true, inbox.isAsleep)
+        }
+        if wakes { wake.ring() }
+        return isTaken
+    }
+
+    /// The first reason stays.
+    func fail(_ trouble: Trouble) {
+        progress.withLock { $0.failure = $0.failure ?? trouble }
+        hasFailed.store(true, ordering: .relaxed)
+    }
+
+    func tellBroken(_ log: UInt64, _ what: String) {
+        let now = options.wallClock()
+        progress.withLock { $0.brokenAt = now }
+        options.broken(log, what)
+    }
 }

@@ -1,0 +1,105 @@
+import CZlib
+import Core
+import Glibc
+
+/// Compresses closed files and removes expired ones. Blocks. Killed at any point, it loses no line that is to be kept.
+struct ClosedFiles {
+    let options: DisclosureLog.Options
+    var isCancelled: () -> Bool = { false }
+
+    private var disk: any Disk { options.disk }
+    private static let pieceBytes = 256 << 10
+    /// The highest of zlib's fast levels: the node serves clients meanwhile.
+    private static let level: Int32 = 3
+
+    private func path(_ file: LogFile, compressed: Bool) -> String {
+        options.folder + "/" + LogFile(log: file.log, number: file.number, isCompressed: compressed).name
+    }
+
+    /// Removes the oldest files of each log whose lines are from before a day, and returns the others.
+    func remove(_ files: [LogFile], before day: LocalDay) throws(DiskError) -> [LogFile] {
+        var kept: [LogFile] = []
+        for log in Set(files.map(\.log)).sorted() {
+            var rest = files.filter { $0.log == log }[...]
+            // A file without a readable line goes with the next one that has one.
+            for place in rest.indices {
+                guard let time = try? disk.firstTime(of: rest[place], in: options.folder) else { continue }
+                guard LocalDay(at: time) < day else { break }
+                for file in rest[...place] {
+                    try disk.remove(path(file, compressed: true))
+                    try disk.remove(path(file, compressed: false))
+                    // One by one, so that a power cut leaves no gap.
+                    try disk.openFolder(options.folder).sync()
+                }
+                rest = rest[(place + 1)...]
+            }
+            kept += rest
+        }
+        return kept
+    }
+
+    /// Whether a plain file ends within a line.
+    func isTorn(_ file: LogFile) throws(DiskError) -> Bool {
+        let opened = try disk.open(path(file, compressed: false), .read)
+        let size = try opened.size()
+        guard size > 0 else { return false }
+        return try opened.read(1, at: size - 1) != [0x0A]
+    }
+
+    /// Replaces a plain file by its whole lines, compressed. Does not begin if the disk may lack the room.
+    func compress(_ file: LogFile) throws(DiskError) {
+        let (plain, compressed) = (path(file, compressed: false), path(file, compressed: true))
+        let folder = try disk.openFolder(options.folder)
+        guard try folder.freeBytes() > disk.open(plain, .read).size() / 2 else {
+            throw DiskError("make", compressed, ENOSPC)
+        }
+        let lines = try LogFileReader(file, in: options.folder, on: disk)
+        do throws(DiskError) {
+            let out = try disk.makePrivateFile(compressed)
+            if try deflate(lines, into: out) > Self.pieceBytes {
+                // The log's own syncs would wait for all of it at once.
+                try out.writeOut { isCancelled() ? .great : .some }
+            }
+            try out.syncData()
+            try folder.sync()
+        } catch {
+            try? disk.remove(compressed)
+            throw error
+        }
+        try disk.remove(plain)
+        try folder.sync()
+    }
+
+    /// Returns the bytes written.
+    private func deflate(_ lines: LogFileReader, into out: any OpenFile) throws(DiskError) -> Int {
+        // On the heap, since zlib's state points back to it.
+        let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
+        stream.initialize(to: z_stream())
+        var code = deflateInit2_(
+            stream, Self.level, Z_DEFLATED, 16 + MAX_WBITS, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION,
+            Int32(MemoryLayout<z_stream>.size))
+        invariant(code == Z_OK, "deflateInit2 gives \(code)")
+        defer {
+            deflateEnd(stream)
+            stream.deallocate()
+        }
+        var (input, hasMore, written): ([UInt8], Bool, Int) = ([], true, 0)
+        while code != Z_STREAM_END {
+            guard !isCancelled() else { throw DiskError("write", out.path, ECANCELED) }
+            while hasMore, input.count < Self.pieceBytes { hasMore = try lines.next { input += $0 } != nil }
+            let piece = [UInt8](unsafeUninitializedCapacity: Self.pieceBytes) { room, filled in
+                input.withUnsafeMutableBufferPointer { input in
+                    (stream.pointee.next_in, stream.pointee.avail_in) = (input.baseAddress, uInt(input.count))
+                    (stream.pointee.next_out, stream.pointee.avail_out) = (room.baseAddress, uInt(Self.pieceBytes))
+                    code = CZlib.deflate(stream, hasMore ? Z_NO_FLUSH : Z_FINISH)
+                }
+                filled = Self.pieceBytes - Int(stream.pointee.avail_out)
+            }
+            invariant(code == Z_OK || code == Z_STREAM_END, "deflate gives \(code)")
+            input.removeFirst(input.count - Int(stream.pointee.avail_in))
+            try out.write(piece, at: written)
+            written += piece.count
+        }
+        return written
+    }
+}

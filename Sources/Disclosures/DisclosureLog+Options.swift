@@ -1,0 +1,70 @@
+import Core
+
+extension DisclosureLog {
+    package struct Options: Sendable {
+        package var folder: String
+        package var node: String
+        /// Called by the log's thread, and by those that call `tidy` and `missingMarks`.
+        package var disk: any Disk = SystemDisk.shared
+        /// Milliseconds since 1970.
+        package var wallClock: @Sendable () -> Int64 = { WallClock.now() }
+        /// By which a write counts as hanging.
+        package var clock: @Sendable () -> MonotonicTime = { MonotonicTime.now() }
+        /// With fewer free bytes on the folder's disk the condition is `lowSpace`.
+        package var freeBytesMin = 0
+        /// A file stays for so many days after its own.
+        package var keepDays = 400
+        package var fileBytesMax = Limits.disclosureFileBytes
+        package var markSumsMax = Limits.disclosureMarkSums
+        /// Asked once, at the opening, what the node's state has of the log in the folder. It may be out of date.
+        package var marked: @Sendable (_ log: UInt64, _ today: LocalDay) -> Marked = { _, _ in Marked() }
+        /// Told that files of a log are not what was written, with a sentence that says how. Must not block.
+        package var broken: @Sendable (_ log: UInt64, _ what: String) -> Void = { _, _ in }
+
+        package init(folder: String, node: String) { (self.folder, self.node) = (folder, node) }
+    }
+
+    /// What one snapshot of the state has of a log.
+    package struct Marked: Sendable {
+        package var last: DisclosureMark?
+        /// What its marks have charged today, by agreement.
+        package var charges: [String: UInt64] = [:]
+
+        package init() {}
+    }
+
+    /// Whether lines can be written.
+    package enum Condition: UInt8, Sendable {
+        case ready
+        /// Until there is room again. Lines that were accepted are still written.
+        case lowSpace
+        /// A write or a sync failed or hangs, or another process has the folder: until the node starts again. Or the
+        /// folder cannot be written: until it can.
+        case failed
+    }
+
+    /// Why the condition is not `ready`.
+    package enum Trouble: Equatable, Sendable {
+        case lowSpace
+        case unwritable(DiskError)
+        case inUse
+        case failed(DiskError)
+        case hangs
+    }
+
+    /// For a node's status and metrics.
+    package struct Figures: Sendable {
+        package var trouble: Trouble?
+        /// Of the folder's disk, at most a second ago.
+        package var freeBytes: Int?
+        /// Keys of `read` lines since the opening, without those that were not found.
+        package var records: UInt64 = 0
+        package var syncs = TimeHistogram()
+        /// Since when lines have had no mark in the cluster, in milliseconds since 1970.
+        package var unmarkedSince: Int64?
+        /// Whether files were found changed or missing in the last 24 hours.
+        package var wasBroken = false
+
+        package init() {}
+    }
+}

@@ -1,0 +1,80 @@
+import Core
+import Glibc
+
+/// The work that reads whole files. It blocks its caller, and never the log's thread.
+extension DisclosureLog {
+    /// The log's number, while the cluster may lack some of its marks.
+    package var logThatLacksMarks: UInt64? { progress.withLock { $0.queue.lacksMarks ? $0.queue.first.log : nil } }
+
+    /// The next marks to propose, in order: from memory, or else from the files. To be called again once the cluster
+    /// has them, until there are none. One call at a time.
+    ///
+    /// If the files do not fit `last`, `Options.broken` is told and a new log begins.
+    ///
+    /// - Parameter last: the log's last mark in a state that is up to date.
+    package func missingMarks(ofLog log: UInt64, after last: DisclosureMark?) throws(DiskError) -> [DisclosureMark] {
+        let queue = progress.withLock { $0.queue }
+        guard queue.first.log == log, queue.lacksMarks else { return [] }
+        func update(_ body: (inout MarkQueue) -> Void) {
+            progress.withLock { if $0.queue.first == queue.first { body(&$0.queue) } }
+        }
+        var place = last?.place ?? .zero
+        var (held, start) = queue.held(after: place)
+        var marks: [DisclosureMark] = []
+        do throws(FileMarks.Failure) {
+            guard place <= queue.end else {
+                throw .misfit("the cluster has a mark in file \(place.file), after the end of the files")
+            }
+            if queue.needsFiles(from: last, to: start) {
+                let read = try fileMarks(of: log).marks(after: last, to: start)
+                (marks, place) = (read.marks, read.marks.last?.place ?? place)
+                if read.isComplete { update { $0.noteEmpty(from: place, to: start) } } else { held = [] }
+            }
+        } catch {
+            switch error {
+            case .disk(let error): throw error
+            case .misfit(let what):
+                update { $0.abandon() }
+                submit { $0.brokenLog = log }
+                tellBroken(log, what)
+                return []
+            }
+        }
+        if !held.isEmpty { held[0].previous = place }
+        marks += held
+        update { $0.note(last: last, missing: marks, known: queue.end) }
+        return marks
+    }
+
+    private func fileMarks(of log: UInt64) throws(FileMarks.Failure) -> FileMarks {
+        var files: [LogFile] = []
+        do throws(DiskError) { files = try LogFile.all(in: options.folder, on: options.disk) } catch {
+            guard error.errno == ENOENT else { throw .disk(error) }
+        }
+        return FileMarks(options: options, log: log, files: files.filter { $0.log == log }) {
+            self.isStopping.load(ordering: .relaxed)
+        }
+    }
+
+    /// Removes the files that have expired, and compresses the other closed ones. Costs nothing until another file
+    /// closes or the day changes. Throws the first error, after it has tried every file.
+    ///
+    /// - Parameter today: by a clock that is not ahead.
+    package func tidy(on today: LocalDay) throws(DiskError) {
+        try tidied.withLock { tidied throws(DiskError) in
+            let closed = ClosedFiles(options: options) { self.isStopping.load(ordering: .relaxed) }
+            guard !closed.isCancelled(), let open = progress.withLock({ $0.open }) else { return }
+            if let tidied, tidied == (open, today) { return }
+            let files = try LogFile.all(in: options.folder, on: options.disk)
+                .filter { ($0.log, $0.number) < (open.log, open.number) }
+            let keptFrom = LocalDay(rawValue: Int32(clamping: Int(today.rawValue) - options.keepDays))
+            var failure: DiskError?
+            for file in try closed.remove(files, before: keptFrom) where !file.isCompressed && !closed.isCancelled() {
+                do throws(DiskError) { try closed.compress(file) } catch { failure = failure ?? error }
+            }
+            if closed.isCancelled() { return }
+            if let failure { throw failure }
+            tidied = (open, today)
+        }
+    }
+}

@@ -1,0 +1,89 @@
+import Core
+import Cryptography
+import Glibc
+
+/// Checks the cluster's last mark of a log against the files, and makes the marks after it from them. Blocks.
+struct FileMarks {
+    typealias Place = DisclosureMark.Place
+
+    enum Failure: Error {
+        /// The files are not those that were marked. A sentence for the audit file.
+        case misfit(String)
+        /// It may work later.
+        case disk(DiskError)
+    }
+
+    let options: DisclosureLog.Options
+    let log: UInt64
+    /// The log's files, ascending.
+    let files: [LogFile]
+    var isCancelled: () -> Bool = { false }
+
+    /// A reader that stands at the mark, with the hash so far. Nil if the mark's file has expired: no older one is left.
+    func reader(at mark: DisclosureMark) throws(Failure) -> (lines: LogFileReader, hash: SHA256)? {
+        let name = LogFile(log: log, number: mark.place.file)
+        guard let file = files.first(where: { $0.number == name.number }) else {
+            guard files.contains(where: { $0.number < name.number }) else { return nil }
+            throw .misfit("\(name.name) has a mark and is missing")
+        }
+        let (lines, hash) = (try open(file), SHA256())
+        while lines.offset < mark.place.bytes, try next(lines, { hash.update($0) }) {}
+        guard lines.offset == mark.place.bytes, hash.digestSoFar().bytes == mark.hash else {
+            throw .misfit("the first \(mark.place.bytes) bytes of \(name.name) differ from their mark")
+        }
+        return (lines, hash)
+    }
+
+    /// The marks from `last` to `end`: at the end of each file, and where the sums reach their limit.
+    ///
+    /// - Returns: at most `Limits.disclosureHeldMarks`, and whether they reach `end`.
+    func marks(
+        after last: DisclosureMark?, to end: Place
+    ) throws(Failure) -> (marks: [DisclosureMark], isComplete: Bool) {
+        var begun: (lines: LogFileReader, hash: SHA256)?
+        if let last { begun = try reader(at: last) }
+        var previous = last?.place ?? .zero
+        var marks: [DisclosureMark] = []
+        for file in files where file.number >= previous.file && Place(file: file.number, bytes: 0) < end {
+            if begun == nil { begun = (try open(file), SHA256()) }
+            guard let (lines, hash) = begun.take() else { break }
+            let stop = file.number == end.file ? end.bytes : .max
+            var hasMore = true
+            while hasMore {
+                guard marks.count < Limits.disclosureHeldMarks else { return (marks, false) }
+                var sums = MarkSums()
+                while hasMore, sums.count < options.markSumsMax {
+                    hasMore = lines.offset < stop
+                    guard hasMore else { break }
+                    hasMore = try next(lines) { bytes in
+                        hash.update(bytes)
+                        if let line = DisclosureLine(parsing: [UInt8](bytes)) { sums.add(line) }
+                    }
+                }
+                let place = Place(file: file.number, bytes: lines.offset)
+                guard place > previous else { continue }
+                marks.append(
+                    DisclosureMark(
+                        log: log, node: options.node, previous: previous, place: place, hash: hash.digestSoFar().bytes,
+                        usage: sums.usage, agreements: sums.agreements))
+                previous = place
+            }
+            guard stop == .max || lines.offset == stop else { throw .misfit("\(file.name) was changed while open") }
+        }
+        return (marks, true)
+    }
+
+    func open(_ file: LogFile) throws(Failure) -> LogFileReader {
+        do throws(DiskError) { return try LogFileReader(file, in: options.folder, on: options.disk) } catch {
+            throw .disk(error)
+        }
+    }
+
+    /// False at the end of the file.
+    func next(_ lines: LogFileReader, _ body: (UnsafeRawBufferPointer) -> Void) throws(Failure) -> Bool {
+        guard !isCancelled() else { throw .disk(DiskError("read", options.folder, ECANCELED)) }
+        do throws(DiskError) { return try lines.next(body) != nil } catch {
+            throw error.errno == EBADMSG ? .misfit("\(error.path) is damaged") : .disk(error)
+        }
+    }
+}

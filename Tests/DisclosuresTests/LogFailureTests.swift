@@ -1,0 +1,159 @@
+import Core
+import Glibc
+import SimulatedDisk
+import Synchronization
+import Testing
+
+@testable import Disclosures
+
+/// What the log does when its process, its disk or the power fails.
+@Suite struct LogFailureTests {
+    private let disk = SharedDisk(seed: 1)
+
+    /// One process, with files that close by size and by day, marks and compression. Returns the confirmed keys.
+    private func live(_ rig: LogRig, _ life: String) throws -> [String] {
+        let log = rig.open { ($0.fileBytesMax, $0.markSumsMax) = (1_500, 3) }
+        defer { log.stop() }
+        var confirmed: [String] = []
+        for step in 0..<6 {
+            let key = "\(life)\(step)" + String(repeating: "x", count: 150 * step)
+            log.count(LogRig.reads(2, of: "d\(step)"))
+            if try log.shows(key, by: "a\(step)") { confirmed.append(key) }
+            if step == 1 { rig.pass(minutes: 10) }
+            if step == 3 { rig.pass(days: 1) }
+            guard step % 3 == 2, try log.cuts() else { continue }
+            do { try rig.propose(from: log) } catch is DiskError {}
+            try? log.tidy(on: rig.today)
+        }
+        return confirmed
+    }
+
+    @Test(arguments: [SimulatedDisk.Fault.kill, .fail(EIO)], [false, true])
+    func stoppedAtEveryCallOfTheDiskEachConfirmedLineStaysAndMarksEqualTheLines(
+        _ fault: SimulatedDisk.Fault, _ cutsPower: Bool
+    ) throws {
+        for call in 1... {
+            let seed = UInt64(call) << 1 | (cutsPower ? 1 : 0), note: Comment = "call \(call), seed \(seed)"
+            let disk = SharedDisk(seed: seed), rig = LogRig(disk)
+            try disk.with { $0.plan(fault, atCall: call) }
+            var confirmed: [String] = []
+            var hasFaulted = false
+            // The second process repairs what the first has left, or is itself stopped while it does so.
+            for life in ["a", "b"] {
+                confirmed += try live(rig, life)
+                try disk.with { disk in
+                    hasFaulted = hasFaulted || disk.faulted != nil
+                    if cutsPower { disk.cutPower() } else { disk.restart(evictingAll: true) }
+                }
+            }
+            guard hasFaulted else {
+                #expect(call > 100 && confirmed.count == 12)
+                break
+            }
+            let log = rig.open()
+            try log.tidy(on: rig.today)
+            try rig.propose(from: log)
+            log.stop()
+            #expect(try rig.keys().filter(confirmed.contains) == confirmed, note)
+            #expect(rig.breaks.withLock { $0 } == [] && Set(rig.files.map(\.log)).count == 1, note)
+            #expect(try disk.names(in: rig.folder).allSatisfy { $0.hasSuffix(".jsonl.gz") }, note)
+            try rig.expectMarksEqualLines(note)
+        }
+    }
+
+    @Test func aTornLineIsCutOffAtTheStart() throws {
+        let rig = LogRig(disk), first = rig.open()
+        try first.shows("1")
+        first.stop()
+        let whole = try rig.bytes(of: rig.files[0])
+        try rig.replace(rig.files[0], by: whole + whole.prefix(40))
+        let log = rig.open()
+        #expect(try rig.bytes(of: rig.files[0]) == whole)
+        #expect(try log.shows("2") && rig.keys() == ["1", "2"])
+        log.stop()
+    }
+
+    @Test func lowSpaceEndsByItselfAndCountsWaitForRoom() throws {
+        let rig = LogRig(disk)
+        try disk.with { $0.capacityBytes = 100 }
+        let log = rig.open { $0.freeBytesMin = 1 << 20 }
+        #expect(log.condition == .lowSpace && log.figures.trouble == .lowSpace && log.figures.freeBytes == 100)
+        log.count(LogRig.reads(7))
+        #expect(try !log.cuts() && rig.files.isEmpty)
+        try disk.with { $0.capacityBytes = 2 << 20 }
+        try LogRig.wait("there is room") { log.condition == .ready }
+        #expect(try log.cuts() && rig.lines().map(\.counts.requests) == [7])
+        // Much writing is noticed without the timer.
+        let long = String(repeating: "k", count: 60_000)
+        for _ in 0..<20 { #expect(try log.shows(long)) }
+        #expect(log.condition == .lowSpace)
+        log.stop()
+    }
+
+    @Test func aFullDiskFailsTheLogUntilItIsOpenedAgain() throws {
+        let rig = LogRig(disk), log = rig.open()
+        #expect(try log.shows("1"))
+        let size = try rig.bytes(of: rig.files[0]).count
+        try disk.with { $0.capacityBytes = size + 20 }
+        #expect(try !log.shows("2") && log.condition == .failed)
+        try disk.with { $0.capacityBytes = .max }
+        #expect(try !log.shows("3") && !log.cuts() && log.condition == .failed)
+        #expect(log.figures.trouble == .failed(DiskError("write", rig.folder + "/" + rig.files[0].name, ENOSPC)))
+        log.stop()
+        let next = rig.open()
+        #expect(try next.shows("4") && rig.keys() == ["1", "4"])
+        next.stop()
+    }
+
+    @Test func aSyncThatHangsForTenSecondsFailsTheLogAndDoesNotHoldUpItsStop() throws {
+        let rig = LogRig(disk), log = rig.open(), answers = Mutex<[Bool]>([])
+        disk.holdsSyncs.store(true, ordering: .sequentiallyConsistent)
+        log.append([LogRig.read(["1"])]) { done in answers.withLock { $0.append(done) } }
+        try LogRig.wait("it syncs") { disk.isSyncHeld.load(ordering: .sequentiallyConsistent) }
+        rig.nanoseconds.store(10_000_000_000, ordering: .sequentiallyConsistent)
+        #expect(log.condition == .ready)
+        rig.nanoseconds.add(1, ordering: .sequentiallyConsistent)
+        #expect(log.condition == .failed && log.figures.trouble == .hangs)
+        log.stop()
+        #expect(answers.withLock { $0.isEmpty })
+        disk.holdsSyncs.store(false, ordering: .sequentiallyConsistent)
+        try LogRig.wait("it answers") { answers.withLock { $0 == [false] } }
+        #expect(log.condition == .failed)
+    }
+
+    @Test(arguments: [true, false])
+    func aSecondNodeInTheFolderWritesNothing(_ startsEarly: Bool) throws {
+        let rig = LogRig(disk), first = rig.open()
+        let early = startsEarly ? rig.open() : nil
+        #expect(try first.shows("1"))
+        let second = early ?? rig.open()
+        #expect(try !second.shows("2") && second.figures.trouble == .inUse)
+        #expect(try first.shows("3") && rig.keys() == ["1", "3"])
+        for log in [first, second] { log.stop() }
+    }
+
+    @Test func aFolderThatCannotBeMadeFailsTheLogUntilItCan() throws {
+        let temporary = try TemporaryFolder(prefix: "kho-disclosures")
+        try FileAccess.create(temporary.path + "/file", [], mode: 0o600)
+        let rig = LogRig(SystemDisk.shared, folder: temporary.path + "/file/disclosures"), log = rig.open()
+        #expect(
+            log.condition == .failed && log.figures.trouble == .unwritable(DiskError("examine", rig.folder, ENOTDIR)))
+        FileAccess.removeTree(temporary.path + "/file")
+        #expect(try log.cuts() && log.condition == .ready && log.shows("1"))
+        log.stop()
+        withExtendedLifetime(temporary) {}
+    }
+
+    @Test func aFileThatIsRemovedWhileOpenIsReportedAndKeepsItsMark() throws {
+        let rig = LogRig(disk), log = rig.open()
+        try log.shows("1")
+        let name = rig.files[0].name
+        try disk.remove(rig.folder + "/" + name)
+        try disk.removeFolder(rig.folder)
+        #expect(try log.cuts() && log.shows("2") && log.cuts() && rig.keys() == ["2"])
+        try rig.propose(from: log)
+        #expect(rig.breaks.withLock { $0 } == ["\(name) was removed while open"] && log.figures.wasBroken)
+        #expect(rig.marks.withLock { $0.map(\.place.file) } == [1, 2])
+        log.stop()
+    }
+}
