@@ -62,7 +62,7 @@ import Wire
     private func with(voters: Int, backupKey: String? = nil, audit: String? = nil, _ body: (World) async throws -> Void) async throws {
         let certificates = try Self.certificates.get()
         let folder = "/tmp/kho-node-\(SystemRandom.uint64())"
-        defer { FileAccess.removeTree(folder) }
+        defer { for path in [folder, folder + "-disclosures"] { FileAccess.removeTree(path) } }
         let ports = HeldPort.forGood(2)
         let text = """
             role = "storage"

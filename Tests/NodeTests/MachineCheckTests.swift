@@ -45,4 +45,18 @@ import Testing
         let full = MachineCheck(try configuration("127.0.0.1:0", "127.0.0.1:0", data: folder.path, lowSpace: .max))
         #expect(full.warnings.contains { $0.contains("less than [storage] low_space") }, "\(full.warnings)")
     }
+
+    @Test func aDisclosureLogThatIsShortOrCannotBeWrittenIsNamed() throws {
+        let folder = try TemporaryFolder(prefix: "kho-machine")
+        var configuration = try configuration("127.0.0.1:0", "127.0.0.1:0", data: folder.path + "/data")
+        configuration.disclosures = .init(folder: folder.path + "/a/disclosures", keepDays: 366)
+        #expect(configuration.disclosureWarnings == [] && FileAccess.isMissing(folder.path + "/a"))
+        configuration.bounds.lowSpaceBytes = 1 << 50
+        #expect(configuration.disclosureWarnings.map { $0.hasSuffix("free: free disk space") } == [true])
+        try FileAccess.create(folder.path + "/a", [], mode: 0o600)
+        configuration.disclosures.keepDays = 365
+        let found = MachineCheck(configuration).warnings
+        #expect(found.contains { $0.contains("keep_days is 365") }, "\(found)")
+        #expect(found.contains { $0.contains("/a/disclosures cannot be written (Not a directory)") }, "\(found)")
+    }
 }

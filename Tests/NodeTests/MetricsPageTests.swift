@@ -1,5 +1,6 @@
 import Configuration
 import Core
+import Disclosures
 import Raft
 import Reads
 import TestSupport
@@ -34,6 +35,7 @@ import Testing
         change(&status)
         let alarms = [
             "DAMAGED", "LOW_SPACE", "CLOCK", "AUDIT", "SLOW_DISK", "TOKENS", "DEAF", "NO_SPARE", "CERTIFICATE",
+            "DISCLOSURES",
         ]
         var requests = RequestFigures()
         requests.refused(.get, .badBody)
@@ -44,6 +46,8 @@ import Testing
         requests.failed(.get, .unavailable)
         requests.endGets(5, since: MonotonicTime(nanoseconds: 1_000_000))
         requests.look(MonotonicTime(nanoseconds: 3_000_000))
+        var log = DisclosureLog.Figures()
+        (log.records, log.freeBytes, log.syncs) = (15, 16, syncs)
         let file = try TOMLFile(parsing: NodeConfigurationTests.query + NodeConfigurationTests.tls, name: "khod.toml")
         return MetricsPage(
             configuration: try NodeConfiguration(file), clusterName: "a \"b\\c\nd",
@@ -53,7 +57,8 @@ import Testing
             process: .now(), freeBytes: 1 << 40,
             expiries: Expiries(
                 authorities: (1...9).map { .init(fingerprint: "0000000\($0)ff", start: 0, end: $0 * 1_000) },
-                clients: [("consumer", 11), ("gateway", 12), ("administrator", 13)], issuers: 14))
+                clients: [("consumer", 11), ("gateway", 12), ("administrator", 13)], issuers: 14),
+            disclosures: DisclosureMetrics(figures: log, markSeconds: 17))
     }
 
     @Test func theTextIsWhatPrometheusReads() throws {
@@ -84,6 +89,8 @@ import Testing
             "kho_client_certificate_end_timestamp_seconds{role=\"administrator\"}": 13,
             "kho_issuer_key_end_timestamp_seconds": 14,
             "kho_backup_timestamp_seconds": 1_900_000_000,
+            "kho_disclosed_records_total": 15, "kho_disclosure_free_bytes": 16,
+            "kho_disclosure_mark_timestamp_seconds": 17, "kho_disclosure_sync_seconds_count": 5,
         ]
         for (series, value) in expected { #expect(metrics[series] == value, "\(series) \(metrics[series] ?? .nan)") }
         #expect(metrics["process_cpu_seconds_total"] ?? 0 > 0 && metrics["process_resident_memory_bytes"] ?? 0 > 1e6)

@@ -52,6 +52,9 @@ import Testing
             checkpoint_milliseconds = 500
             snapshot_rate = "16 MiB"
             page_reader = false
+            [disclosures]
+            folder = "/log/disclosures"
+            keep_days = 800
             [limits]
             connections = 50
             [loops]
@@ -72,7 +75,16 @@ import Testing
             checkpointMilliseconds: 500, snapshotBytesPerSecond: 16 << 20, connections: 50, busyPollMicroseconds: 20))
         #expect([node.tickMilliseconds, node.electionTicks, node.heartbeatTicks] == [5, 20, 4])
         #expect(node.backupKey == "b")
-        #expect(NodeConfiguration.keys.count == 29)
+        #expect(NodeConfiguration.keys.count == 31)
+        #expect(node.disclosures == .init(folder: "/log/disclosures", keepDays: 800))
+    }
+
+    @Test(arguments: [
+        ("/var/lib/kho/data", "/var/lib/kho/disclosures"), ("n1/data/", "n1/disclosures"), ("data", "disclosures"),
+        ("kho/n1", "kho/n1-disclosures"), ("kho/n2", "kho/n2-disclosures"), ("/d", "/d-disclosures"), ("/usr/.", "/usr-disclosures"),
+    ])
+    func nodesWhoseDirectoriesAreSiblingsHaveDisclosureFoldersOfTheirOwn(_ data: String, _ folder: String) throws {
+        #expect(try parse(Self.storage.replacing("/d", with: data) + Self.tls).disclosures.folder == folder)
     }
 
     /// The example names every key that a storage node has.

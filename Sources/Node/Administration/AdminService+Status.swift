@@ -46,6 +46,7 @@ extension AdminService {
         let figures = await NodeFigures.take(stack, runtime, monitor)
         var replica = NodeStatus.Replica(figures)
         replica.space = space(stack)
+        replica.disclosures = stack.disclosureStatus(runtime.configuration)
         replica.backups = backupStatus(stack)
         replica.sendsClientsAway = monitor.sendsClientsAway.load(ordering: .relaxed)
         replica.isAboutToRestart = restartReservation.isHeld(at: .now())

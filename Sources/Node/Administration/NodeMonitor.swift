@@ -51,6 +51,7 @@ final class NodeMonitor: Sendable {
             ("AUDIT", runtime.audit.isFailing), ("SLOW_DISK", status.isDiskSlow),
             ("TOKENS", stack.queryAudit?.refusedTokens.contains(where: \.isAlarm) ?? false), ("DEAF", deaf),
             ("NO_SPARE", lacksSpare), ("CERTIFICATE", runtime.certificates.alarm() != nil),
+            ("DISCLOSURES", stack.hasDisclosureAlarm),
         ]
         return all
     }

@@ -58,6 +58,7 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var data: String
     /// Lines of JSON about every administrative act and denial. `DATA/audit.jsonl` if not given.
     package var audit: String
+    package var disclosures = DisclosureSettings()
     /// Where the services listen.
     package var listen: Addresses
     /// What other nodes, administrators and clients are told; `listen` if not given.
@@ -88,6 +89,7 @@ extension NodeConfiguration {
         "advertise.client", "tls.certificate", "tls.key", "tls.ca", "backup.key", "log.level", "storage.map_size", "storage.segment_size",
         "storage.log_retention", "storage.low_space", "storage.checkpoint_bytes", "storage.checkpoint_milliseconds", "storage.snapshot_rate", "storage.page_reader", "limits.connections",
         "loops.busy_poll_microseconds", "consensus.tick_milliseconds", "consensus.election_ticks", "consensus.heartbeat_ticks",
+        "disclosures.folder", "disclosures.keep_days",
     ]
 
     /// Before the name of a node.
@@ -122,6 +124,8 @@ extension NodeConfiguration {
         for key in named { peers[String(key.dropFirst(Self.peersTable.count))] = try reader.address(key, port: 7401) }
         tls = Files(certificate: try reader.string("tls.certificate"), key: try reader.string("tls.key"), ca: try reader.string("tls.ca"))
         backupKey = try reader.optionalString("backup.key")
+        disclosures.folder = try reader.optionalString("disclosures.folder") ?? DisclosureSettings.folder(beside: data)
+        disclosures.keepDays = try reader.integer("disclosures.keep_days", in: 1...36_600) ?? disclosures.keepDays
 
         if file["log.level"] != nil { logLevel = try reader.choice("log.level") }
         bounds.mapBytes = try reader.size("storage.map_size", in: 16 << 20...16 << 40) ?? bounds.mapBytes
@@ -151,10 +155,12 @@ extension NodeConfiguration {
         return taken.contains(admin.port + 1) ? nil : "127.0.0.1:\(admin.port + 1)"
     }
 
-    private mutating func findPaths(from start: ConfigurationFolder, namesAudit: Bool) {
+    private mutating func findPaths(from start: ConfigurationFolder, namesAudit: Bool, namesDisclosures: Bool) {
         var folder = start
         data = folder.path(data, of: "data")
         audit = namesAudit ? folder.path(audit, of: "audit", isMade: true) : data + "/audit.jsonl"
+        disclosures.folder =
+            namesDisclosures ? folder.path(disclosures.folder, of: "disclosures.folder") : DisclosureSettings.folder(beside: data)
         tls.certificate = folder.path(tls.certificate, of: "tls.certificate")
         tls.key = folder.path(tls.key, of: "tls.key")
         tls.ca = folder.path(tls.ca, of: "tls.ca")
@@ -174,7 +180,10 @@ extension NodeConfiguration {
         }
         let file = try TOMLFile(parsing: text, name: path)
         var configuration = try NodeConfiguration(file)
-        if !asWritten { configuration.findPaths(from: ConfigurationFolder(of: path), namesAudit: file["audit"] != nil) }
+        if !asWritten {
+            configuration.findPaths(
+                from: ConfigurationFolder(of: path), namesAudit: file["audit"] != nil, namesDisclosures: file["disclosures.folder"] != nil)
+        }
         return configuration
     }
 }

@@ -20,6 +20,8 @@ struct MetricsPage {
     let process: ProcessFigures
     let freeBytes: Int?
     var expiries = Expiries()
+    /// Nil before the node belongs to a cluster.
+    var disclosures: DisclosureMetrics?
 
     var text: String {
         var page = MetricsText()
@@ -28,6 +30,7 @@ struct MetricsPage {
         if let requests { addClients(requests, to: &page) }
         addFiles(to: &page)
         expiries.add(to: &page)
+        disclosures?.add(to: &page)
         addProcess(to: &page)
         return page.text
     }

@@ -33,7 +33,8 @@ struct MetricsSource: Sendable {
             level: stack?.store.level, leaderChanges: monitor.leaderChanges, requests: await stack?.query?.requests(),
             certificateEnds: [("certificate", tls.notAfter), ("ca", tls.authorityEnd)],
             newestBackup: stack?.backups.newest().map { $0 / 1_000 }, process: .now(),
-            freeBytes: DiskSpace(at: runtime.configuration.data)?.freeBytes, expiries: .take(runtime))
+            freeBytes: DiskSpace(at: runtime.configuration.data)?.freeBytes, expiries: .take(runtime),
+            disclosures: stack.map(DisclosureMetrics.take))
     }
 }
 

@@ -24,6 +24,7 @@ package struct MachineCheck {
         lookAtPorts(configuration)
         lookAtDescriptors(configuration)
         lookAtDisk(configuration)
+        warnings += configuration.disclosureWarnings
         if kho_clock_is_synchronised() == 0 {
             warnings.append("nothing keeps this machine's clock right: install chrony or systemd-timesyncd")
         }

@@ -11,8 +11,8 @@ import SegmentLog
 import Store
 import Transport
 
-/// What a node runs once it belongs to a cluster: log, state, replica, peers, and, on a query node, KHO/1. Started and stopped in one
-/// order.
+/// What a node runs once it belongs to a cluster: log, state, replica, peers, disclosure log and, on a query node, KHO/1. Started and
+/// stopped in one order.
 final class ReplicaStack: Sendable {
     let place: NodeIdentity.Place
     let store: StateStore
@@ -20,6 +20,8 @@ final class ReplicaStack: Sendable {
     let peers: PeerNetwork
     let query: QueryServer?
     let queryAudit: QueryAudit?
+    let disclosures: DisclosureLog
+    let disclosureUpkeep: DisclosureUpkeep
     let rescan = RescanJob()
     let backup = BackupJob()
     let backups: BackupLedger
@@ -95,13 +97,14 @@ final class ReplicaStack: Sendable {
                 clusterName: identity.clusterName, listen: listen, tls: tls, group: loops.peers, readers: configuration.role == .query ? Array(loops.clients.makeIterator()) : [],
                 delegate: adapter, logger: logger)
         } catch { throw .peers(error) }
+        disclosures = Self.openDisclosures(configuration, store: store, audit: audit, logger: logger)
+        disclosureUpkeep = DisclosureUpkeep(disclosures, store: store, replica: replica, configuration: configuration, logger: logger)
         if configuration.role == .query {
             var settings = QuerySettings(
                 node: identity.name, version: Version.current, clusterName: identity.clusterName, clusterID: place.cluster)
             settings.connectionsMax = bounds.connections
             settings.busyPollMicroseconds = bounds.busyPollMicroseconds
             let lines = QueryAudit(audit, loop: loops.peers.next())
-            let disclosures = DisclosureLog(.init(folder: configuration.data + "/../disclosures", node: identity.name))
             query = QueryServer(
                 settings: settings, group: loops.clients, replica: replica, store: store, disclosures: disclosures, audit: { lines.take($0) })
             queryAudit = lines
@@ -138,6 +141,7 @@ final class ReplicaStack: Sendable {
         do throws(PeerError) { try await peers.start() } catch { throw .peers(error) }
         adapter.connect(network: peers, replica: replica)
         replica.start()
+        disclosureUpkeep.start()
         if let query, let address = configuration.listen.client {
             guard let listen = Endpoint(address) else { throw .listen(service: "clients", address: address, reason: "not host:port") }
             do { _ = try await query.start(host: listen.host, port: listen.port, identity: tls) } catch {
@@ -146,10 +150,11 @@ final class ReplicaStack: Sendable {
         }
     }
 
-    /// Clients first, then the replica with a last checkpoint, then the peers.
+    /// Clients first, then the disclosure log, then the replica with a last checkpoint, then the peers.
     func stop() async {
         await query?.stop()
         queryAudit?.end()
+        await stopDisclosures()
         rescan.cancel()
         backup.giveUp("the node stops")
         let replica = replica

@@ -85,6 +85,8 @@ extension NodeStatus {
         package var snapshotsInstalled: Int64 = 0
         /// Releases up to 0.3.0 do not say.
         package var backups: BackupStatus?
+        /// Releases up to 0.3.0 do not say.
+        package var disclosures: Disclosures?
         package var damage: String?
         /// Of clients.
         package var connections: Int64 = 0
@@ -135,6 +137,7 @@ extension NodeStatus {
             coder.required("followers", &followers)
             coder.optional("backups", &backups)
             coder.optional("copiedMembers", &copiedMembers)
+            coder.optional("disclosures", &disclosures)
         }
     }
 }

@@ -41,6 +41,10 @@ extension ClusterCommand {
                     try look.checkAllAreHeard(without: without)
                 }
             }
+            if try look.beginsDisclosures(at: next) {
+                StandardStreams.note(
+                    "level \(next) begins the disclosure log: a node that cannot write it shows no personal data")
+            }
             if !yes { try Self.confirm(look.clusterName, from: level, to: next) }
             let request = UpgradeRequest(level: next, without: without.isEmpty ? nil : without)
             // Only the leader knows why not. Others would say no more than that they do not lead.

@@ -55,7 +55,8 @@ struct FirstFiles {
             """
     }
 
-    /// A log takes three segments at once, so the usual sizes would not fit on a disk with 300 MiB free.
+    /// A log takes three segments at once, so the usual sizes would not fit on a disk with 300 MiB free. The
+    /// disclosure log needs twice `low_space` after that.
     private func node(_ name: String, role: String, firstOffset: Int, more: String = "") -> String {
         """
         role = "\(role)"
@@ -71,7 +72,7 @@ struct FirstFiles {
 
         [storage]
         segment_size = "16 MiB"
-        low_space = "64 MiB"
+        low_space = "32 MiB"
 
         """
     }

@@ -1,0 +1,62 @@
+import Core
+import Disclosures
+import Glibc
+
+extension NodeConfiguration {
+    /// The table `[disclosures]`.
+    package struct DisclosureSettings: Equatable, Sendable {
+        /// Of the disclosure log, for this node only.
+        package var folder = ""
+        /// A year, and time for its report.
+        package var keepDays = 400
+
+        /// `disclosures` beside a data directory named `data`, and `NAME-disclosures` beside any other, so that nodes
+        /// whose directories are siblings do not share one.
+        static func folder(beside data: String) -> String {
+            func name(_ path: String) -> String? {
+                path.utf8.split(separator: UInt8(ascii: "/")).last.flatMap(String.init)
+            }
+            var data = data
+            if name(data) == "." || name(data) == "..", let real = realpath(data, nil) {
+                data = String(cString: real)
+                free(real)
+            }
+            let above = DataDirectory.folder(above: data)
+            let start = above == "." ? "" : above == "/" ? "/" : above + "/"
+            return start + (name(data).flatMap { $0 == "data" ? nil : $0 + "-" } ?? "") + "disclosures"
+        }
+    }
+
+    /// Twice `[storage] low_space`, so that on a shared disk the log stops before writes do.
+    var disclosureFreeBytesMin: Int { 2 * min(bounds.lowSpaceBytes, .max / 2) }
+
+    /// What is wrong with `[disclosures]` on this machine and for this user. Changes nothing.
+    package var disclosureWarnings: [String] {
+        var warnings: [String] = []
+        if disclosures.keepDays < 366 {
+            warnings.append("[disclosures] keep_days is \(disclosures.keepDays): the log will not cover a whole year")
+        }
+        do throws(DiskError) {
+            let free = try SystemDisk.shared.room(forLogIn: disclosures.folder)
+            if free < disclosureFreeBytesMin { warnings.append(sentence(for: .lowSpace)) }
+        } catch { warnings.append(sentence(for: .unwritable(error))) }
+        return warnings
+    }
+
+    /// What keeps the node from writing its disclosure log, and what to do.
+    func sentence(for trouble: DisclosureLog.Trouble) -> String {
+        func reason(_ error: DiskError) -> String { String(cString: strerror(error.errno)) }
+        let folder = disclosures.folder
+        switch trouble {
+        case .lowSpace:
+            return "\(folder) has less than \(ByteSize.text(disclosureFreeBytesMin)) free: free disk space"
+        case .unwritable(let error):
+            return
+                "\(folder) cannot be written (\(reason(error))): make it for the user of khod or set [disclosures] folder"
+        case .inUse: return "another node uses \(folder): set [disclosures] folder and restart khod"
+        case .failed(let error):
+            return "writing in \(folder) has failed (\(reason(error))): check the disk and restart khod"
+        case .hangs: return "writing in \(folder) has hung: check the disk and restart khod"
+        }
+    }
+}

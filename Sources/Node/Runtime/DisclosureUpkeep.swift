@@ -1,0 +1,134 @@
+import Core
+import Disclosures
+import Logging
+import Replica
+import Store
+import Synchronization
+
+/// Proposes the marks of a node's disclosure log, and has its files compressed and removed. No answer waits for this.
+final class DisclosureUpkeep: Sendable {
+    private let log: DisclosureLog
+    private let store: StateStore
+    private let replica: Replica
+    private let configuration: NodeConfiguration
+    private let logger: Logger
+    private let tasks = Mutex<[Task<Void, Never>]>([])
+    private let rounds = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
+
+    /// After an error of the disk, which a second later would be the same.
+    private static let pause = Duration.seconds(30)
+
+    init(_ log: DisclosureLog, store: StateStore, replica: Replica, configuration: NodeConfiguration, logger: Logger) {
+        (self.log, self.store, self.replica, self.configuration, self.logger) = (
+            log, store, replica, configuration, logger
+        )
+    }
+
+    func start() {
+        let started = [Task { await watch() }, Task { await mark() }, Task { await tidy() }]
+        tasks.withLock { $0 = started }
+    }
+
+    /// Does not wait: a replica that stops answers no proposal.
+    func stop() { for task in tasks.withLock({ $0 }) { task.cancel() } }
+
+    /// Has the log write its counts, and waits until the state here has all its marks. False if that takes longer.
+    func markNow(within limit: Duration) async -> Bool {
+        let end = ContinuousClock.now + limit
+        let isCut = Mutex<Bool?>(nil)
+        log.cut { [rounds] done in
+            isCut.withLock { $0 = done }
+            rounds.continuation.yield()
+        }
+        while true {
+            if let isCut = isCut.withLock({ $0 }), log.logThatLacksMarks == nil { return isCut }
+            guard ContinuousClock.now < end, (try? await Task.sleep(for: .milliseconds(5))) != nil else { return false }
+        }
+    }
+
+    /// Starts a round of marks each second, and says in the node's log why lines cannot be written.
+    private func watch() async {
+        var told: DisclosureLog.Trouble?
+        repeat {
+            rounds.continuation.yield()
+            let trouble = store.level.logsDisclosures ? log.figures.trouble : nil
+            guard trouble != told else { continue }
+            told = trouble
+            if let trouble {
+                logger.error(
+                    "the disclosure log cannot be written: this node shows no personal data",
+                    metadata: ["why": "\(configuration.sentence(for: trouble))"])
+            } else {
+                logger.notice("the disclosure log can be written again")
+            }
+        } while (try? await Task.sleep(for: .seconds(1))) != nil
+    }
+
+    // MARK: Marks
+
+    private func mark() async {
+        // Kept between rounds, so that no file is read again for each refusal.
+        var waiting: [DisclosureMark] = []
+        for await _ in rounds.stream {
+            // A mark below the level would stop every node.
+            while !Task.isCancelled, store.level.logsDisclosures, let number = log.logThatLacksMarks {
+                guard await isUpToDate(), case .success(let last) = lastMark(of: number) else { break }
+                waiting = Array(waiting.drop { $0.log != number || $0.previous != last?.place ?? .zero })
+                if waiting.isEmpty { waiting = await missingMarks(of: number, after: last) }
+                guard let next = waiting.first else { continue }
+                guard await isTaken(next) else { break }
+            }
+        }
+    }
+
+    private func isUpToDate() async -> Bool {
+        await withCheckedContinuation { continuation in
+            replica.readBarrier { continuation.resume(returning: $0 == .passed) }
+        }
+    }
+
+    private func lastMark(of log: UInt64) -> Result<DisclosureMark?, StoreError> {
+        Result { () throws(StoreError) in
+            try store.withReadView { view throws(StoreError) in try view.lastMark(ofLog: log)?.mark }
+        }
+    }
+
+    private func missingMarks(of number: UInt64, after last: DisclosureMark?) async -> [DisclosureMark] {
+        let made = await Blocking.run { [log] in
+            Result { () throws(DiskError) in try log.missingMarks(ofLog: number, after: last) }
+        }
+        do throws(DiskError) { return try made.get() } catch {
+            await wait(after: error, "the marks of the disclosure log cannot be made")
+            return []
+        }
+    }
+
+    private func isTaken(_ mark: DisclosureMark) async -> Bool {
+        let result = await withCheckedContinuation { continuation in
+            replica.propose(Command.mark(mark).encoded()) { continuation.resume(returning: $0) }
+        }
+        guard case .applied(.catalogueChanged(let outcome)?, _) = result else { return false }
+        return outcome["taken"] == true
+    }
+
+    // MARK: Files
+
+    private func tidy() async {
+        repeat {
+            // By the cluster's time too, so that one clock that jumps ahead removes nothing.
+            let time = try? store.withReadView { view throws(StoreError) in view.state.time.milliseconds }
+            let today = LocalDay(at: min(WallClock.now(), time ?? 0))
+            let done = await Blocking.run { [log] in Result { () throws(DiskError) in try log.tidy(on: today) } }
+            if case .failure(let error) = done {
+                await wait(after: error, "a file of the disclosure log cannot be compressed or removed")
+            }
+        } while (try? await Task.sleep(for: .seconds(2))) != nil
+    }
+
+    private func wait(after error: DiskError, _ message: Logger.Message) async {
+        guard !Task.isCancelled else { return }
+        let reason = FileError(operation: error.operation, path: error.path, code: error.errno)
+        logger.warning(message, metadata: ["error": "\(reason)"])
+        try? await Task.sleep(for: Self.pause)
+    }
+}

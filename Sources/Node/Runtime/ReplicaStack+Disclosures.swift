@@ -1,0 +1,74 @@
+import Core
+import Disclosures
+import Logging
+import Store
+import Wire
+
+/// A node's disclosure log.
+extension ReplicaStack {
+    /// Blocks on the disk.
+    static func openDisclosures(
+        _ configuration: NodeConfiguration, store: StateStore, audit: AuditFile, logger: Logger
+    ) -> DisclosureLog {
+        var options = DisclosureLog.Options(folder: configuration.disclosures.folder, node: configuration.name)
+        options.freeBytesMin = configuration.disclosureFreeBytesMin
+        options.keepDays = configuration.disclosures.keepDays
+        options.marked = { log, today in
+            // Without a state all of today's lines are read.
+            guard store.damage == nil else { return .init() }
+            let marked = try? store.withReadView { view throws(StoreError) in
+                var marked = DisclosureLog.Marked()
+                marked.last = try view.lastMark(ofLog: log)?.mark
+                for agreement in view.catalogue.agreements {
+                    let charges = try view.charges(toAgreement: agreement.code, on: today)
+                    marked.charges[agreement.code] = charges.first { $0.log == log }?.records
+                }
+                return marked
+            }
+            return marked ?? .init()
+        }
+        options.broken = { log, what in
+            audit.write("disclosuresBroken", [("log", .string(Hex.encode(log))), ("what", .string(what))])
+            logger.error(
+                "files of the disclosure log were changed or removed: see kho disclosure verify",
+                metadata: ["what": "\(what)"])
+        }
+        return DisclosureLog(options)
+    }
+
+    /// Writes what was counted so far, and waits until the state here has its mark. True also if there was nothing to
+    /// mark; false if the counts cannot be written, or the time is over.
+    func markDisclosuresNow(within limit: Duration = .seconds(5)) async -> Bool {
+        guard store.level.logsDisclosures else { return true }
+        await query?.flushCounts()
+        return await disclosureUpkeep.markNow(within: limit)
+    }
+
+    /// After the last answer, while the replica still runs. A mark that is not taken is made again at the next start.
+    func stopDisclosures() async {
+        if replica.raftStatus.leader != .none { _ = await markDisclosuresNow(within: .seconds(1)) }
+        disclosureUpkeep.stop()
+        await Blocking.run { [disclosures] in disclosures.stop() }
+    }
+
+    /// Whether the node raises the alarm `DISCLOSURES`.
+    var hasDisclosureAlarm: Bool {
+        let figures = disclosures.figures
+        return store.level.logsDisclosures && (figures.trouble != nil || figures.wasBroken)
+    }
+
+    func disclosureStatus(_ configuration: NodeConfiguration) -> NodeStatus.Disclosures {
+        let figures = disclosures.figures
+        var status = NodeStatus.Disclosures()
+        status.folder = configuration.disclosures.folder
+        status.trouble = figures.trouble.map(configuration.sentence)
+        status.wasBroken = figures.wasBroken
+        // A disk that hangs must not hold up the answer.
+        let folder = figures.trouble == .hangs ? nil : try? SystemDisk.shared.nearestFolder(to: status.folder)
+        if let disk = folder.flatMap(DiskSpace.init(at:)) {
+            (status.diskFreeBytes, status.diskBytes) = (Int64(disk.freeBytes), Int64(disk.bytes))
+        }
+        status.unmarkedSeconds = figures.unmarkedSince.map { max(0, WallClock.now() - $0) / 1_000 }
+        return status
+    }
+}

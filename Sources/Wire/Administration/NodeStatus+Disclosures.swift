@@ -1,0 +1,26 @@
+extension NodeStatus {
+    /// A node's disclosure log. Below the level at which it begins: whether it could be written.
+    package struct Disclosures: AdminObject {
+        package var folder = ""
+        /// Why lines cannot be written, and what to do.
+        package var trouble: String?
+        /// Whether files were found changed or removed in the last 24 hours.
+        package var wasBroken = false
+        /// Of the folder's disk; nil if the system does not tell.
+        package var diskFreeBytes: Int64?
+        package var diskBytes: Int64?
+        /// For how long lines have had no mark in the cluster; nil if all have one.
+        package var unmarkedSeconds: Int64?
+
+        package init() {}
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.required("folder", &folder)
+            coder.required("trouble", &trouble)
+            coder.required("broken", &wasBroken)
+            coder.required("diskFreeBytes", &diskFreeBytes)
+            coder.required("diskBytes", &diskBytes)
+            coder.required("unmarkedSeconds", &unmarkedSeconds)
+        }
+    }
+}
