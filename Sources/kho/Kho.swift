@@ -37,7 +37,7 @@ struct Kho: ParsableCommand {
         ("Catalogue", [
             ("apply", ApplyCommand.self), ("diff", DiffCommand.self), ("agency", AgencyCommand.self), ("principal", PrincipalCommand.self), ("dataset", DatasetCommand.self),
             ("agreement", AgreementCommand.self), ("issuer", IssuerCommand.self), ("access", AccessCommand.self),
-            ("token", TokenCommand.self), ("catalogue", CatalogueCommand.self),
+            ("disclosure", DisclosureCommand.self), ("token", TokenCommand.self), ("catalogue", CatalogueCommand.self),
         ]),
         ("Record", [
             ("get", GetCommand.self), ("scan", ScanCommand.self), ("count", CountCommand.self), ("put", PutCommand.self), ("update", UpdateCommand.self),

@@ -9,7 +9,7 @@ import Testing
 /// output of the `sh` block before it, apart from white space.
 @Suite struct ExampleTests {
     /// The pages, in the order in which they run.
-    static let pages = ["docs/catalogue.md", "docs/clients.md"]
+    static let pages = ["docs/catalogue.md", "docs/disclosures.md", "docs/clients.md"]
 
     /// The blocks of other pages that start `kho-http` and make a token for it, each by a text that it contains.
     private static let serviceBlocks = ["-keyout bus.key", "cat > bus.yaml", "> cong-bo.jwt", "cat > http.toml"]

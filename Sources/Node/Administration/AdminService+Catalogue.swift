@@ -1,5 +1,6 @@
 import Catalogue
 import Core
+import Disclosures
 import Store
 import Wire
 
@@ -36,6 +37,7 @@ extension AdminService {
         let stack = try stack()
         try await barrier(stack)
         let key = request.key.map { Array($0.utf8) }
+        var line: DisclosureLine?
         let found: Result<Document?, Failure> = try authorised(caller, stack) { view throws(StoreError) in
             let catalogue = view.catalogue
             guard let principal = catalogue.principal(path: path) else {
@@ -45,10 +47,12 @@ extension AdminService {
                 return .failure(Failure(.notFound, path: "dataset", "there is no dataset \(code)\(NearestName.hint(code, among: catalogue.datasets.map(\.code)))"))
             }
             let whole = try view.explain(principal: principal.id, dataset: dataset.id, key: key)
+            line = try Self.line(of: request, about: dataset, by: caller, view)
             guard let action, let whole else { return .success(whole) }
             return .success(try action.document(whole, principal: principal, dataset: dataset, key: key, in: view))
         }
         guard let document = try found.get() else { throw Failure(.notFound) }
+        if let line { try await record(line, stack) }
         return try Self.answer(from: document)
     }
 

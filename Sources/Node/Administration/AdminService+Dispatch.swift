@@ -69,6 +69,11 @@ extension AdminService {
         case .catalogueChange: return try await incoming.serve(.catalogueChange, by: change)
         case .accessExplain: return try await incoming.serve(.accessExplain, by: explain)
         case .tokenCheck: return try await incoming.serve(.tokenCheck, by: checkToken)
+        case .disclosureSearch: return try await incoming.serve(.disclosureSearch, by: searchLog)
+        case .disclosureUsage: return try await incoming.serve(.disclosureUsage, by: usage)
+        case .disclosureMarks: return try await incoming.serve(.disclosureMarks, by: marks)
+        case .disclosureVerify: return try await incoming.serve(.disclosureVerify, by: verifyLog)
+        case .disclosureMark: return try await incoming.serve(.disclosureMark, by: markNow)
         case .nodeBackupPiece:
             let (piece, bytes) = try await backupPiece(try incoming.request(of: .nodeBackupPiece), incoming.caller)
             // One line for a backup, when it is complete.

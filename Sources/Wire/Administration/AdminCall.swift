@@ -39,6 +39,12 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var catalogueChange: AdminCall<ChangeRequest, ChangeAnswer> { .init(.catalogueChange) }
     package static var accessExplain: AdminCall<ExplainRequest, AccessExplanation> { .init(.accessExplain) }
     package static var tokenCheck: AdminCall<TokenCheckRequest, TokenCheckAnswer> { .init(.tokenCheck) }
+
+    package static var disclosureSearch: AdminCall<LogSearchRequest, LogPiece> { .init(.disclosureSearch) }
+    package static var disclosureUsage: AdminCall<UsageRequest, [UsageSum]> { .init(.disclosureUsage) }
+    package static var disclosureMarks: AdminCall<MarksRequest, MarksPage> { .init(.disclosureMarks) }
+    package static var disclosureVerify: AdminCall<LogVerifyRequest, LogPiece> { .init(.disclosureVerify) }
+    package static var disclosureMark: AdminCall<NoBody, MarkAnswer> { .init(.disclosureMark) }
 }
 
 /// The body of a request.

@@ -30,6 +30,11 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case catalogueChange = "catalogue.change"
     case accessExplain = "access.explain"
     case tokenCheck = "token.check"
+    case disclosureSearch = "disclosure.search"
+    case disclosureUsage = "disclosure.usage"
+    case disclosureMarks = "disclosure.marks"
+    case disclosureVerify = "disclosure.verify"
+    case disclosureMark = "disclosure.mark"
 
     private enum Effect {
         case reads
@@ -43,9 +48,10 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     private var effect: Effect {
         switch self {
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeAudit, .clusterFigures, .memberList, .catalogueList,
-            .catalogueShow, .tokenCheck, .nodePosition:
+            .catalogueShow, .tokenCheck, .nodePosition, .disclosureUsage, .disclosureMarks, .disclosureVerify,
+            .disclosureMark:
             .reads
-        case .nodeBackupPiece, .accessExplain:
+        case .nodeBackupPiece, .accessExplain, .disclosureSearch:
             .discloses
         case .clusterForm, .clusterRescan, .memberAdd, .nodeBackupEnd:
             .changesIdempotently
@@ -74,7 +80,8 @@ package enum AdminMethod: String, CaseIterable, Sendable {
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup,
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
             .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
-            .nodeAudit, .nodeBackupEnd, .nodePosition:
+            .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage, .disclosureMarks,
+            .disclosureVerify, .disclosureMark:
             false
         }
     }

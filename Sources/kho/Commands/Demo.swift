@@ -94,6 +94,7 @@ struct DemoScript {
             "\(HumanText.grouped(count)) business households: personal data, shared on request", BusinessHouseholds(count: count).csv(), DemoCatalogue.publisher,
             DemoCatalogue.households, count)
         try await compare()
+        try await listDisclosures()
 
         let failover = try await DemoFailover(cluster: cluster, report: report, more: all[count...]).run()
         try await verify(all[..<(count + failover.written)], without: failover.killed)

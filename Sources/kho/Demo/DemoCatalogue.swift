@@ -69,7 +69,7 @@ struct DemoCatalogue: Sendable {
             ],
             [
                 "code": .string(Self.households), "name": "Hộ kinh doanh", "owner": .string(Self.publisher.agency), "class": "sharedOnRequest",
-                "kind": "data", "key": "tax_code",
+                "kind": "data", "key": "tax_code", "person": "personal_id",
                 "fields": [
                     field("name", "Tên hộ kinh doanh", "public"), field("district", "Huyện", "public", list: Self.units),
                     field("commune", "Xã", "public", list: Self.units), field("status", "Tình trạng", "public"),

@@ -1,0 +1,94 @@
+import Core
+import Glibc
+
+/// The files of a node's folder, or of a copy, as they were when it was listed.
+package struct LogFolder: Sendable {
+    package let path: String
+    /// By log and number, each once.
+    package let files: [LogFile]
+    private let disk: any Disk
+
+    /// A folder that does not exist is empty: a node makes it for its first line.
+    package init(_ path: String, on disk: any Disk = SystemDisk.shared) throws(DiskError) {
+        (self.path, self.disk) = (path, disk)
+        files = try disk.exists(path) ? LogFile.all(in: path, on: disk) : []
+    }
+
+    /// Ascending.
+    package var logs: [UInt64] { Set(files.map(\.log)).sorted() }
+
+    /// Whether the file exists by now, in either form.
+    func hasNow(_ file: LogFile) -> Bool {
+        [file.name, file.name + ".gz"].contains { (try? disk.exists(path + "/" + $0)) == true }
+    }
+
+    func lines(of file: LogFile) throws(DiskError) -> FileLines {
+        let reader = try LogFileReader(file, in: path, on: disk)
+        let compressed = LogFile(log: file.log, number: file.number, isCompressed: true)
+        return FileLines(reader, twin: file.isCompressed ? nil : try? LogFileReader(compressed, in: path, on: disk))
+    }
+}
+
+/// The lines of a file that may exist in both forms. Either can be incomplete: the compressed one while the node writes
+/// it, the plain one in a copy that was made while it was open. So the longer counts, and they must agree.
+final class FileLines {
+    private var reader: LogFileReader
+    private var twin: LogFileReader?
+    /// The forms have different lines.
+    private(set) var formsDiffer = false
+
+    init(_ reader: LogFileReader, twin: LogFileReader?) { (self.reader, self.twin) = (reader, twin) }
+
+    var offset: UInt64 { reader.offset }
+    var restBytes: Int { reader.restBytes }
+
+    /// As `LogFileReader.next`.
+    func next<T>(_ body: (UnsafeRawBufferPointer) -> T) throws(DiskError) -> T? {
+        guard let twin else { return try reader.next(body) }
+        let plain = try reader.next { [UInt8]($0) }
+        let other = try? twin.next { [UInt8]($0) }
+        if let plain, let other { formsDiffer = formsDiffer || plain != other } else { self.twin = nil }
+        if plain == nil, other != nil { reader = twin }
+        return (plain ?? other)?.withUnsafeBytes(body)
+    }
+}
+
+extension DiskError {
+    /// For people.
+    package var reason: String { errno == EBADMSG ? "its content is damaged" : String(cString: strerror(errno)) }
+}
+
+/// A mark as the cluster keeps it.
+package struct KeptMark: Equatable, Sendable {
+    /// Without its sums.
+    package var mark: DisclosureMark
+    package var sumsHash: [UInt8]
+    /// The days on which its lines were written.
+    package var days: ClosedRange<LocalDay>
+
+    package init(_ mark: DisclosureMark, sumsHash: [UInt8], days: ClosedRange<LocalDay>) {
+        (self.mark, self.sumsHash, self.days) = (mark, sumsHash, days)
+    }
+
+    package var file: LogFile { LogFile(log: mark.log, number: mark.place.file) }
+}
+
+/// Reading of a folder that is done in steps, each in bounded time and memory. Owned by one thread at a time.
+package protocol LogWalk: AnyObject {
+    /// Blocks for the disk.
+    func step() -> WalkStep
+}
+
+/// What one step has found.
+package struct WalkStep: Sendable {
+    package var rows: [Document] = []
+    /// What could not be read, as sentences.
+    package var gaps: [String] = []
+    package var isLast = false
+
+    /// Well below any client's deadline.
+    static let milliseconds = 200.0
+    /// Of the lines behind the rows, and their number: well below a frame.
+    static let foundBytesMax = 128 << 10
+    static let rowsMax = 200
+}

@@ -1,0 +1,181 @@
+import Core
+import JSON
+import Records
+
+/// What a search of the log asks for. A line must meet every part.
+package struct LogQuery: Sendable {
+    package var person: String?
+    package var dataset: String?
+    package var key: String?
+    /// `agency` or `agency/system`.
+    package var consumer: String?
+    package var agreement: String?
+    package var id: UInt64?
+    package var days = LocalDay(rawValue: .min)...LocalDay(rawValue: .max)
+
+    package init() {}
+
+    /// The line that records this search.
+    package func line(by principal: String) -> DisclosureLine {
+        var line = DisclosureLine(.searched, principal: principal)
+        line.dataset = dataset ?? ""
+        if let key { line.keys.append(TextRules.normalised(key)) }
+        if let person { line.persons.append(TextRules.normalised(person)) }
+        func text(_ day: LocalDay) -> String? {
+            day.rawValue == .min || day.rawValue == .max ? nil : CalendarDate(day: day.rawValue).text
+        }
+        let options: [(String, String?)] = [
+            ("consumer", consumer), ("agreement", agreement), ("id", id.map { Hex.encode($0) }),
+            ("since", text(days.lowerBound)), ("until", text(days.upperBound)),
+        ]
+        line.selection = options.compactMap { name, value in value.map { .init(name, $0) } }
+        return line
+    }
+}
+
+/// Decides which lines a query finds, and what is shown of them.
+struct LineMatcher {
+    private let query: LogQuery
+    private let showsAll: Bool
+    /// The spellings of each: as typed, and in NFC.
+    private let persons: [[UInt8]]
+    private let keys: [[UInt8]]
+    /// A line that is found contains one pattern of each group.
+    private let groups: [[BytePattern]]
+
+    /// - Parameter showsAll: false hides every key, number and filter value but those of the query.
+    init(_ query: LogQuery, showsAll: Bool) {
+        func spellings(_ text: String?) -> [[UInt8]] {
+            guard let text else { return [] }
+            let (typed, composed) = (Array(text.utf8), Array(TextRules.normalised(text).utf8))
+            return typed == composed ? [typed] : [composed, typed]
+        }
+        (self.query, self.showsAll) = (query, showsAll)
+        (persons, keys) = (spellings(query.person), spellings(query.key))
+        let texts = [
+            query.person, query.key, query.id.map { Hex.encode($0) }, query.agreement, query.consumer, query.dataset,
+        ]
+        groups = texts.map(spellings).filter { !$0.isEmpty }.map { group in
+            group.map { text in
+                var quoted: [UInt8] = []
+                text.withUnsafeBytes { JSONEscaping.audit.quote($0, into: &quoted) }
+                return BytePattern(Array(quoted.dropFirst().dropLast()))
+            }
+        }
+    }
+
+    /// False if the line cannot be one that is found. Much cheaper than parsing it.
+    func mayMatch(_ bytes: UnsafeRawBufferPointer) -> Bool {
+        groups.allSatisfy { group in group.contains { $0.occurs(in: bytes) } }
+    }
+
+    /// What is shown of the line; nil if it is not found.
+    func row(of line: DisclosureLine) -> Document? {
+        guard line.event != .counts, query.days.contains(LocalDay(at: line.time)),
+            query.dataset.map({ $0 == line.dataset }) != false, query.id.map({ $0 == line.id }) != false,
+            query.agreement.map(line.agreements.contains) != false, isOfConsumer(line.principal)
+        else { return nil }
+        let (lineKeys, linePersons) = (line.keys.texts, line.persons.texts)
+        var places = Array(0..<max(lineKeys.count, linePersons.count))
+        if line.event == .asked {
+            guard [persons, keys].allSatisfy({ $0.isEmpty || Self.names($0, in: line.selection) }) else { return nil }
+        } else if !persons.isEmpty || !keys.isEmpty {
+            // The keys of a dataset that names no person may be people's numbers all the same.
+            let numbers = linePersons.isEmpty ? lineKeys : linePersons
+            places.removeAll { !Self.has(persons, numbers, at: $0) || !Self.has(keys, lineKeys, at: $0) }
+            guard !places.isEmpty else { return nil }
+        }
+        func shown(_ texts: [String?], isAsked: Bool) -> Document {
+            guard showsAll || isAsked else { return .null }
+            return .array(places.filter { $0 < texts.count }.map { texts[$0].map(Document.string) ?? .null })
+        }
+        return Self.row(
+            of: line, selection: selection(of: line), keys: shown(lineKeys, isAsked: !keys.isEmpty),
+            persons: shown(linePersons, isAsked: !persons.isEmpty))
+    }
+
+    private func isOfConsumer(_ principal: String) -> Bool {
+        guard let consumer = query.consumer else { return true }
+        let slash = UInt8(ascii: "/")
+        let path = Array(principal.utf8.drop { $0 != slash }.dropFirst()) + [slash]
+        return path.starts(with: Array(consumer.utf8) + [slash])
+    }
+
+    /// True without spellings.
+    private static func has(_ spellings: [[UInt8]], _ texts: [String?], at place: Int) -> Bool {
+        guard !spellings.isEmpty else { return true }
+        guard place < texts.count, let text = texts[place] else { return false }
+        return spellings.contains { $0.elementsEqual(text.utf8) }
+    }
+
+    /// Whether a value has the text as a whole word. A part would let a search guess a number digit by digit.
+    private static func names(_ spellings: [[UInt8]], in selection: [DisclosureLine.Criterion]) -> Bool {
+        func isOfWord(_ byte: UInt8) -> Bool {
+            byte >= 0x80 || (0x30...0x39).contains(byte) || (0x61...0x7A).contains(byte | 0x20)
+        }
+        return selection.contains { part in
+            let value = Array(part.value.utf8)
+            return spellings.contains { text in
+                value.indices.contains { start in
+                    let end = start + text.count
+                    return value[start...].starts(with: text) && (start == 0 || !isOfWord(value[start - 1]))
+                        && (end == value.count || !isOfWord(value[end]))
+                }
+            }
+        }
+    }
+
+    private func selection(of line: DisclosureLine) -> Document {
+        guard !line.selection.isEmpty else { return .null }
+        return .object(
+            line.selection.map { part in
+                let isShown = showsAll || line.event != .asked || (persons + keys).contains(Array(part.value.utf8))
+                return .init(part.name, isShown ? .string(part.value) : .null)
+            })
+    }
+
+    private static func row(
+        of line: DisclosureLine, selection: Document, keys: Document, persons: Document
+    ) -> Document {
+        func text(_ value: String) -> Document { value.isEmpty ? .null : .string(value) }
+        func list(_ values: [String]) -> Document { .array(values.map(Document.string)) }
+        let count = Int64(line.keys.count)
+        return .object([
+            .init("time", .string(TimestampText.write(line.time, alwaysInMilliseconds: true))),
+            .init("node", text(line.node)), .init("event", text(line.event.rawValue)),
+            .init("id", text(line.id == 0 ? "" : Hex.encode(line.id))),
+            .init("index", line.index == 0 ? .null : .int(Int64(clamping: line.index))),
+            .init("principal", text(line.principal)), .init("gateway", text(line.gateway)),
+            .init("dataset", text(line.dataset)), .init("operation", text(line.operation)),
+            .init("right", list(line.right)), .init("fields", list(line.fields)), .init("purpose", text(line.purpose)),
+            .init("case", text(line.caseNumber)), .init("endUser", text(line.endUser)),
+            .init("signed", list(line.signed)), .init("selection", selection),
+            .init("records", .int(line.isNotFound ? 0 : count)),
+            .init("keysNotFound", .int(line.isNotFound ? count : 0)), .init("keys", keys), .init("persons", persons),
+        ])
+    }
+}
+
+/// Finds bytes by Horspool's method. (`memmem` is a GNU extension that Swift does not import from every glibc.)
+struct BytePattern {
+    private let bytes: [UInt8]
+    /// How far the window moves, by its last byte.
+    private var shifts: [Int]
+
+    init(_ bytes: [UInt8]) {
+        self.bytes = bytes
+        shifts = [Int](repeating: bytes.count, count: 256)
+        for (place, byte) in bytes.dropLast().enumerated() { shifts[Int(byte)] = bytes.count - 1 - place }
+    }
+
+    func occurs(in text: UnsafeRawBufferPointer) -> Bool {
+        guard let last = bytes.last else { return true }
+        var end = bytes.count
+        while end <= text.count {
+            let byte = text[end - 1]
+            if byte == last, text[end - bytes.count..<end].elementsEqual(bytes) { return true }
+            end += shifts[Int(byte)]
+        }
+        return false
+    }
+}

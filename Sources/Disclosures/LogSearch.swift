@@ -1,0 +1,126 @@
+import Core
+import Glibc
+
+/// Reads the files of a folder through, and finds the lines of a query.
+package final class LogSearch: LogWalk {
+    private let folder: LogFolder
+    private let matcher: LineMatcher
+    private let days: ClosedRange<LocalDay>
+    private let began: Int64
+    private let marked: [LogFile: UInt64]
+    private var waiting: ArraySlice<LogFile>
+    private var open: OpenLines?
+    private var found = WalkStep()
+    private var foundBytes = 0
+
+    private struct OpenLines {
+        let file: LogFile
+        let lines: FileLines
+        var count = 0
+        var unreadable = 0
+        var firstUnreadable = 0
+    }
+
+    /// - Parameters:
+    ///   - showsAll: false hides every key, number and filter value but those of the query.
+    ///   - marked: the files that must exist, by their plain names, with the bytes that have a mark. Nil where the marks
+    ///     are unknown: then only a file between two others is missed.
+    ///   - began: searches from this time on are not found, so that this one does not find itself.
+    package init(
+        _ query: LogQuery, in folder: LogFolder, showsAll: Bool, marked: [LogFile: UInt64]?, began: Int64 = .max
+    ) {
+        (self.folder, self.began, self.marked) = (folder, began, marked ?? [:])
+        (matcher, days, waiting) = (LineMatcher(query, showsAll: showsAll), query.days, folder.files[...])
+        var missing: [LogFile] = []
+        if let marked {
+            let (logs, present) = (folder.logs, Set(folder.files.map(\.plain)))
+            missing = marked.keys.filter { logs.contains($0.log) && !present.contains($0) }
+        } else {
+            for (a, b) in zip(folder.files, folder.files.dropFirst()) where a.log == b.log && b.number - a.number > 1 {
+                missing.append(LogFile(log: a.log, number: a.number + 1))
+            }
+        }
+        found.gaps = missing.map(\.name).sorted().map { "the file \($0) is missing" }
+    }
+
+    package func step() -> WalkStep {
+        let start = MonotonicTime.now()
+        repeat {
+            guard let file = open?.file ?? waiting.popFirst() else {
+                found.isLast = true
+                break
+            }
+            do throws(DiskError) { try readSome(of: file) } catch {
+                // The node may have removed an old file since the folder was listed.
+                if error.errno != ENOENT || marked[file.plain] != nil {
+                    found.gaps.append("the file \(file.name) cannot be read: \(error.reason)")
+                }
+                open = nil
+            }
+        } while !isFull && MonotonicTime.now().milliseconds(since: start) < WalkStep.milliseconds
+        defer { (found, foundBytes) = (WalkStep(), 0) }
+        return found
+    }
+
+    private var isFull: Bool { found.rows.count >= WalkStep.rowsMax || foundBytes >= WalkStep.foundBytesMax }
+
+    private func readSome(of file: LogFile) throws(DiskError) {
+        var current: OpenLines
+        if let known = open.take() {
+            current = known
+        } else {
+            guard try isInPeriod(file) else { return }
+            current = OpenLines(file: file, lines: try folder.lines(of: file))
+        }
+        for _ in 0..<256 where !isFull {
+            guard let isReadable = try current.lines.next(take) else { return close(current) }
+            current.count += 1
+            guard !isReadable else { continue }
+            if current.unreadable == 0 { current.firstUnreadable = current.count }
+            current.unreadable += 1
+        }
+        open = current
+    }
+
+    /// A file has the lines of one day. The days beside the period are read too, in case a clock was set.
+    private func isInPeriod(_ file: LogFile) throws(DiskError) -> Bool {
+        let first = try folder.lines(of: file).next { DisclosureLine(parsing: [UInt8]($0)) }
+        guard let time = first??.time else { return true }
+        let day = Int64(LocalDay(at: time).rawValue)
+        return day + 1 >= Int64(days.lowerBound.rawValue) && day - 1 <= Int64(days.upperBound.rawValue)
+    }
+
+    private static let opening = Array(#"{"time":""#.utf8)
+
+    /// False for bytes that are no line of the log.
+    private func take(_ bytes: UnsafeRawBufferPointer) -> Bool {
+        guard let base = bytes.baseAddress, bytes.count > Self.opening.count,
+            memcmp(base, Self.opening, Self.opening.count) == 0, bytes[bytes.count - 2] == UInt8(ascii: "}"),
+            memchr(base, 0, bytes.count) == nil
+        else { return false }
+        guard matcher.mayMatch(bytes) else { return true }
+        guard let line = DisclosureLine(parsing: [UInt8](bytes)) else { return false }
+        if line.event != .searched || line.time < began, let row = matcher.row(of: line) {
+            found.rows.append(row)
+            foundBytes += bytes.count
+        }
+        return true
+    }
+
+    private func close(_ done: OpenLines) {
+        let (name, first) = (done.file.name, done.firstUnreadable)
+        if done.unreadable > 0 {
+            found.gaps.append("the file \(name) has unreadable lines: \(done.unreadable), the first is line \(first)")
+        }
+        if done.lines.formsDiffer { found.gaps.append("the file \(name) differs from its compressed form") }
+        // Only a log's last file can end in a line that is being written.
+        let isTorn = done.lines.restBytes > 0 && waiting.first?.log == done.file.log
+        if isTorn || done.lines.offset < marked[done.file.plain] ?? 0 {
+            found.gaps.append("the file \(name) is cut off")
+        }
+    }
+}
+
+extension LogFile {
+    var plain: LogFile { LogFile(log: log, number: number) }
+}

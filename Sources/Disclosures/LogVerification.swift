@@ -1,0 +1,172 @@
+import Core
+import Cryptography
+
+/// Compares the logs of a folder with their marks. Gives a row for each log, with its first stretch that does not fit.
+package final class LogVerification: LogWalk {
+    /// Some of a log's marks after a place, ascending; none at the end; nil if they cannot be read.
+    package typealias Marks = (_ log: UInt64, _ after: DisclosureMark.Place) -> [KeptMark]?
+
+    private let folder: LogFolder
+    private let keptFrom: LocalDay
+    private let marks: Marks
+    private let sumsHash: (DisclosureMark) -> [UInt8]
+    private var logs: ArraySlice<UInt64>
+    private var course: Course?
+
+    /// How far one log is.
+    private final class Course {
+        let log: UInt64
+        /// Those that were not opened yet.
+        var files: ArraySlice<LogFile>
+        var marks: ArraySlice<KeptMark> = []
+        var hasAllMarks = false
+        /// Of the last mark that is done with.
+        var place = DisclosureMark.Place.zero
+        var open: (file: LogFile, lines: FileLines)?
+        var hash = SHA256()
+        var sums = MarkSums()
+        var node: String?
+        var (fitting, expired): (Int64, Int64) = (0, 0)
+        var (markedBytes, unmarkedBytes): (UInt64, UInt64) = (0, 0)
+
+        init(_ log: UInt64, files: [LogFile]) { (self.log, self.files) = (log, files.filter { $0.log == log }[...]) }
+    }
+
+    private struct Fault: Error {
+        let file: LogFile
+        var from: UInt64 = 0
+        var to: UInt64?
+        let problem: String
+    }
+
+    /// - Parameters:
+    ///   - keptFrom: files of earlier days may have been removed.
+    ///   - sumsHash: of a whole mark, as the cluster computes it.
+    package init(
+        _ folder: LogFolder, keptFrom: LocalDay, marks: @escaping Marks,
+        sumsHash: @escaping (DisclosureMark) -> [UInt8]
+    ) {
+        (self.folder, self.keptFrom, self.marks, self.sumsHash) = (folder, keptFrom, marks, sumsHash)
+        logs = folder.logs[...]
+    }
+
+    package func step() -> WalkStep {
+        var step = WalkStep()
+        let start = MonotonicTime.now()
+        while step.rows.count < WalkStep.rowsMax, MonotonicTime.now().milliseconds(since: start) < WalkStep.milliseconds
+        {
+            guard let current = course ?? logs.popFirst().map({ Course($0, files: folder.files) }) else {
+                step.isLast = true
+                break
+            }
+            course = nil
+            guard loadMarks(current) else {
+                step.gaps.append("the marks of the log \(Hex.encode(current.log)) cannot be read")
+                continue
+            }
+            do throws(Fault) {
+                if try advance(current) { course = current } else { step.rows.append(Self.row(current, nil)) }
+            } catch { step.rows.append(Self.row(current, error)) }
+        }
+        return step
+    }
+
+    private func loadMarks(_ course: Course) -> Bool {
+        guard course.marks.isEmpty, !course.hasAllMarks else { return true }
+        guard let more = marks(course.log, course.place) else { return false }
+        // A file that was made since the folder was listed is no part of this check, but one that is gone is.
+        let last = folder.files.last { $0.log == course.log }?.number ?? 0
+        course.marks = more.prefix { $0.file.number <= last || !folder.hasNow($0.file) }
+        course.hasAllMarks = course.marks.isEmpty
+        return true
+    }
+
+    /// Does a little. False at the log's end.
+    private func advance(_ course: Course) throws(Fault) -> Bool {
+        guard let kept = course.marks.first else { return try countUnmarked(course) }
+        course.node = kept.mark.node
+        if let open = course.open, open.file.number == kept.file.number {
+            try check(kept, open.file, open.lines, course)
+        } else if let open = course.open.take() {
+            // A later file has a mark, so this one is closed, and its last mark was at its end.
+            let end = open.lines.offset
+            guard try next(open.lines, of: open.file, { _ in true }) == nil, open.lines.restBytes == 0 else {
+                throw Fault(file: open.file, from: end, problem: "lines were added after the last mark of the file")
+            }
+        } else if let file = course.files.first, file.number <= kept.file.number {
+            course.files.removeFirst()
+            (course.open, course.hash) = ((file, try lines(of: file)), SHA256())
+        } else {
+            guard kept.days.lowerBound < keptFrom else { throw Fault(file: kept.file, problem: "the file is missing") }
+            course.expired += 1
+            course.place = course.marks.removeFirst().mark.place
+        }
+        return true
+    }
+
+    /// Reads on towards the mark, and compares when it is reached.
+    private func check(_ kept: KeptMark, _ file: LogFile, _ lines: FileLines, _ course: Course) throws(Fault) {
+        let from = course.place.file == file.number ? course.place.bytes : 0, to = kept.mark.place.bytes
+        func fault(_ problem: String) -> Fault { Fault(file: file, from: from, to: to, problem: problem) }
+        for _ in 0..<64 where lines.offset < to {
+            guard let bytes = try next(lines, of: file, from: from, { [UInt8]($0) }) else {
+                throw fault("the file ends before its mark")
+            }
+            course.hash.update(bytes)
+            if let line = DisclosureLine(parsing: bytes) { course.sums.add(line) }
+        }
+        guard lines.offset >= to else { return }
+        guard lines.offset == to, course.hash.digestSoFar().bytes == kept.mark.hash else {
+            throw fault("the hash differs from the mark")
+        }
+        guard !lines.formsDiffer else { throw fault("the plain and the compressed form differ") }
+        var whole = kept.mark
+        (whole.usage, whole.agreements) = (course.sums.usage, course.sums.agreements)
+        guard sumsHash(whole) == kept.sumsHash else { throw fault("the sums differ from the mark") }
+        course.fitting += 1
+        course.markedBytes += to - from
+        (course.sums, course.place) = (MarkSums(), course.marks.removeFirst().mark.place)
+    }
+
+    private func countUnmarked(_ course: Course) throws(Fault) -> Bool {
+        guard let open = course.open else {
+            guard let file = course.files.popFirst() else { return false }
+            course.open = (file, try lines(of: file))
+            return true
+        }
+        if let count = try next(open.lines, of: open.file, { $0.count }) {
+            course.unmarkedBytes += UInt64(count)
+        } else {
+            course.unmarkedBytes += UInt64(open.lines.restBytes)
+            course.open = nil
+        }
+        return true
+    }
+
+    private func lines(of file: LogFile) throws(Fault) -> FileLines {
+        do throws(DiskError) { return try folder.lines(of: file) } catch {
+            throw Fault(file: file, problem: "the file cannot be read: \(error.reason)")
+        }
+    }
+
+    private func next<T>(
+        _ lines: FileLines, of file: LogFile, from: UInt64? = nil, _ body: (UnsafeRawBufferPointer) -> T
+    ) throws(Fault) -> T? {
+        do throws(DiskError) { return try lines.next(body) } catch {
+            throw Fault(file: file, from: from ?? lines.offset, problem: "the file cannot be read: \(error.reason)")
+        }
+    }
+
+    private static func row(_ course: Course, _ fault: Fault?) -> Document {
+        func number(_ value: UInt64?) -> Document { value.map { .int(Int64(clamping: $0)) } ?? .null }
+        func text(_ value: String?) -> Document { value.map(Document.string) ?? .null }
+        return .object([
+            .init("log", text(Hex.encode(course.log))), .init("node", text(course.node)),
+            .init("ok", .bool(fault == nil)), .init("marks", .int(course.fitting)),
+            .init("expiredMarks", .int(course.expired)), .init("markedBytes", number(course.markedBytes)),
+            .init("unmarkedBytes", number(fault == nil ? course.unmarkedBytes : nil)),
+            .init("file", text(fault?.file.name)), .init("from", number(fault?.from)), .init("to", number(fault?.to)),
+            .init("problem", text(fault?.problem)),
+        ])
+    }
+}

@@ -1,0 +1,178 @@
+import Catalogue
+import Core
+import Disclosures
+import Store
+import Wire
+
+/// The methods of the disclosure log. Search and verification work without a quorum.
+extension AdminService {
+    func searchLog(_ request: LogSearchRequest, _ caller: AdminCaller) async throws(Failure) -> LogPiece {
+        if let from = request.from { return try await piece(from, caller) }
+        let stack = try await loggingStack(for: caller, needsQuorum: false)
+        let query: LogQuery
+        do throws(WireError) { query = try LogQuery(request) } catch { throw Failure(error) }
+        return try await disclosureJob.begin(for: caller.description) { () async throws(Failure) in
+            let began = WallClock.now()
+            try await record(query.line(by: caller.principal), stack)
+            let found = try await inventory(of: query.days, stack)
+            let search = LogSearch(query, in: found.folder, showsAll: false, marked: found.marked, began: began)
+            return DisclosureJob.Course(search, logs: found.logs)
+        }
+    }
+
+    func verifyLog(_ request: LogVerifyRequest, _ caller: AdminCaller) async throws(Failure) -> LogPiece {
+        if let from = request.from { return try await piece(from, caller) }
+        let stack = try await loggingStack(for: caller, needsQuorum: false)
+        return try await disclosureJob.begin(for: caller.description) { () async throws(Failure) in
+            let found = try await inventory(of: LogQuery().days, stack)
+            let verification = LogVerification.of(found.folder, keptFrom: keptFrom) { log, place in
+                (try? storedMarks(of: log, after: place, stack))?.map { KeptMark($0) }
+            }
+            return DisclosureJob.Course(verification, logs: found.logs)
+        }
+    }
+
+    /// The sums of a month or a year.
+    func usage(_ request: UsageRequest, _ caller: AdminCaller) async throws(Failure) -> [UsageSum] {
+        let stack = try await loggingStack(for: caller, needsQuorum: true)
+        guard (1970...9999).contains(request.year), (1...12).contains(request.month ?? 1) else {
+            throw Failure(.invalidRequest, "expected a month such as 2026-11, or a year")
+        }
+        let months = request.month.map { Int($0)...Int($0) } ?? 1...12
+        let rows = try view(stack) { view throws(StoreError) in try view.usage(year: Int(request.year), months: months) }
+        var sums: [UsageKey: ReadCounts] = [:]
+        for row in rows { sums[row.key, default: ReadCounts()] += row.counts }
+        return sums.sorted { $0.key < $1.key }.map { key, counts in
+            var sum = UsageSum()
+            (sum.owner, sum.dataset, sum.principal) = (key.owner, key.dataset, key.principal)
+            (sum.requests, sum.records) = (Int64(clamping: counts.requests), Int64(clamping: counts.records))
+            (sum.keysNotFound, sum.downloads) = (Int64(clamping: counts.notFound), Int64(clamping: counts.downloads))
+            return sum
+        }
+    }
+
+    /// A page of one log's marks. It goes on from `log/file/bytes`.
+    func marks(_ request: MarksRequest, _ caller: AdminCaller) async throws(Failure) -> MarksPage {
+        let stack = try await loggingStack(for: caller, needsQuorum: true)
+        let from = (request.from ?? "0/0/0").split(separator: "/").compactMap { UInt64($0) }
+        guard from.count == 3 else { throw Failure(.invalidRequest, path: "from", "expected `next` of a page") }
+        var page = MarksPage()
+        page.keptFrom = Int64(keptFrom.rawValue)
+        let after = DisclosureMark.Place(file: UInt32(clamping: from[1]), bytes: from[2])
+        let newest = try view(stack) { view throws(StoreError) in try view.lastMarks() }.map(\.mark)
+        guard let log = newest.first(where: { ($0.log, $0.place) > (from[0], after) })?.log else { return page }
+        let marks = try storedMarks(of: log, after: log == from[0] ? after : .zero, stack)
+        page.marks = marks.map { MarksPage.Mark($0) }
+            .filter { $0.time >= request.since ?? .min && $0.time < request.until ?? .max }
+        page.next = marks.last.map { "\(log)/\($0.mark.place.file)/\($0.mark.place.bytes)" }
+        return page
+    }
+
+    /// Does now what the node does every ten minutes.
+    func markNow(_ request: NoBody, _ caller: AdminCaller) async throws(Failure) -> MarkAnswer {
+        MarkAnswer(isMarked: try await loggingStack(for: caller, needsQuorum: false).markDisclosuresNow())
+    }
+
+    // MARK: Lines of administrators
+
+    /// The line of an explanation; nil if it tells of no person.
+    static func line(
+        of request: ExplainRequest, about dataset: Dataset, by caller: AdminCaller, _ view: borrowing ReadView
+    ) throws(StoreError) -> DisclosureLine? {
+        guard view.catalogue.level.logsDisclosures, let key = request.key, key.utf8.count <= Limits.recordKeyBytes,
+            dataset.keySensitivity >= .personal || !dataset.personalFields.isEmpty
+        else { return nil }
+        var line = DisclosureLine(.explained, principal: caller.principal)
+        (line.dataset, line.keys) = (dataset.code, TextList([key]))
+        line.selection = [.init("as", request.principal)] + (request.action.map { [.init("action", $0)] } ?? [])
+        if dataset.person != nil { line.persons = TextList([try view.personForLog(of: Array(key.utf8), in: dataset)]) }
+        return line
+    }
+
+    /// Returns when the line is on the disk.
+    func record(_ line: DisclosureLine, _ stack: ReplicaStack) async throws(Failure) {
+        if stack.disclosures.condition == .ready {
+            let (outcomes, sink) = AsyncStream.makeStream(of: Bool.self)
+            stack.disclosures.append([line]) { sink.yield($0) }
+            // A write that hangs never answers.
+            let watch = Task {
+                while stack.disclosures.condition != .failed { try await Task.sleep(for: .milliseconds(200)) }
+                sink.yield(false)
+            }
+            defer { watch.cancel() }
+            if await outcomes.first(where: { _ in true }) == true { return }
+        }
+        throw Failure(.unavailable, "this node cannot write its disclosure log; `kho cluster health` says why")
+    }
+
+    // MARK: What the methods share
+
+    private func loggingStack(for caller: AdminCaller, needsQuorum: Bool) async throws(Failure) -> ReplicaStack {
+        let stack = try stack()
+        if needsQuorum { try await barrier(stack) } else { await barrierIfPossible(stack) }
+        let level = try authorised(caller, stack) { view throws(StoreError) in view.catalogue.level }
+        guard level.logsDisclosures else {
+            throw Failure(.refused, "the cluster keeps no disclosure log below level 3; `kho cluster upgrade` begins it")
+        }
+        return stack
+    }
+
+    private func piece(_ place: JobPlace, _ caller: AdminCaller) async throws(Failure) -> LogPiece {
+        try authorise(caller, try stack())
+        return try await disclosureJob.piece(place, for: caller.description)
+    }
+
+    /// Files of earlier days may have been removed.
+    private var keptFrom: LocalDay {
+        let today = Int(LocalDay(at: WallClock.now()).rawValue)
+        return LocalDay(rawValue: Int32(clamping: today - Int(runtime.configuration.disclosures.keepDays) + 1))
+    }
+
+    private func storedMarks(
+        of log: UInt64, after place: DisclosureMark.Place, _ stack: ReplicaStack
+    ) throws(Failure) -> [StoredMark] {
+        try view(stack) { view throws(StoreError) in try view.marks(ofLog: log, after: place, max: 1_000) }
+    }
+
+    /// The files that the node has, and those that must exist somewhere by the marks of these days.
+    private struct Inventory: Sendable {
+        var folder: LogFolder
+        var marked: [LogFile: UInt64]
+        var logs: [LogPiece.Log]
+    }
+
+    private func inventory(of days: ClosedRange<LocalDay>, _ stack: ReplicaStack) async throws(Failure) -> Inventory {
+        try await Blocking.run { Result { () throws(Failure) in try takeInventory(of: days, stack) } }.get()
+    }
+
+    /// Marks first: the file of a mark exists before it.
+    private func takeInventory(of days: ClosedRange<LocalDay>, _ stack: ReplicaStack) throws(Failure) -> Inventory {
+        var marked: [LogFile: UInt64] = [:]
+        var nodes: [UInt64: String] = [:]
+        let keptFrom = keptFrom
+        for newest in try view(stack, { view throws(StoreError) in try view.lastMarks() }) {
+            var page = try storedMarks(of: newest.mark.log, after: .zero, stack)
+            while let last = page.last?.mark {
+                for kept in page.map({ KeptMark($0) }) where kept.days.overlaps(days) {
+                    guard kept.days.lowerBound >= keptFrom else { continue }
+                    (marked[kept.file], nodes[last.log]) = (kept.mark.place.bytes, newest.mark.node)
+                }
+                page = try storedMarks(of: last.log, after: last.place, stack)
+            }
+        }
+        let folder: LogFolder
+        do throws(DiskError) { folder = try LogFolder(runtime.configuration.disclosures.folder) } catch {
+            throw Failure(.refused, "the folder \(error.path) cannot be read: \(error.reason)")
+        }
+        let here = folder.logs
+        let logs = Set(here + nodes.keys).sorted().map {
+            LogPiece.Log(log: Hex.encode($0), node: nodes[$0] ?? runtime.identity.name, isHere: here.contains($0))
+        }
+        return Inventory(folder: folder, marked: marked, logs: logs)
+    }
+}
+
+extension AdminCaller {
+    /// As the disclosure log names it.
+    fileprivate var principal: String { "\(name.role)/\(agency)/\(system)" }
+}

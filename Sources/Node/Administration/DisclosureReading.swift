@@ -1,0 +1,78 @@
+import Core
+import Disclosures
+import Records
+import Store
+import Wire
+
+/// What a node and `kho --files` do alike with requests and marks.
+extension LogQuery {
+    /// Throws `INVALID_REQUEST` with the member that is wrong.
+    package init(_ request: LogSearchRequest) throws(WireError) {
+        func invalid(_ path: String, _ detail: String) -> WireError {
+            WireError(.invalidRequest, path: path, detail: detail)
+        }
+        func day(_ text: String?, _ name: String, else open: Int32) throws(WireError) -> LocalDay {
+            guard let text else { return LocalDay(rawValue: open) }
+            guard let date = CalendarDate(text: text) else { throw invalid(name, "expected a day such as 2026-12-01") }
+            return LocalDay(rawValue: date.day)
+        }
+        self.init()
+        (person, dataset, key) = (request.person, request.dataset, request.key)
+        (consumer, agreement) = (request.consumer, request.agreement)
+        let texts = [
+            ("person", person), ("dataset", dataset), ("key", key), ("consumer", consumer), ("agreement", agreement),
+        ]
+        // Room for a key in NFD.
+        let bytesMax = 3 * Limits.recordKeyBytes
+        for case (let name, let text?) in texts where !(1...bytesMax).contains(text.utf8.count) {
+            throw invalid(name, "expected 1 to \(bytesMax) bytes")
+        }
+        guard key == nil || dataset != nil else { throw invalid("key", "a key needs its dataset") }
+        if let text = request.id {
+            id = UInt64(text, radix: 16)
+            guard let id, id != 0 else { throw invalid("id", "expected an id such as 5f0c6e1b42a09d37") }
+        }
+        let (first, last) = (try day(request.since, "since", else: .min), try day(request.until, "until", else: .max))
+        guard first <= last else { throw invalid("until", "the period ends before it begins") }
+        days = first...last
+    }
+}
+
+extension KeptMark {
+    /// Milliseconds from a line to its mark while the cluster has a quorum, and some more.
+    private static let delay: Int64 = 15 * 60_000
+
+    init(_ stored: StoredMark) {
+        let time = stored.time.milliseconds
+        let days = stored.days ?? LocalDay(at: time - Self.delay)...LocalDay(at: time)
+        self.init(stored.mark, sumsHash: stored.sumsHash, days: days)
+    }
+
+    /// Nil for a malformed one. Its place before and its last day are not known.
+    package init?(_ sent: MarksPage.Mark) {
+        guard let file = LogFile(name: sent.file), let hash = Hex.decode(sent.sha256), sent.bytes >= 0,
+            hash.count == DisclosureMark.hashBytes, let sumsHash = Hex.decode(sent.sumsHash)
+        else { return nil }
+        let place = DisclosureMark.Place(file: file.number, bytes: UInt64(sent.bytes))
+        let day = LocalDay(rawValue: Int32(clamping: sent.day))
+        let mark = DisclosureMark(log: file.log, node: sent.node, previous: .zero, place: place, hash: hash)
+        self.init(mark, sumsHash: sumsHash, days: day...day)
+    }
+}
+
+extension MarksPage.Mark {
+    init(_ stored: StoredMark) {
+        let kept = KeptMark(stored)
+        self.init()
+        (file, bytes, node) = (kept.file.name, Int64(clamping: kept.mark.place.bytes), kept.mark.node)
+        (sha256, sumsHash) = (Hex.encode(kept.mark.hash), Hex.encode(kept.sumsHash))
+        (time, day) = (stored.time.milliseconds, Int64(kept.days.lowerBound.rawValue))
+    }
+}
+
+extension LogVerification {
+    /// Compares sums as the state does.
+    package static func of(_ folder: LogFolder, keptFrom: LocalDay, marks: @escaping Marks) -> LogVerification {
+        LogVerification(folder, keptFrom: keptFrom, marks: marks) { $0.sumsHash }
+    }
+}

@@ -1,0 +1,134 @@
+import Configuration
+import Console
+import Core
+import KhoClient
+import Messages
+
+/// Why a search or a verification has not seen everything.
+struct LogGap: Sendable {
+    /// A node's name, or the folder of a copy.
+    var node: String
+    var reason: String
+
+    var message: Message { "\(node): \(Message.relayed(reason))" }
+}
+
+extension [LogGap] {
+    /// What a document says of them.
+    var members: [Document.Member] {
+        let gaps = map { ["node": .string($0.node), "reason": .string($0.reason)] as Document }
+        return [.init("complete", .bool(isEmpty)), .init("gaps", .array(gaps))]
+    }
+}
+
+/// The disclosure logs of a cluster's members, and their marks in its state.
+struct ClusterLogs {
+    private let administration: Administration
+    private let nodes: [ClusterLook.Node]
+
+    private static let tooOld = "its release keeps no disclosure log"
+
+    init(_ administration: Administration) async throws(CommandError) {
+        self.administration = administration
+        nodes = try await ClusterLook.take(administration).warningOfOtherClusters().nodes.sorted { $0.name < $1.name }
+    }
+
+    /// Asks whichever node answers.
+    func call<Request, Answer>(
+        _ call: AdminCall<Request, Answer>, _ request: Request
+    ) async throws(CommandError) -> Answer {
+        try await administration.call(call, request) { $0.code == .unsupported ? Self.noLog : nil }
+    }
+
+    private static var noLog: CommandError {
+        CommandError(
+            ErrorCode.unsupported.rawValue, "the node that answered is too old to keep a disclosure log",
+            remedy: "kho cluster status for the nodes' versions")
+    }
+
+    /// Has the nodes mark what they have logged and counted, and warns of query nodes that do not.
+    func markNow() async {
+        let asked = nodes.filter { $0.trouble == nil && $0.endpoint != nil }
+        var marked: Set<String> = []
+        await withTaskGroup(of: String?.self) { group in
+            for node in asked {
+                guard let endpoint = node.endpoint else { continue }
+                group.addTask { [administration] in
+                    let limit = administration.settings.deadline
+                    switch await administration.ask(endpoint, .disclosureMark, NoBody(), within: limit) {
+                    case .success(let answer): return answer.isMarked ? node.name : nil
+                    // The request that follows is refused too, and says why.
+                    case .failure(.node(let error)) where [.unsupported, .refused].contains(error.code): return node.name
+                    case .failure: return nil
+                    }
+                }
+            }
+            for await case let name? in group { marked.insert(name) }
+        }
+        for node in nodes where node.servesClients && !marked.contains(node.name) {
+            StandardStreams.warn("the newest reads of \(node.name) may have no mark yet")
+        }
+    }
+
+    /// All pages as one.
+    func marks(_ request: MarksRequest) async throws(CommandError) -> MarksPage {
+        var (request, whole) = (request, MarksPage())
+        repeat {
+            let page = try await call(.disclosureMarks, request)
+            whole.marks += page.marks
+            (whole.keptFrom, request.from) = (page.keptFrom, page.next)
+        } while request.from != nil
+        return whole
+    }
+
+    func search(_ request: LogSearchRequest, _ take: ([Document]) -> Void) async throws(CommandError) -> [LogGap] {
+        try await walk(.disclosureSearch, take) { place in
+            var request = request
+            request.from = place
+            return request
+        }
+    }
+
+    func verify(_ take: ([Document]) -> Void) async throws(CommandError) -> [LogGap] {
+        try await walk(.disclosureVerify, take) { LogVerifyRequest(from: $0) }
+    }
+
+    /// Runs a job on one member after the other, and holds one piece at a time. Throws if no member begins it.
+    private func walk<Request>(
+        _ call: AdminCall<Request, LogPiece>, _ take: ([Document]) -> Void, request: (JobPlace?) -> Request
+    ) async throws(CommandError) -> [LogGap] {
+        var (gaps, logs): ([LogGap], [LogPiece.Log]) = ([], [])
+        var (hasBegun, refusal): (Bool, CommandError?) = (false, nil)
+        for node in nodes {
+            guard node.trouble == nil, let endpoint = node.endpoint else {
+                gaps.append(LogGap(node: node.name, reason: node.trouble ?? "no answer"))
+                continue
+            }
+            do throws(KhoError) {
+                let client = try AdminClient(
+                    endpoints: [endpoint.description], tls: administration.tls, settings: administration.settings)
+                defer { client.close() }
+                var place: JobPlace?
+                repeat {
+                    let piece = try await client.call(call, request(place))
+                    (hasBegun, place) = (true, piece.next)
+                    take(piece.rows)
+                    logs += piece.logs
+                    gaps += piece.gaps.map { LogGap(node: node.name, reason: $0) }
+                } while place != nil
+            } catch {
+                var (failure, reason) = (CommandError(error), CommandError(error).headline.description)
+                if case .node(let wire) = error, !wire.detail.isEmpty { reason = wire.detail }
+                if case .node(let wire) = error, wire.code == .unsupported { (failure, reason) = (Self.noLog, Self.tooOld) }
+                refusal = refusal ?? failure
+                gaps.append(LogGap(node: node.name, reason: reason))
+            }
+        }
+        if !hasBegun, let refusal { throw refusal }
+        var known = Set(logs.filter(\.isHere).map(\.log))
+        for log in logs where known.insert(log.log).inserted {
+            gaps.append(LogGap(node: log.node, reason: "no node answers for the log \(log.log)"))
+        }
+        return gaps
+    }
+}

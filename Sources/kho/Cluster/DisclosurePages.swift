@@ -1,0 +1,77 @@
+import Console
+import Core
+import Files
+import JSON
+
+/// The lines that a search finds as text, piece by piece, so that memory does not grow with their number.
+struct DisclosurePages {
+    private let format: OutputFormat
+    private let columns: [Table.Column]
+    private let terminal = Terminal.current()
+    private var widths: [Int]?
+    private var isEmpty = true
+
+    private static let schema = "kho.disclosure.search/1"
+
+    /// A CSV file has every member of a line.
+    private static let members = [
+        "time", "node", "event", "id", "index", "principal", "gateway", "dataset", "operation", "right", "fields",
+        "purpose", "case", "endUser", "signed", "selection", "records", "keysNotFound", "keys", "persons",
+    ]
+
+    init(format: OutputFormat, showsKeys: Bool) {
+        self.format = format
+        let always: [Table.Column] = [
+            .init("TIME", "time", .time), .init("NODE", "node"), .init("EVENT", "event"), .init("BY", "by"),
+            .init("DATASET", "dataset"), .init("RIGHT", "right"), .init("FIELDS", "fields"),
+            .init("RECORDS", "records", .count), .init("NOT FOUND", "keysNotFound", .count), .init("PURPOSE", "purpose"),
+        ]
+        columns = always + (showsKeys ? [.init("KEYS", "keys")] : [])
+    }
+
+    /// The row with the members that only a table has.
+    static func shown(_ row: Document) -> Document {
+        .object((row.members ?? []) + [.init("by", .string(DisclosureCommand.consumer(row["principal"]?.string ?? "")))])
+    }
+
+    /// What is to be printed now.
+    mutating func take(_ rows: [Document]) -> String {
+        guard !rows.isEmpty else { return "" }
+        defer { isEmpty = false }
+        switch format {
+        case .table:
+            return Table(columns: columns, rows: rows.map(Self.shown)).page(&widths, colours: terminal.coloursOutput)
+        case .csv:
+            let records = rows.map { row in
+                CSVWriter.record(Self.members.map { CSVWriter.cell(row[$0] ?? .null) }, escaping: terminal.outputIsTerminal)
+            }
+            return (isEmpty ? opening : "") + records.joined()
+        case .json:
+            return (isEmpty ? opening : ",") + rows.map { "\n    " + JSONWriter.compact($0) }.joined(separator: ",")
+        case .yaml:
+            let text = YAMLWriter.text(["lines": .array(rows)])
+            return isEmpty ? opening + text : String(text.drop { $0 != "\n" }.dropFirst())
+        }
+    }
+
+    /// What comes after the last line.
+    mutating func end(gaps: [LogGap]) -> String {
+        switch format {
+        case .table: return isEmpty ? Table(columns: columns, rows: []).page(&widths, colours: terminal.coloursOutput) : ""
+        case .csv: return isEmpty ? opening : ""
+        case .json:
+            let rest = gaps.members.map { ",\n  \"\($0.name)\": \(JSONWriter.compact($0.value))" }
+            return (isEmpty ? opening + "]" : "\n  ]") + rest.joined() + "\n}\n"
+        case .yaml: return (isEmpty ? opening + "lines: []\n" : "") + YAMLWriter.text(.object(gaps.members))
+        }
+    }
+
+    private var opening: String {
+        switch format {
+        case .table: ""
+        case .csv: CSVWriter.record(Self.members, escaping: terminal.outputIsTerminal)
+        case .json: "{\n  \"schema\": \"\(Self.schema)\",\n  \"lines\": ["
+        case .yaml: YAMLWriter.text(["schema": .string(Self.schema)])
+        }
+    }
+}

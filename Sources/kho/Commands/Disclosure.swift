@@ -1,0 +1,191 @@
+import ArgumentParser
+import Console
+import Core
+import Disclosures
+import KhoClient
+import Messages
+import Node
+import Records
+
+/// `kho disclosure`
+struct DisclosureCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "disclosure", abstract: "Find out who was shown what.",
+        subcommands: [Search.self, Usage.self, Marks.self, Verify.self])
+
+    /// How to reach the nodes. `--key` is a record's here, so the certificate's key has another flag than elsewhere.
+    struct Nodes: ParsableArguments {
+        @Option(help: ArgumentHelp("Nodes' administration addresses, HOST[:7402], comma-separated.", valueName: "hosts"))
+        var adminEndpoints: String?
+        @Option(help: ArgumentHelp("Client certificate (PEM).", valueName: "file"), completion: .file())
+        var cert: String?
+        @Option(help: ArgumentHelp("Private key of the certificate (PEM).", valueName: "file"), completion: .file())
+        var certKey: String?
+        @Option(help: ArgumentHelp("Certificate of the cluster's authority (PEM).", valueName: "file"), completion: .file())
+        var ca: String?
+        @Option(help: ArgumentHelp("Time limit, such as 500ms, 10s or 2m.", valueName: "time"))
+        var timeout = TimeSpan(milliseconds: 10_000)
+        @OptionGroup var context: ContextOptions
+
+        func logs() async throws(CommandError) -> ClusterLogs {
+            let endpoints = ReachOptions.split(adminEndpoints)
+            let reach = Reach(adminEndpoints: endpoints, certificate: cert, key: certKey, ca: ca)
+            let access = ClusterAccess(reach: reach, contextName: context.context, timeout: timeout)
+            return try await ClusterLogs(try access.administration())
+        }
+    }
+
+    /// `kho disclosure search`
+    struct Search: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "List the reads of personal data, node after node.",
+            discussion: """
+                Shows no key, number or filter value but the one that you ask for. The search is itself logged. If a \
+                node, a file or a line is missing, the rest is listed and the exit status is 2.
+                """)
+        @Option(help: ArgumentHelp("The number of a person, in all datasets.", valueName: "number"))
+        var person: String?
+        @Option(help: ArgumentHelp("Dataset code.", valueName: "code"))
+        var dataset: String?
+        @Option(help: ArgumentHelp("The key of a record; needs --dataset.", valueName: "key"))
+        var key: String?
+        @Option(help: ArgumentHelp("The agency or the system that asked.", valueName: "agency[/system]"))
+        var consumer: String?
+        @Option(help: ArgumentHelp("The agreement that gave the right.", valueName: "code"))
+        var agreement: String?
+        @Option(help: ArgumentHelp("The disclosure id that an answer had.", valueName: "id"))
+        var id: String?
+        @Option(help: ArgumentHelp("The first day, such as 2026-12-01.", valueName: "day"))
+        var since: String?
+        @Option(help: ArgumentHelp("The last day.", valueName: "day"))
+        var until: String?
+        @Option(help: DisclosureCommand.filesHelp, completion: .directory)
+        var files: String?
+        @OptionGroup var nodes: Nodes
+        @OptionGroup var output: OutputOptions
+
+        func run() async throws {
+            var request = LogSearchRequest()
+            (request.person, request.dataset, request.key, request.id) = (person, dataset, key, id)
+            (request.consumer, request.agreement) = (consumer, agreement)
+            (request.since, request.until) = (try Self.day(since, of: "--since"), try Self.day(until, of: "--until"))
+            let query: LogQuery
+            do throws(WireError) { query = try LogQuery(request) } catch {
+                throw CommandError.usage(
+                    "--\(error.path): \(Message.relayed(error.detail))", remedy: "kho disclosure search --help")
+            }
+            var pages = DisclosurePages(format: output.output, showsKeys: files != nil)
+            let gaps: [LogGap]
+            if let files {
+                let search = LogSearch(query, in: try DisclosureCommand.folder(files), showsAll: true, marked: nil)
+                gaps = search.run(at: files) { StandardStreams.write(pages.take($0)) }
+            } else {
+                gaps = try await nodes.logs().search(request) { StandardStreams.write(pages.take($0)) }
+            }
+            StandardStreams.write(pages.end(gaps: gaps))
+            guard !gaps.isEmpty else { return }
+            throw CommandError.checkFailed(
+                "the list may be incomplete", details: gaps.map(\.message),
+                remedy: "repeat the command when all nodes answer, or search a copy of the log with --files")
+        }
+
+        /// Takes a day as `kho audit` does.
+        private static func day(_ text: String?, of option: String) throws(CommandError) -> String? {
+            try AuditCommand.moment(text, of: option, isEnd: false).map {
+                CalendarDate(day: LocalDay(at: $0).rawValue).text
+            }
+        }
+    }
+
+    /// `kho disclosure verify`
+    struct Verify: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Check the files of the disclosure log against the cluster's marks.",
+            discussion: """
+                Names the first stretch of each log that does not fit its mark. The exit status is then 2, as it is \
+                when a log cannot be checked.
+                """)
+        @Option(help: DisclosureCommand.filesHelp, completion: .directory)
+        var files: String?
+        @OptionGroup var nodes: Nodes
+        @OptionGroup var output: OutputOptions
+
+        func run() async throws {
+            let copy = try files.map(DisclosureCommand.folder)
+            let logs = try await nodes.logs()
+            await logs.markNow()
+            var rows: [Document] = []
+            let gaps: [LogGap]
+            if let copy {
+                gaps = try await verification(of: copy, logs).run(at: copy.path) { rows += $0 }
+            } else {
+                gaps = try await logs.verify { rows += $0 }
+            }
+            output.print(Self.report(rows, gaps))
+            let faults = rows.filter { $0["ok"] != true }.map(Self.fault)
+            guard !faults.isEmpty || !gaps.isEmpty else { return }
+            throw CommandError.checkFailed(
+                faults.isEmpty ? "not every log was checked" : "the files do not fit their marks",
+                details: faults + gaps.map(\.message),
+                remedy: "keep the files as they are, and check a copy with kho disclosure verify --files FOLDER")
+        }
+
+        private func verification(of copy: LogFolder, _ logs: ClusterLogs) async throws -> LogVerification {
+            let page = try await logs.marks(MarksRequest())
+            let marks = page.marks.compactMap { KeptMark($0) }
+            guard marks.count == page.marks.count else { throw CommandError(KhoError.brokenAnswer("marks")) }
+            let byLog = Dictionary(grouping: marks, by: \.mark.log)
+            for log in byLog.keys.sorted() where !copy.logs.contains(log) {
+                let node = byLog[log]?.last?.mark.node ?? ""
+                StandardStreams.warn("the copy has no file of the log \(Hex.encode(log)) of \(node)")
+            }
+            return .of(copy, keptFrom: LocalDay(rawValue: Int32(clamping: page.keptFrom))) { log, place in
+                Array(byLog[log, default: []].drop { $0.mark.place <= place })
+            }
+        }
+
+        private static func fault(_ row: Document) -> Message {
+            let (file, problem) = (row["file"]?.string ?? "", Message.relayed(row["problem"]?.string ?? ""))
+            guard let from = row["from"]?.int, let to = row["to"]?.int else { return "\(file): \(problem)" }
+            return "\(file), from byte \(from) to \(to): \(problem)"
+        }
+
+        private static func report(_ rows: [Document], _ gaps: [LogGap]) -> Report {
+            Report(
+                schema: "kho.disclosure.verify/1", body: .object([.init("logs", .array(rows))] + gaps.members),
+                rows: "logs",
+                columns: [
+                    .init("LOG", "log"), .init("NODE", "node"), .init("OK", "ok"), .init("MARKS", "marks", .count),
+                    .init("CHECKED", "markedBytes", .bytes), .init("NO MARK YET", "unmarkedBytes", .bytes),
+                    .init("FILE", "file"), .init("PROBLEM", "problem", .words),
+                ])
+        }
+    }
+
+    private static var filesHelp: ArgumentHelp {
+        ArgumentHelp("Read a copy of the log in this folder instead of the nodes' files.", valueName: "folder")
+    }
+
+    private static func folder(_ path: String) throws(CommandError) -> LogFolder {
+        let folder: LogFolder
+        let remedy: Message = "name a copy of a node's folder of disclosures with --files"
+        do throws(DiskError) { folder = try LogFolder(path) } catch {
+            throw .file("the folder \(path) cannot be read: \(Message.relayed(error.reason))", remedy: remedy)
+        }
+        guard !folder.files.isEmpty else { throw .file("there is no file of a disclosure log in \(path)", remedy: remedy) }
+        return folder
+    }
+}
+
+extension LogWalk {
+    /// Walks to the end in this process.
+    fileprivate func run(at place: String, _ take: ([Document]) -> Void) -> [LogGap] {
+        var gaps: [LogGap] = []
+        while true {
+            let step = step()
+            take(step.rows)
+            gaps += step.gaps.map { LogGap(node: place, reason: $0) }
+            if step.isLast { return gaps }
+        }
+    }
+}

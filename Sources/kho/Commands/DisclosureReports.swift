@@ -1,0 +1,124 @@
+import ArgumentParser
+import Console
+import Core
+import Cryptography
+import KhoClient
+import Messages
+import Records
+
+extension DisclosureCommand {
+    /// `kho disclosure report`
+    struct Usage: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "report", abstract: "Count all reads of a month or a year.")
+        @Argument(help: ArgumentHelp("A month such as 2026-11, or a year.", valueName: "period"))
+        var period: String
+        @Option(help: ArgumentHelp("What has rows of its own, comma-separated.", valueName: "columns"))
+        var by = "owner,consumer,dataset"
+        @OptionGroup var nodes: Nodes
+        @OptionGroup var output: OutputOptions
+
+        func run() async throws {
+            let period = try Period(period)
+            let groups = by.split(separator: ",").map(String.init)
+            guard Set(groups).isSubset(of: ["owner", "consumer", "dataset"]), Set(groups).count == groups.count else {
+                throw CommandError.usage("--by must be some of owner,consumer,dataset, not \"\(by)\"")
+            }
+            let logs = try await nodes.logs()
+            if period.includesToday { await logs.markNow() }
+            let sums = try await logs.call(.disclosureUsage, UsageRequest(year: period.year, month: period.month))
+            let columns: [Table.Column] = [
+                .init("REQUESTS", "requests", .count), .init("RECORDS", "records", .count),
+                .init("NOT FOUND", "keysNotFound", .count), .init("DOWNLOADS", "downloads", .count),
+            ]
+            output.print(
+                Report(
+                    schema: "kho.disclosure.report/1",
+                    body: ["period": .string(self.period), "usage": .array(Self.rows(sums, by: groups))], rows: "usage",
+                    columns: groups.map { Table.Column($0.uppercased(), $0) } + columns))
+        }
+
+        private static func rows(_ sums: [UsageSum], by groups: [String]) -> [Document] {
+            let grouped = Dictionary(grouping: sums) { sum in
+                groups.map { $0 == "owner" ? sum.owner : $0 == "dataset" ? sum.dataset : consumer(sum.principal) }
+            }
+            return grouped.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { codes, sums in
+                func total(_ name: String, _ part: (UsageSum) -> Int64) -> Document.Member {
+                    .init(name, .int(sums.reduce(0) { $0 &+ part($1) }))
+                }
+                let totals = [
+                    total("requests", \.requests), total("records", \.records), total("keysNotFound", \.keysNotFound),
+                    total("downloads", \.downloads),
+                ]
+                return .object(zip(groups, codes).map { Document.Member($0, .string($1)) } + totals)
+            }
+        }
+    }
+
+    /// `agency/system` of a consumer; any other principal as it is.
+    static func consumer(_ principal: String) -> String { String(principal.trimmingPrefix("consumer/")) }
+
+    /// `kho disclosure marks`
+    struct Marks: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "List the hashes of the disclosure log that the cluster took in a month or a year.",
+            discussion: """
+                To confirm a mark: zcat -f FILE | head -c BYTES | sha256sum
+
+                The SHA-256 of the list is that of the output with -o csv.
+                """)
+        @Argument(help: ArgumentHelp("A month such as 2026-11, or a year.", valueName: "period"))
+        var period: String
+        @OptionGroup var nodes: Nodes
+        @OptionGroup var output: OutputOptions
+
+        func run() async throws {
+            let period = try Period(period)
+            let logs = try await nodes.logs()
+            if period.includesToday { await logs.markNow() }
+            let marks = try await logs.marks(MarksRequest(since: period.start, until: period.end)).marks
+            let rows = marks.map { mark -> Document in
+                [
+                    "time": .string(TimestampText.write(mark.time, alwaysInMilliseconds: true)),
+                    "node": .string(mark.node), "file": .string(mark.file), "bytes": .int(mark.bytes),
+                    "sha256": .string(mark.sha256),
+                ]
+            }
+            let members: [Document.Member] = [.init("period", .string(self.period)), .init("marks", .array(rows))]
+            // Published hashes depend on these columns. BYTES is typed into a command, so it has no separators.
+            var report = Report(
+                schema: "kho.disclosure.marks/1", body: .object(members), rows: "marks",
+                columns: [
+                    .init("TIME", "time", .time), .init("NODE", "node"), .init("FILE", "file"),
+                    .named("BYTES", "bytes"), .named("SHA-256", "sha256"),
+                ])
+            let hash = SHA256.digest(of: Array(report.rendered(.csv).utf8)).description
+            report.body = .object(members + [.init("sha256", .string(hash))])
+            output.print(report)
+            let last: Message = "SHA-256 of the list: \(hash)"
+            if output.output == .table { StandardStreams.say(last) }
+            if output.output == .csv { StandardStreams.tell(last) }
+        }
+    }
+
+    /// A month or a year in Vietnam.
+    struct Period {
+        let year: Int64
+        let month: Int64?
+        /// Milliseconds since 1970; the end is not included.
+        let start: Int64, end: Int64
+
+        init(_ text: String) throws(CommandError) {
+            let isYear = text.utf8.count == 4
+            guard let first = CalendarDate(text: text + (isYear ? "-01-01" : "-01")), first.day >= 0,
+                let year = Int64(text.prefix(4))
+            else { throw .usage("the period must be a month such as 2026-11, or a year, not \"\(text)\"") }
+            var next = first.day + 28
+            while CalendarDate(day: next).text.hasPrefix(text) { next += 1 }
+            (self.year, month) = (year, isYear ? nil : Int64(text.suffix(2)))
+            (start, end) = (LocalDay(rawValue: first.day).start, LocalDay(rawValue: next).start)
+        }
+
+        var includesToday: Bool { (start..<end).contains(WallClock.now()) }
+    }
+}

@@ -1,0 +1,209 @@
+import CZlib
+import Core
+import Cryptography
+import Foundation
+import Testing
+
+@testable import Disclosures
+
+/// A folder with files of log 7, and their marks.
+final class WrittenLog {
+    let path = NSTemporaryDirectory() + "kho-search-" + UUID().uuidString
+    private(set) var marks: [KeptMark] = []
+    private(set) var contents: [UInt32: [UInt8]] = [:]
+    static let day = LocalDay(rawValue: 20_800)
+
+    init() throws { try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true) }
+    deinit { try? FileManager.default.removeItem(atPath: path) }
+
+    static func read(_ keys: [String], _ persons: [String?] = [], by agency: String = "thue") -> DisclosureLine {
+        var line = DisclosureLine(.read, principal: "consumer/\(agency)/app")
+        (line.dataset, line.right, line.id) = ("ho", ["tt-1"], 0xAB)
+        (line.keys, line.persons) = (TextList(keys), TextList(persons))
+        return line
+    }
+
+    static func sumsHash(_ mark: DisclosureMark) -> [UInt8] { Array("\(mark.usage)\(mark.agreements)".utf8) }
+
+    /// Appends a stretch. File `n` is of `5 * n` days after `day`.
+    func add(_ lines: [DisclosureLine], to file: UInt32 = 1, isMarked: Bool = true) throws {
+        let day = LocalDay(rawValue: Self.day.rawValue + 5 * Int32(file))
+        var (sums, bytes) = (MarkSums(), contents[file] ?? [])
+        for var line in lines {
+            line.time = day.start
+            line.write(into: &bytes)
+            sums.add(line)
+        }
+        contents[file] = bytes
+        try write(bytes, file)
+        let mark = DisclosureMark(
+            log: 7, node: "q1", previous: .zero, place: .init(file: file, bytes: UInt64(bytes.count)),
+            hash: SHA256.digest(of: bytes).bytes, usage: sums.usage, agreements: sums.agreements)
+        if isMarked { marks.append(KeptMark(mark, sumsHash: Self.sumsHash(mark), days: day...day)) }
+    }
+
+    func name(_ file: UInt32) -> String { path + "/" + LogFile(log: 7, number: file).name }
+    func write(_ bytes: [UInt8], _ file: UInt32) throws { try Data(bytes).write(to: URL(filePath: name(file))) }
+    func remove(_ file: UInt32) throws { try FileManager.default.removeItem(atPath: name(file)) }
+
+    func compress(_ bytes: [UInt8], _ file: UInt32) {
+        let out = gzopen(name(file) + ".gz", "wb")
+        gzwrite(out, bytes, UInt32(bytes.count))
+        gzclose(out)
+    }
+
+    private func finish(_ walk: any LogWalk) -> WalkStep {
+        var all = WalkStep()
+        while !all.isLast {
+            let step = walk.step()
+            #expect(step.rows.count <= WalkStep.rowsMax)
+            (all.rows, all.gaps, all.isLast) = (all.rows + step.rows, all.gaps + step.gaps, step.isLast)
+        }
+        return all
+    }
+
+    func search(showsAll: Bool = false, _ ask: (inout LogQuery) -> Void) throws -> WalkStep {
+        var query = LogQuery()
+        ask(&query)
+        let marked = Dictionary(marks.map { ($0.file, $0.mark.place.bytes) }) { $1 }
+        return finish(LogSearch(query, in: try LogFolder(path), showsAll: showsAll, marked: marked))
+    }
+
+    func verify(keptFrom: LocalDay = day, sumsHash: @escaping (DisclosureMark) -> [UInt8] = sumsHash) throws -> Document {
+        let verification = LogVerification(
+            try LogFolder(path), keptFrom: keptFrom,
+            marks: { [marks] _, place in Array(marks.filter { $0.mark.place > place }.prefix(2)) }, sumsHash: sumsHash)
+        return try #require(finish(verification).rows.first)
+    }
+}
+
+@Suite struct LogSearchTests {
+    private let log: WrittenLog
+
+    init() throws {
+        log = try WrittenLog()
+        var absent = WrittenLog.read(["0241"], ["0241"]), asked = WrittenLog.read([])
+        absent.isNotFound = true
+        (asked.event, asked.selection) = (.asked, [.init("filter", "id = \"0241\" or id = \"SECRET\"")])
+        var query = LogQuery()
+        query.person = "0241"
+        try log.add([WrittenLog.read(["SECRET", "Hòa"], ["SECRET", "0241"]), absent, asked])
+        try log.add([query.line(by: "administrator/ops/admin"), WrittenLog.read(["k"], ["02411"], by: "thue-2")], to: 2)
+    }
+
+    @Test func aPersonIsFoundInEveryKindOfLineAndNobodyElseIsShown() throws {
+        let found = try log.search { $0.person = "0241" }
+        #expect(found.rows.map { $0["event"]?.string } == ["read", "read", "asked", "searched"] && found.gaps.isEmpty)
+        #expect(found.rows[0]["persons"] == ["0241"] && found.rows[0]["records"] == 2)
+        #expect(found.rows[1]["keysNotFound"] == 1)
+        #expect(!"\(found.rows)".contains("SECRET") && !"\(found.rows)".contains("Hòa"))
+        #expect(try log.search { $0.person = "024" }.rows.isEmpty)
+    }
+
+    @Test func aSearchByConsumerShowsNoKeysButACopyDoes() throws {
+        let rows = try log.search { $0.consumer = "thue" }.rows
+        #expect(rows.count == 3 && !"\(rows)".contains("SECRET") && !"\(rows)".contains("0241"))
+        #expect(try log.search(showsAll: true) { $0.consumer = "thue/app" }.rows.first?["keys"] == ["SECRET", "Hòa"])
+    }
+
+    @Test func aKeyTypedInNFDIsFound() throws {
+        let rows = try log.search { ($0.dataset, $0.key) = ("ho", "Ho\u{300}a") }.rows
+        #expect(rows.count == 1 && rows.first?["keys"] == ["Hòa"] && rows.first?["persons"] == .null)
+    }
+
+    @Test func idAgreementAndPeriodNarrowASearch() throws {
+        #expect(try log.search { ($0.id, $0.agreement) = (0xAB, "tt-1") }.rows.count == 4)
+        #expect(try log.search { $0.agreement = "tt" }.rows.isEmpty)
+        // The first file is not read beyond its first line.
+        try log.write(try #require(log.contents[1]) + Array("rubbish\n".utf8), 1)
+        let found = try log.search { $0.days = log.marks[1].days }
+        #expect(found.rows.count == 2 && found.gaps.isEmpty)
+    }
+
+    @Test func whatCannotBeReadIsNamed() throws {
+        try log.add([WrittenLog.read(["k"])], to: 3)
+        try log.add([WrittenLog.read(["k"])], to: 4)
+        try log.write(try #require(log.contents[1]) + Array("rubbish\n".utf8), 1)
+        try log.remove(2)
+        try log.write([], 3)
+        try FileManager.default.moveItem(atPath: log.name(4), toPath: log.name(4) + ".gz")
+        let gaps = try log.search { $0.person = "nobody" }.gaps
+        let endings = ["2.jsonl is missing", "first is line 4", "3.jsonl is cut off", "is damaged"]
+        #expect(gaps.count == 4 && zip(gaps, endings).allSatisfy { $0.hasSuffix($1) }, "\(gaps)")
+    }
+
+    @Test func manyHitsComeInPieces() throws {
+        try log.add((0..<1_000).map { WrittenLog.read(["\($0)"], ["9"]) }, to: 3)
+        #expect(try log.search { $0.person = "9" }.rows.count == 1_000)
+    }
+}
+
+@Suite struct LogVerificationTests {
+    private let log: WrittenLog
+    private let first: [UInt8]
+    private let line: Int
+
+    /// Three files, each with two stretches of two lines.
+    init() throws {
+        log = try WrittenLog()
+        for file: UInt32 in [1, 1, 2, 2, 3, 3] {
+            try log.add([WrittenLog.read(["a\(file)"]), WrittenLog.read(["b\(file)"])], to: file)
+        }
+        first = try #require(log.contents[1])
+        line = first.count / 4
+    }
+
+    @Test func filesFitInEitherFormOrBothAndTheRestHasNoMarkYet() throws {
+        try log.add([WrittenLog.read(["c3"])], to: 3, isMarked: false)
+        log.compress(first, 1)
+        try log.write(Array(first[..<(line + 9)]), 1)
+        log.compress(try #require(log.contents[2]), 2)
+        try log.remove(2)
+        try Data([0x1F, 0x8B]).write(to: URL(filePath: log.name(3) + ".gz"))
+        let row = try log.verify()
+        #expect(row["ok"] == true && row["marks"] == 6 && row["unmarkedBytes"]?.int == Int64(line), "\(row)")
+    }
+
+    @Test(arguments: ["changed", "removed", "added"], [false, true])
+    func aLineChangedRemovedOrAddedIsNamed(_ how: String, isCompressed: Bool) throws {
+        var bytes = first
+        switch how {
+        case "changed": bytes[3 * line - 5] = UInt8(ascii: "x")
+        case "removed": bytes.removeSubrange(2 * line..<3 * line)
+        default: bytes.insert(contentsOf: first[..<line], at: 3 * line)
+        }
+        try log.remove(1)
+        if isCompressed { log.compress(bytes, 1) } else { try log.write(bytes, 1) }
+        let row = try log.verify()
+        #expect(row["ok"] == false && row["file"]?.string?.contains("-000001.") == true)
+        #expect(row["from"]?.int == Int64(2 * line) && row["to"]?.int == Int64(4 * line))
+    }
+
+    @Test func aLineAddedToAClosedFileIsNamed() throws {
+        try log.write(first + first[..<line], 1)
+        #expect(try log.verify()["from"]?.int == Int64(first.count))
+    }
+
+    @Test func aChangeInOneOfBothFormsIsNamed() throws {
+        log.compress(Array(first[line...]), 1)
+        #expect(try log.verify()["problem"] == "the plain and the compressed form differ")
+    }
+
+    @Test(arguments: [1, 2, 3] as [UInt32])
+    func aFileLeftOutIsNamedUnlessItsTimeIsOver(_ file: UInt32) throws {
+        try log.remove(file)
+        let row = try log.verify()
+        #expect(row["problem"] == "the file is missing" && row["file"]?.string == LogFile(log: 7, number: file).name)
+        #expect(try log.verify(keptFrom: LocalDay(rawValue: 30_000))["expiredMarks"] == 2)
+    }
+
+    @Test func swappedFilesAreNamed() throws {
+        try log.write(try #require(log.contents[2]), 1)
+        try log.write(first, 2)
+        #expect(try log.verify()["problem"] == "the hash differs from the mark")
+    }
+
+    @Test func sumsThatDoNotFitAreNamed() throws {
+        #expect(try log.verify { _ in [] }["problem"] == "the sums differ from the mark")
+    }
+}
