@@ -97,7 +97,10 @@ package final class LogVerification: LogWalk {
             course.files.removeFirst()
             (course.open, course.hash) = ((file, try lines(of: file)), SHA256())
         } else {
-            guard kept.days.lowerBound < keptFrom else { throw Fault(file: kept.file, problem: "the file is missing") }
+            // A file expires as a whole, though its last mark may have come late.
+            guard kept.days.lowerBound < keptFrom || course.place.file == kept.file.number else {
+                throw Fault(file: kept.file, problem: "the file is missing")
+            }
             course.expired += 1
             course.place = course.marks.removeFirst().mark.place
         }

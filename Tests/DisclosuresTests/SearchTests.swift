@@ -69,7 +69,8 @@ final class WrittenLog {
         return finish(LogSearch(query, in: try LogFolder(path), showsAll: showsAll, marked: marked))
     }
 
-    func verify(keptFrom: LocalDay = day, sumsHash: @escaping (DisclosureMark) -> [UInt8] = sumsHash) throws -> Document {
+    func verify(keptFrom: LocalDay = day, sumsHash: @escaping (DisclosureMark) -> [UInt8] = sumsHash) throws -> Document
+    {
         let verification = LogVerification(
             try LogFolder(path), keptFrom: keptFrom,
             marks: { [marks] _, place in Array(marks.filter { $0.mark.place > place }.prefix(2)) }, sumsHash: sumsHash)
@@ -88,7 +89,8 @@ final class WrittenLog {
         var query = LogQuery()
         query.person = "0241"
         try log.add([WrittenLog.read(["SECRET", "Hòa"], ["SECRET", "0241"]), absent, asked])
-        try log.add([query.line(by: "administrator/ops/admin"), WrittenLog.read(["k"], ["02411"], by: "thue-2")], to: 2)
+        try log.add(
+            [query.line(by: "administrator/ops/admin"), WrittenLog.read(["k"], ["02411"], by: "thue-2")], to: 2)
     }
 
     @Test func aPersonIsFoundInEveryKindOfLineAndNobodyElseIsShown() throws {

@@ -115,7 +115,8 @@ struct AdminSamples {
         case .disclosureSearch:
             let place: Document = ["job": 7, "piece": 1], log: Document = ["log": "8f", "node": "q1", "here": true]
             return .init(
-                .disclosureSearch, [["person": "1", "dataset": "d", "key": "k", "since": "2026-12-01"], ["from": place]],
+                .disclosureSearch,
+                [["person": "1", "dataset": "d", "key": "k", "since": "2026-12-01"], ["from": place]],
                 ["rows": [["event": "read"]], "gaps": ["why"], "logs": [log], "next": place])
         case .disclosureUsage:
             let sum: Document = [
@@ -124,7 +125,9 @@ struct AdminSamples {
             ]
             return .init(.disclosureUsage, [["year": 2026], ["year": 2026, "month": 11]], [sum])
         case .disclosureMarks:
-            let mark: Document = ["file": "f", "bytes": 9, "sha256": "ab", "sums": "cd", "node": "q1", "time": 5, "day": 0]
+            let mark: Document = [
+                "file": "f", "bytes": 9, "sha256": "ab", "sums": "cd", "node": "q1", "time": 5, "day": 0,
+            ]
             return .init(
                 .disclosureMarks, [["since": 1, "until": 2, "from": "1/2/3"]],
                 ["marks": [mark], "keptFrom": 3, "next": "1/2/3"])

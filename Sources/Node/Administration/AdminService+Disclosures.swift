@@ -39,7 +39,8 @@ extension AdminService {
             throw Failure(.invalidRequest, "expected a month such as 2026-11, or a year")
         }
         let months = request.month.map { Int($0)...Int($0) } ?? 1...12
-        let rows = try view(stack) { view throws(StoreError) in try view.usage(year: Int(request.year), months: months) }
+        let rows = try view(stack) { view throws(StoreError) in try view.usage(year: Int(request.year), months: months)
+        }
         var sums: [UsageKey: ReadCounts] = [:]
         for row in rows { sums[row.key, default: ReadCounts()] += row.counts }
         return sums.sorted { $0.key < $1.key }.map { key, counts in
@@ -112,7 +113,8 @@ extension AdminService {
         if needsQuorum { try await barrier(stack) } else { await barrierIfPossible(stack) }
         let level = try authorised(caller, stack) { view throws(StoreError) in view.catalogue.level }
         guard level.logsDisclosures else {
-            throw Failure(.refused, "the cluster keeps no disclosure log below level 3; `kho cluster upgrade` begins it")
+            throw Failure(
+                .refused, "the cluster keeps no disclosure log below level 3; `kho cluster upgrade` begins it")
         }
         return stack
     }
@@ -125,7 +127,7 @@ extension AdminService {
     /// Files of earlier days may have been removed.
     private var keptFrom: LocalDay {
         let today = Int(LocalDay(at: WallClock.now()).rawValue)
-        return LocalDay(rawValue: Int32(clamping: today - Int(runtime.configuration.disclosures.keepDays) + 1))
+        return LocalDay(rawValue: Int32(clamping: today - runtime.configuration.disclosures.keepDays))
     }
 
     private func storedMarks(

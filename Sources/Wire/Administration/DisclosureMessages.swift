@@ -88,7 +88,9 @@ package struct LogPiece: AdminObject {
         package var isHere = false
 
         package init() {}
-        package init(log: String, node: String, isHere: Bool) { (self.log, self.node, self.isHere) = (log, node, isHere) }
+        package init(log: String, node: String, isHere: Bool) {
+            (self.log, self.node, self.isHere) = (log, node, isHere)
+        }
 
         package mutating func codeMembers(_ coder: inout MemberCoder) {
             coder.required("log", &log)

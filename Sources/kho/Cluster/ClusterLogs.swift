@@ -58,7 +58,8 @@ struct ClusterLogs {
                     switch await administration.ask(endpoint, .disclosureMark, NoBody(), within: limit) {
                     case .success(let answer): return answer.isMarked ? node.name : nil
                     // The request that follows is refused too, and says why.
-                    case .failure(.node(let error)) where [.unsupported, .refused].contains(error.code): return node.name
+                    case .failure(.node(let error)) where [.unsupported, .refused].contains(error.code):
+                        return node.name
                     case .failure: return nil
                     }
                 }
@@ -119,7 +120,9 @@ struct ClusterLogs {
             } catch {
                 var (failure, reason) = (CommandError(error), CommandError(error).headline.description)
                 if case .node(let wire) = error, !wire.detail.isEmpty { reason = wire.detail }
-                if case .node(let wire) = error, wire.code == .unsupported { (failure, reason) = (Self.noLog, Self.tooOld) }
+                if case .node(let wire) = error, wire.code == .unsupported {
+                    (failure, reason) = (Self.noLog, Self.tooOld)
+                }
                 refusal = refusal ?? failure
                 gaps.append(LogGap(node: node.name, reason: reason))
             }

@@ -24,14 +24,16 @@ struct DisclosurePages {
         let always: [Table.Column] = [
             .init("TIME", "time", .time), .init("NODE", "node"), .init("EVENT", "event"), .init("BY", "by"),
             .init("DATASET", "dataset"), .init("RIGHT", "right"), .init("FIELDS", "fields"),
-            .init("RECORDS", "records", .count), .init("NOT FOUND", "keysNotFound", .count), .init("PURPOSE", "purpose"),
+            .init("RECORDS", "records", .count), .init("NOT FOUND", "keysNotFound", .count),
+            .init("PURPOSE", "purpose"),
         ]
         columns = always + (showsKeys ? [.init("KEYS", "keys")] : [])
     }
 
     /// The row with the members that only a table has.
     static func shown(_ row: Document) -> Document {
-        .object((row.members ?? []) + [.init("by", .string(DisclosureCommand.consumer(row["principal"]?.string ?? "")))])
+        .object(
+            (row.members ?? []) + [.init("by", .string(DisclosureCommand.consumer(row["principal"]?.string ?? "")))])
     }
 
     /// What is to be printed now.
@@ -43,7 +45,8 @@ struct DisclosurePages {
             return Table(columns: columns, rows: rows.map(Self.shown)).page(&widths, colours: terminal.coloursOutput)
         case .csv:
             let records = rows.map { row in
-                CSVWriter.record(Self.members.map { CSVWriter.cell(row[$0] ?? .null) }, escaping: terminal.outputIsTerminal)
+                CSVWriter.record(
+                    Self.members.map { CSVWriter.cell(row[$0] ?? .null) }, escaping: terminal.outputIsTerminal)
             }
             return (isEmpty ? opening : "") + records.joined()
         case .json:
@@ -57,7 +60,8 @@ struct DisclosurePages {
     /// What comes after the last line.
     mutating func end(gaps: [LogGap]) -> String {
         switch format {
-        case .table: return isEmpty ? Table(columns: columns, rows: []).page(&widths, colours: terminal.coloursOutput) : ""
+        case .table:
+            return isEmpty ? Table(columns: columns, rows: []).page(&widths, colours: terminal.coloursOutput) : ""
         case .csv: return isEmpty ? opening : ""
         case .json:
             let rest = gaps.members.map { ",\n  \"\($0.name)\": \(JSONWriter.compact($0.value))" }

@@ -15,13 +15,15 @@ struct DisclosureCommand: ParsableCommand {
 
     /// How to reach the nodes. `--key` is a record's here, so the certificate's key has another flag than elsewhere.
     struct Nodes: ParsableArguments {
-        @Option(help: ArgumentHelp("Nodes' administration addresses, HOST[:7402], comma-separated.", valueName: "hosts"))
+        @Option(
+            help: ArgumentHelp("Nodes' administration addresses, HOST[:7402], comma-separated.", valueName: "hosts"))
         var adminEndpoints: String?
         @Option(help: ArgumentHelp("Client certificate (PEM).", valueName: "file"), completion: .file())
         var cert: String?
         @Option(help: ArgumentHelp("Private key of the certificate (PEM).", valueName: "file"), completion: .file())
         var certKey: String?
-        @Option(help: ArgumentHelp("Certificate of the cluster's authority (PEM).", valueName: "file"), completion: .file())
+        @Option(
+            help: ArgumentHelp("Certificate of the cluster's authority (PEM).", valueName: "file"), completion: .file())
         var ca: String?
         @Option(help: ArgumentHelp("Time limit, such as 500ms, 10s or 2m.", valueName: "time"))
         var timeout = TimeSpan(milliseconds: 10_000)
@@ -172,7 +174,9 @@ struct DisclosureCommand: ParsableCommand {
         do throws(DiskError) { folder = try LogFolder(path) } catch {
             throw .file("the folder \(path) cannot be read: \(Message.relayed(error.reason))", remedy: remedy)
         }
-        guard !folder.files.isEmpty else { throw .file("there is no file of a disclosure log in \(path)", remedy: remedy) }
+        guard !folder.files.isEmpty else {
+            throw .file("there is no file of a disclosure log in \(path)", remedy: remedy)
+        }
         return folder
     }
 }

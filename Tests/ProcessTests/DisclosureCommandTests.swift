@@ -1,0 +1,127 @@
+import Core
+import Glibc
+import Harness
+import JSON
+import Records
+import Testing
+
+/// `kho disclosure` on a cluster of its own, whose every read is known.
+extension ProcessTests {
+    private static let citizens = """
+        kind: agency
+        code: so
+        name: Sở
+        ---
+        kind: principal
+        agency: so
+        code: app
+        ---
+        kind: dataset
+        code: dan
+        name: Dân
+        owner: so
+        class: sharedOnRequest
+        person: number
+        fields: [{name: number, kind: string, sensitivity: personal}]
+        """
+
+    @Test func disclosuresAreFoundCountedAndVerifiedAfterAFailoverAndARestoration() async throws {
+        let folder = try TemporaryFolder(prefix: "kho-disclosures")
+        let cluster = LocalCluster(name: "shown", folder: folder.path, programs: try World.programs)
+        defer {
+            cluster.killAll()
+            folder.remove()
+        }
+        let backupKey = folder.path + "/backup.key", backup = folder.path + "/state.backup"
+        cluster.extraConfiguration = """
+
+            [consensus]
+            tick_milliseconds = 20
+            [storage]
+            map_size = "1GiB"
+            segment_size = "16MiB"
+            [backup]
+            key = "\(backupKey)"
+
+            """
+        try cluster.makeAuthority()
+        try cluster.makeNodes(storage: 3, query: 1)
+        try cluster.makeConsumer(agency: "so", system: "app", name: "app")
+        try cluster.command(["node", "backup-key", backupKey])
+        func succeed(_ words: String..., as identity: String = "admin") async throws -> String {
+            var last: CommandResult?
+            try await wait(for: "kho \(words)", seconds: 40, saying: { last?.errors ?? "" }) {
+                last = try cluster.run(words, as: identity)
+                return last?.status == 0
+            }
+            return last?.output ?? ""
+        }
+        func json(_ text: String) throws -> Document { try JSONReader.document(Array(text.utf8), file: "output") }
+        func shell(_ script: String) throws -> String { try ChildProcess.run("/bin/sh", ["-c", script]).output }
+        let year = String(CalendarDate(day: LocalDay(at: WallClock.now()).rawValue).text.prefix(4))
+        func counted() async throws -> String {
+            let report = try await succeed("disclosure", "report", year, "--by", "consumer", "-o", "csv")
+            return String(report.split(whereSeparator: \.isNewline).last ?? "")
+        }
+        let query = try #require(cluster.queryNodes.first), first = try #require(cluster.storageNodes.first)
+        try cluster.startAll()
+        let voters = cluster.storageNodes.map(\.adminAddress).joined(separator: ",")
+        _ = try await succeed("init", "--nodes", voters, "--query", query.adminAddress)
+        try Files.write(Self.citizens, to: folder.path + "/citizens.yaml")
+        _ = try await succeed("apply", "-f", folder.path + "/citizens.yaml")
+        for place in 1...2 { _ = try await succeed("put", "dan", "KEY-\(place)", "number=NO-\(place)", as: "app") }
+        _ = try await succeed("get", "dan", "KEY-1", as: "app")
+        _ = try await succeed("scan", "dan", as: "app")
+        _ = try await succeed("access", "explain", "--as", "so/app", "--dataset", "dan", "--key", "KEY-1")
+        #expect(try await counted() == "so/app,2,3,0,0")
+
+        // A search shows nobody else, and is found by the next one.
+        for node in cluster.nodes { node.process?.signal(SIGHUP) }
+        let byConsumer = try await succeed("disclosure", "search", "--consumer", "so", "-o", "json")
+        #expect(try json(byConsumer)["lines"]?.array?.count == 2 && !byConsumer.contains(/KEY-|NO-/))
+        for searches in [0, cluster.nodes.count] {
+            let found = try await succeed("disclosure", "search", "--person", "NO-1", "-o", "json")
+            let events = try json(found)["lines"]?.array?.compactMap { $0["event"]?.string }.sorted()
+            #expect(events == ["explained", "read", "read"] + Array(repeating: "searched", count: searches))
+            #expect(!found.contains(/KEY-|NO-2/))
+        }
+        for node in cluster.nodes { #expect(try !Files.text(node.dataFolder + "/audit.jsonl").contains(/KEY-|NO-/)) }
+
+        // The inspector's check, and a copy with a changed line.
+        let marks = try json(try await succeed("disclosure", "marks", year, "-o", "json"))
+        let mark = try #require(marks["marks"]?.array?.last { $0["node"]?.string == query.name })
+        let name = try #require(mark["file"]?.string), copy = folder.path + "/copy"
+        _ = try shell("mkdir \(copy) && find \(folder.path) -name '\(name.prefix(16))-*' | xargs cp -t \(copy)")
+        let confirmed = try shell("zcat -f \(copy)/\(name)* | head -c \(mark["bytes"]?.int ?? 0) | sha256sum")
+        #expect(String(confirmed.prefix(64)) == mark["sha256"]?.string)
+        try Files.write(try await succeed("disclosure", "marks", year, "-o", "csv"), to: folder.path + "/list")
+        #expect(String(try shell("sha256sum \(folder.path)/list").prefix(64)) == marks["sha256"]?.string)
+        _ = try await succeed("disclosure", "verify")
+        _ = try await succeed("disclosure", "verify", "--files", copy)
+        #expect(try await succeed("disclosure", "search", "--files", copy).contains("KEY-2"))
+        _ = try shell("sed -i s/KEY-2/KEY-3/ \(copy)/\(name)")
+        let tampered = try cluster.run(["disclosure", "verify", "--files", copy])
+        #expect(tampered.status == 2 && tampered.errors.contains("\(name), from byte 0"), "\(tampered.errors)")
+
+        // The leader fails.
+        _ = try await succeed("member", "transfer-leader", "n2")
+        cluster.kill("n2")
+        _ = try await succeed("put", "dan", "KEY-2", "number=NO-2", as: "app")
+        _ = try await succeed("get", "dan", "KEY-2", as: "app")
+        #expect(try await counted() == "so/app,3,4,0,0")
+        let partial = try cluster.run(["disclosure", "search", "--person", "NO-2"])
+        #expect(partial.status == 2 && partial.output.contains("so/app"), "\(partial.errors)")
+        #expect(partial.errors.contains("n2: no node answers for the log"), "\(partial.errors)")
+
+        // The cluster is restored from a backup that lacks the last read. The query node's files have it.
+        _ = try await succeed("node", "backup", query.name, backup)
+        _ = try await succeed("get", "dan", "KEY-1", as: "app")
+        #expect(try await counted() == "so/app,4,5,0,0")
+        cluster.killAll()
+        for node in [first, query] { FileAccess.removeTree(node.dataFolder) }
+        try cluster.command(["node", "restore", backup, "--key", backupKey, "--config", first.configuration])
+        for node in [first, query] { try cluster.start(node.name) }
+        _ = try await succeed("member", "add", "--learner", query.adminAddress)
+        try await wait(for: "the missing mark", seconds: 40, saying: { "" }) { try await counted() == "so/app,4,5,0,0" }
+    }
+}
