@@ -160,3 +160,24 @@ tests:
               cause: a change of the authority is not finished, or its last ca.crt has not reached every node
               command: kho cert status
       - {eval_time: 31h, alertname: KhoTwoAuthorities}
+
+  # q1 marks every ten minutes, n1 wrote and marked once, and the marks of q2 stop at the start.
+  - name: a disclosure log without marks
+    interval: 1m
+    input_series:
+      - {series: 'kho_disclosure_sync_seconds_count{job="kho",instance="q1"}', values: '0+9x200'}
+      - {series: 'kho_disclosure_mark_timestamp_seconds{job="kho",instance="q1"}', values: '0+60x200'}
+      - {series: 'kho_disclosure_sync_seconds_count{job="kho",instance="n1"}', values: '0 1x199'}
+      - {series: 'kho_disclosure_mark_timestamp_seconds{job="kho",instance="n1"}', values: '600x200'}
+      - {series: 'kho_disclosure_sync_seconds_count{job="kho",instance="q2"}', values: '0+9x200'}
+      - {series: 'kho_disclosure_mark_timestamp_seconds{job="kho",instance="q2"}', values: '0x200'}
+    alert_rule_test:
+      - {eval_time: 1h, alertname: KhoDisclosuresUnmarked}
+      - eval_time: 3h
+        alertname: KhoDisclosuresUnmarked
+        exp_alerts:
+          - exp_labels: {severity: warning, job: kho, instance: q2}
+            exp_annotations:
+              summary: lines of the disclosure log of q2 have had no mark for over an hour
+              cause: the cluster takes no writes, or the node cannot read its files
+              command: kho cluster health

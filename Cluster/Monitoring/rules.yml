@@ -50,6 +50,7 @@ groups:
             {{- range query "kho_member_follows == 0" | sortByLabel "member" }} {{ .Labels.member }}{{ end }}
             {{- else if eq $alarm "NO_SPARE" }}the next failure of a storage node stops all writing
             {{- else if eq $alarm "CERTIFICATE" }}its certificate or authority ends soon, or its new files do not fit
+            {{- else if eq $alarm "DISCLOSURES" }}it cannot write its disclosure log, or files of that log were changed
             {{- else }}see "Alarms" in docs/operation.md{{ end }}
           command: kho cluster health
 
@@ -97,3 +98,15 @@ groups:
             {{- range query "max_over_time(kho_backup_timestamp_seconds[2d])" | sortByLabel "instance" }} {{ .Labels.instance }}
             {{- else }} no node{{ end }}
           command: kho node backup NODE FILE
+
+      # Lines that are over an hour old, and no mark since they can have been written.
+      - alert: KhoDisclosuresUnmarked
+        expr: >-
+          increase(kho_disclosure_sync_seconds_count[1h] offset 1h) > 0
+          unless time() - kho_disclosure_mark_timestamp_seconds < 2 * 3600
+        for: 3m
+        labels: {severity: warning}
+        annotations:
+          summary: "lines of the disclosure log of {{ $labels.instance }} have had no mark for over an hour"
+          cause: the cluster takes no writes, or the node cannot read its files
+          command: kho cluster health
