@@ -65,6 +65,13 @@ package final class SHA256 {
     /// Goes on with these bytes.
     package func update(_ bytes: [UInt8]) { update(bytes.span.bytes) }
 
+    /// The digest of everything since the last `finish`. It can go on.
+    package func digestSoFar() -> Digest {
+        let copy = SHA256()
+        invariant(EVP_MD_CTX_copy_ex(copy.context, context) == 1, "SHA-256 cannot be copied")
+        return copy.finish()
+    }
+
     /// The digest of everything since the last one, and a new beginning.
     package func finish() -> Digest {
         let words = withUnsafeTemporaryAllocation(byteCount: 32, alignment: 8) { buffer in

@@ -10,6 +10,7 @@ struct AdminService: Sendable {
     let runtime: NodeRuntime
     let monitor = NodeMonitor()
     let restartReservation = RestartReservation()
+    let disclosureJob = DisclosureJob()
 
     /// An error with the detail that an administrator may read.
     struct Failure: Error {
