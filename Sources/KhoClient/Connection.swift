@@ -144,12 +144,13 @@ final class Connection: Sendable {
 
     /// Begins a scan; its batches come through the queue.
     func scan(
-        body: [UInt8], for caller: CallerToken? = nil, credit: Int, deadline: MonotonicTime
+        body: [UInt8], flags: UInt16 = 0, for caller: CallerToken? = nil, credit: Int, deadline: MonotonicTime
     ) -> (id: UInt64, queue: BatchQueue) {
         let id = takeID()
         let queue = BatchQueue()
         let request = Outgoing(
-            id: id, opcode: .scan, body: body, deadline: deadline, receiver: .batches(queue, credit: credit), caller: caller)
+            id: id, opcode: .scan, body: body, deadline: deadline, receiver: .batches(queue, credit: credit), caller: caller,
+            flags: flags)
         if !post(.request(request)) { queue.push(.end(.lost(wasSent: false))) }
         return (id, queue)
     }

@@ -49,7 +49,7 @@ extension ConnectionHandler {
             waiting.append(outgoing)
             return armTick()
         }
-        let start = out.beginFrame(outgoing.opcode, stream: stream)
+        let start = out.beginFrame(outgoing.opcode, stream: stream, flags: outgoing.flags)
         out.write(raw: outgoing.body)
         if let handle { out.overwrite(handle.handle, at: start + Limits.frameHeaderBytes) }
         do throws(FrameError) { try out.endFrame(at: start, max: state.frameBytesMax) } catch {

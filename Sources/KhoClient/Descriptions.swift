@@ -58,7 +58,7 @@ extension KhoClient {
 
 extension DatasetDescription {
     /// Whether records of both are read and written alike. Titles and other rights do not count.
-    func isLike(_ other: DatasetDescription) -> Bool {
+    package func isLike(_ other: DatasetDescription) -> Bool {
         id == other.id && writeOnly == other.writeOnly
             && schema.fields.elementsEqual(other.schema.fields) {
                 ($0.id, $0.name, $0.kind, $0.scale) == ($1.id, $1.name, $1.kind, $1.scale)

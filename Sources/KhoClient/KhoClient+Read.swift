@@ -73,7 +73,7 @@ extension KhoClient {
         return KhoReply(value: try Record.answered(bytes, key: key), info: reply.info)
     }
 
-    /// The records of these keys, in their order; any number of keys. `info` is the last part's; more than `Limits.multigetKeys` keys, or large
+    /// The records of these keys, in their order; any number of keys. `info` is the last part's, with the first `disclosure`; more than `Limits.multigetKeys` keys, or large
     /// records, are read in several parts, each of its own moment.
     public func multiGet(
         _ keys: [[UInt8]], from dataset: DatasetID, _ options: ReadOptions = ReadOptions()
@@ -83,12 +83,14 @@ extension KhoClient {
         let preamble = try options.preamble(dataset)
         var attempt = Attempt(deadline: deadline(options.deadline), .always)
         var records: [Record?] = []
+        var disclosure: UInt64 = 0
         while true {
             let part = Array(keys[records.count..<min(keys.count, records.count + Limits.multigetKeys)])
             let answer = try await requester.call(.multiGet, &attempt) { handle in
                 MultiGet(preamble: preamble.with(handle: handle), keys: part).encodedBody
             }
-            let reply = try answer.decoded(as: RecordsReply.self, .records)
+            var reply = try answer.decoded(as: RecordsReply.self, .records)
+            reply.info.keepFirst(&disclosure)
             guard (1...part.count).contains(reply.records.count) else {
                 throw .brokenAnswer("\(reply.records.count) records for \(part.count) keys")
             }
@@ -107,10 +109,11 @@ extension KhoClient {
         let preamble = try options.preamble(dataset)
         var attempt = Attempt(deadline: deadline(options.deadline), .always)
         var total: UInt64 = 0
+        var disclosure: UInt64 = 0
         var token: [UInt8] = []
         while true {
             let from = token
-            let reply: Counted
+            var reply: Counted
             do throws(KhoError) {
                 let answer = try await requester.call(.count, &attempt) { handle in
                     Count(preamble: preamble.with(handle: handle), selection: selection, token: from).encodedBody
@@ -118,6 +121,7 @@ extension KhoClient {
                 reply = try answer.decoded(as: Counted.self, .counted)
             } catch { throw error.citing(filter: selection.filter) }
             total += reply.records
+            reply.info.keepFirst(&disclosure)
             guard !reply.token.isEmpty else { return KhoReply(value: total, info: reply.info) }
             token = reply.token
             attempt.succeeded(next: deadline(options.deadline))
@@ -131,5 +135,13 @@ extension KhoClient {
         _ options: ReadOptions = ReadOptions()
     ) -> KhoScan {
         KhoScan(client: self, dataset: dataset, selection: selection, limit: limit, batchRecords: batchRecords, options: options)
+    }
+}
+
+extension ReplyInfo {
+    /// Of a call with several answers, the first id stands for all.
+    fileprivate mutating func keepFirst(_ first: inout UInt64) {
+        if first == 0 { first = disclosure }
+        disclosure = first
     }
 }

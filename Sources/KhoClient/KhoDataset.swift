@@ -23,7 +23,8 @@ public struct KhoDataset: Sendable {
             let columns = try known.definitions(of: fields)
             let options = readOptions(fields == nil ? nil : columns, end.timeLeft)
             let reply = try await client.get(key.composedBytes, from: known.id, options)
-            return KhoReply(value: reply.value.map { KhoRecord($0, columns) }, info: reply.info)
+            let record = reply.value.map { KhoRecord($0, columns, disclosure: reply.info.disclosure) }
+            return KhoReply(value: record, info: reply.info)
         }
     }
 
@@ -40,7 +41,8 @@ public struct KhoDataset: Sendable {
                 var found: [KhoRecord?] = []
                 for (key, bytes) in zip(part, reply.value) {
                     if let bytes {
-                        found.append(KhoRecord(try .answered(bytes, key: key), columns))
+                        let record = try Record.answered(bytes, key: key)
+                        found.append(KhoRecord(record, columns, disclosure: reply.info.disclosure))
                     } else {
                         found.append(nil)
                     }

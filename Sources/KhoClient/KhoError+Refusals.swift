@@ -1,4 +1,10 @@
 extension KhoError {
+    /// Whether the agreement has shown all the personal data that it allows in a day (`LIMIT_REACHED`). The node's
+    /// error says in `retryAfterMilliseconds` when the day ends.
+    public var isLimitReached: Bool {
+        if case .node(let error) = self { error.number == WireError.limitReached.number } else { false }
+    }
+
     /// For `unreachable`, one element an endpoint: the number of the error with which its node refused the connection,
     /// or nil if no node spoke there. Empty for any other error.
     ///

@@ -3,8 +3,11 @@ public struct KhoRecord: Sendable, CustomStringConvertible {
     private let record: Record
     /// The fields that were asked for, as they were named when the record was read.
     private let columns: [FieldDefinition]
+    /// The id under which the disclosure log has the answer that brought the record; 0 if that needed no line.
+    public let disclosure: UInt64
 
-    init(_ record: Record, _ columns: [FieldDefinition]) {
+    init(_ record: Record, _ columns: [FieldDefinition], disclosure: UInt64) {
+        self.disclosure = disclosure
         self.record = record
         self.columns = columns
     }

@@ -18,6 +18,7 @@ public struct KhoRecords: AsyncSequence, Sendable {
         /// What is left of the last batch, and the names that were right for it.
         private var rows: ArraySlice<ScanBatch.Row> = []
         private var columns: [FieldDefinition] = []
+        private var disclosure: UInt64 = 0
         private var lastKey: [UInt8]?
         /// How many records may still be returned; nil for no limit, 0 at the end.
         private var left: Int?
@@ -42,7 +43,7 @@ public struct KhoRecords: AsyncSequence, Sendable {
                 if row.key == lastKey { continue }
                 lastKey = row.key
                 left = left.map { $0 - 1 }
-                return KhoRecord(try .answered(row.record, key: row.key), columns)
+                return KhoRecord(try .answered(row.record, key: row.key), columns, disclosure: disclosure)
             }
             batches = nil
             return nil
@@ -81,7 +82,7 @@ public struct KhoRecords: AsyncSequence, Sendable {
                 guard newer.isLike(old) else { return }
             }
             let (pass, batch) = try outcome.get()
-            (batches, rows) = (pass, batch[...])
+            (batches, rows, disclosure) = (pass, batch[...], pass.info?.disclosure ?? 0)
         }
 
         /// A scan by numbers from the last key on.

@@ -18,6 +18,15 @@ public struct KhoScan: AsyncSequence, Sendable {
     var token: [UInt8] = []
     /// Each batch is asked for by the token of the one before.
     var keepsRights = false
+    /// Of its frames.
+    var flags: UInt16 = 0
+
+    /// The same scan for records that go into a file: the statistics of sharing count it as a download.
+    public func asDownload(_ isDownload: Bool = true) -> KhoScan {
+        var scan = self
+        scan.flags = isDownload ? FrameHeader.download : 0
+        return scan
+    }
 
     /// A pass over the scan, from its beginning.
     public func makeAsyncIterator() -> Iterator { Iterator(cursor: ScanCursor(self)) }
@@ -179,7 +188,8 @@ private final class ScanCursor {
             limit: scan.limit.map { $0 - UInt32(received) } ?? 0,
             batchRecords: scan.batchRecords, credit: credit, token: token)
         let (id, queue) = connection.scan(
-            body: request.encodedBody, for: scan.client.requester.caller, credit: Int(credit), deadline: attempt.deadline)
+            body: request.encodedBody, flags: scan.flags, for: scan.client.requester.caller, credit: Int(credit),
+            deadline: attempt.deadline)
         let opened = Stream(connection: connection, id: id, queue: queue)
         stream = opened
         return opened

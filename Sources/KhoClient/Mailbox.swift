@@ -28,6 +28,8 @@ struct Outgoing: Sendable {
     var receiver: Receiver
     /// Whose handle the body is to begin with; nil: it has the one that it needs.
     var caller: CallerToken?
+    /// Of its frame.
+    var flags: UInt16 = 0
 
     enum Receiver: Sendable {
         /// Called once, on the event loop; must not block.

@@ -83,7 +83,7 @@ package struct OpenAPIDocument: Sendable {
         members.append(.init("paths", .object(paths)))
         var components: [Document.Member] = [
             .init("schemas", .object(schemas)),
-            .init("responses", ["Problem": problemResponse]),
+            .init("responses", ["Problem": problemResponse, "TooMany": Self.tooManyResponse]),
         ]
         if let tokenHeader { components.append(.init("securitySchemes", ["token": Self.scheme(tokenHeader)])) }
         members.append(.init("components", .object(components)))

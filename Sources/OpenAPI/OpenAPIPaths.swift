@@ -17,7 +17,7 @@ extension OpenAPIDocument {
             for (end, type, words) in Self.files {
                 let isCSV = end == "csv"
                 let schema: Document = isCSV ? ["type": "string"] : ["type": "string", "format": "binary"]
-                let response = isAlone ? Self.answer("All records", type, schema) : Self.bytes(type)
+                let response = Self.read(isAlone ? Self.answer("All records", type, schema) : Self.bytes(type))
                 let options = isCSV ? Self.dialect.map { Self.parameter($0.name, $0.words, $0.schema) } : []
                 let get = Self.operation("getRecords\(end.uppercased())", words, Self.selection + options, response)
                 let post = Self.posted(
@@ -57,20 +57,20 @@ extension OpenAPIDocument {
     private var getRecord: Document {
         Self.operation(
             "getRecord", "One record", [Self.chosen],
-            Self.answer("The record", "application/json", Self.reference("Record"), hasTag: true))
+            Self.read(Self.answer("The record", "application/json", Self.reference("Record"), hasTag: true)))
     }
 
     private var records: Document {
         Self.operation(
             "getRecords", "A page of records in the order of their keys", Self.selection + [Self.limit],
-            Self.answer("The page", "application/json", Self.reference("Page")))
+            Self.read(Self.answer("The page", "application/json", Self.reference("Page"))))
     }
 
     private var count: Document {
         let answer: Document = [
             "type": "object", "required": ["count"], "properties": ["count": ["type": "integer", "format": "int64"]],
         ]
-        let response = Self.answer("The number", "application/json", answer)
+        let response = Self.read(Self.answer("The number", "application/json", answer))
         return [
             "get": Self.operation("countRecords", "The number of records", [Self.condition, Self.prefix], response),
             "post": Self.posted("queryCount", "CountQuestion", response),
@@ -109,7 +109,7 @@ extension OpenAPIDocument {
         return Self.operation(
             "queryRecords",
             "The same with the question in the body, which proxies do not log; or the records of some keys", [],
-            Self.answer("The records", "application/json", Self.reference("Page")),
+            Self.read(Self.answer("The records", "application/json", Self.reference("Page"))),
             body: ["application/json": ["schema": body]])
     }
 

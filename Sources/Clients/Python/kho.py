@@ -113,12 +113,14 @@ Condition = None | Literal["absent", "present"] | int
 class Record(dict[str, Value]):
     """A record: its fields by their names, those without a value too."""
 
-    __slots__ = ("key", "index", "_time")
+    __slots__ = ("key", "index", "disclosure", "_time")
 
     #: The record's key.
     key: str
     #: The place of its last change in the cluster's log, for `condition`; 0 if the caller is not shown every field.
     index: int
+    #: The id under which the disclosure log has the answer that brought it; 0 if that needed no line.
+    disclosure: int
     _time: int
 
     @property
@@ -127,7 +129,7 @@ class Record(dict[str, Value]):
         return _moment(self._time) if self.index else None
 
     def copy(self) -> Record:
-        """A shallow copy, with the same `key`, `index` and `changed`."""
+        """A shallow copy, with the same `key`, `index`, `disclosure` and `changed`."""
         return copy.copy(self)
 
     def __repr__(self) -> str:
@@ -365,7 +367,8 @@ class Invalid(KhoError, ValueError):
 
 
 class Unavailable(KhoError):
-    """No node could do it before the deadline. Nothing was written. The same call may be made again."""
+    """No node could do it before the deadline. Nothing was written. The same call may be made again; with the
+    number 4002, an agreement's daily limit, only after midnight in Vietnam."""
 
     _number = 5001
 
@@ -815,6 +818,10 @@ class _Info(tuple[int, int, int, int, int]):
         if len(data) < cls.SIZE:
             raise _Violation(_BAD_BODY)
         return cls(cls._layout.unpack_from(data))
+
+    @property
+    def disclosure(self) -> int:
+        return self[4]
 
     @property
     def policy(self) -> int:
@@ -1751,11 +1758,14 @@ class Caller:
                 place, count = 34, int.from_bytes(data[32:34], "big")
                 if not 0 < count <= len(part):
                     raise KhoError("a node answered with another number of records", _BAD_BODY)
-            read = []
+            info, read = _decoded(_Info.decoded, data), []
             for key in part[:count]:
                 found, place = _decoded(_found, data, place)
-                read.append(None if found is None else _decoded(_record, key[2:], data, *found, known.names, nothing))
-            return read, _decoded(_Info.decoded, data)
+                record = None if found is None else _decoded(_record, key[2:], data, *found, known.names, nothing)
+                if record is not None:
+                    record.disclosure = info.disclosure
+                read.append(record)
+            return read, info
 
         reading = _Reading(self, code, max_age, attempt)
         while len(records) < len(encoded):
@@ -1869,6 +1879,7 @@ class Caller:
                         if key == at:
                             continue
                         record = _decoded(_record, key, batch.data, start, end, reading.known.names, nothing)
+                        record.disclosure = batch.info.disclosure
                         if left is not None:
                             left -= 1
                         last = key

@@ -14,6 +14,22 @@ extension ErrorGuide {
             hint: "repeat the command in a few seconds",
             overHTTP: "Wait as many seconds as Retry-After says, then send the request again, and fewer at a time."),
         Entry(
+            4002, "the agreement's daily limit of records is reached",
+            causes: [
+                """
+                The consumer was shown as many records with personal data today as `recordsADay` of its agreement \
+                allows.
+                """
+            ],
+            remedies: [
+                "Ask only for fields that are not personal, or wait for midnight in Vietnam.",
+                "Ask the dataset's owner to raise `recordsADay` of the agreement.",
+            ],
+            hint: "repeat the command after midnight in Vietnam, or ask the dataset's owner to raise recordsADay",
+            overHTTP: """
+                Wait for midnight in Vietnam, as Retry-After says, or ask the dataset's owner for a higher limit.
+                """),
+        Entry(
             5001, "the node cannot reach enough of the cluster to answer",
             causes: [
                 "Fewer than a majority of the storage nodes run.",

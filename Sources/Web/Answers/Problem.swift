@@ -34,6 +34,15 @@ package struct Problem: Error, Equatable, Sendable {
     package var headers: [Header] = []
     /// The connection ends with the answer.
     package var closes = false
+    /// The first id of the disclosure log that the request has caused all the same; 0 without one.
+    package var disclosure: UInt64 = 0
+
+    /// The same after a read with this id.
+    func disclosing(_ id: UInt64) -> Problem {
+        var problem = self
+        problem.disclosure = id
+        return problem
+    }
 
     package struct Header: Equatable, Sendable {
         package let name: String
@@ -114,7 +123,12 @@ extension Problem {
             position = error.position
             field = error.field.flatMap { id in fields.first { $0.id == id }?.name }
             rule = error.rule?.text
-            if retryAfter != nil { retryAfter = max(1, Int(error.retryAfterMilliseconds + 999) / 1_000) }
+            if retryAfter != nil { retryAfter = max(1, (Int(error.retryAfterMilliseconds) + 999) / 1_000) }
+            if error.number == WireError.limitReached.number {
+                detail =
+                    "ask for fewer keys or without personal fields, wait for midnight in Vietnam (Retry-After), "
+                    + "or ask the dataset's owner to raise recordsADay of the agreement"
+            }
         case .unreachable, .timedOut, .brokenAnswer: self.init(.unavailable)
         case .outcomeUnknown:
             self.init(
@@ -151,6 +165,6 @@ extension Problem {
         if let retryAfter { response.headers.add(name: "Retry-After", value: "\(retryAfter)") }
         response.headers.add(name: "Cache-Control", value: "no-store")
         response.closes = closes
-        return response
+        return response.disclosing(disclosure)
     }
 }

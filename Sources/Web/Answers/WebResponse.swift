@@ -49,6 +49,14 @@ package struct WebResponse: Sendable {
         body = .stream(stream)
     }
 
+    /// The same with this id of the disclosure log in its head and its note; 0 changes nothing.
+    func disclosing(_ id: UInt64) -> WebResponse {
+        var response = self
+        response.note.disclosure = id
+        if let text = response.note.disclosureText { response.headers.add(name: "Kho-Disclosure", value: text) }
+        return response
+    }
+
     /// JSON that was written by `body`.
     package static func json(
         _ status: HTTPResponseStatus = .ok, _ body: (inout JSONText) throws(Problem) -> Void
@@ -65,4 +73,13 @@ package struct AnswerNote: Sendable {
     package var dataset = ""
     /// `role/agency/system`.
     package var principal = ""
+    /// The first id of the disclosure log behind the answer; 0 without one.
+    package var disclosure: UInt64 = 0
+
+    /// As the disclosure log writes it; nil without one.
+    var disclosureText: String? {
+        guard disclosure != 0 else { return nil }
+        let digits = String(disclosure, radix: 16)
+        return String(repeating: "0", count: 16 - digits.utf8.count) + digits
+    }
 }

@@ -2,7 +2,8 @@ import Core
 import Prometheus
 import Records
 
-/// A line for each answer: time, status, dataset, principal, bytes and milliseconds. No key, no query, no token.
+/// A line for each answer: time, status, dataset, principal, bytes, milliseconds, and the id in the disclosure log
+/// if it has one. No key, no query, no token.
 ///
 ///     2026-12-24T08:00:00.123Z 200 ho-kinh-doanh consumer/so-y-te/benh-vien 412 1.3
 package final class RequestLog: Sendable {
@@ -15,8 +16,9 @@ package final class RequestLog: Sendable {
         let now = WallClock.now()
         let tenths = MonotonicTime.now().nanoseconds(since: answer.began) / 100_000
         func word(_ text: String) -> String { text.isEmpty ? "-" : text }
+        let id = answer.note.disclosureText.map { " disclosure=\($0)" } ?? ""
         let line =
-            "\(TimestampText.write(now, alwaysInMilliseconds: true)) \(answer.status) \(word(answer.note.dataset)) \(word(answer.note.principal)) \(answer.bytes) \(tenths / 10).\(tenths % 10)\(answer.isWhole ? "" : " cut")\n"
+            "\(TimestampText.write(now, alwaysInMilliseconds: true)) \(answer.status) \(word(answer.note.dataset)) \(word(answer.note.principal)) \(answer.bytes) \(tenths / 10).\(tenths % 10)\(id)\(answer.isWhole ? "" : " cut")\n"
         lines.add(line)
     }
 

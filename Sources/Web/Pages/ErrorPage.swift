@@ -5,8 +5,9 @@ import Wire
 enum ErrorPage {
     /// The page of this number; nil if there is no such error.
     static func page(_ number: String) -> WebResponse? {
-        guard let code = UInt16(number).flatMap(ErrorCode.init(rawValue:)), "\(code.rawValue)" == number,
-            let advice = ErrorGuide.entry(code.rawValue)?.overHTTP
+        let errors = ErrorCode.allCases.map { WireError($0) } + [.limitReached]
+        guard let error = errors.first(where: { "\($0.number)" == number }), let code = error.code,
+            let advice = ErrorGuide.entry(error.number)?.overHTTP
         else { return nil }
         let html: HTML = """
             <!doctype html>
@@ -14,8 +15,8 @@ enum ErrorPage {
             <title>KHO-\(number)</title>
             <style>body{font:1rem/1.5 sans-serif;max-width:40rem;margin:2rem auto;padding:0 1rem}</style></head>
             <body><main><h1>KHO-\(number)</h1>
-            <h2>\(code.vietnamese.capitalisedFirst)</h2><p>\(Localization(.vietnamese).sentence(advice))</p>
-            <section lang="en"><h2>\(code.english.capitalisedFirst)</h2><p>\(advice)</p></section>
+            <h2>\(error.vietnamese.capitalisedFirst)</h2><p>\(Localization(.vietnamese).sentence(advice))</p>
+            <section lang="en"><h2>\(error.english.capitalisedFirst)</h2><p>\(advice)</p></section>
             <p>HTTP \("\(code.webStatus.code)")</p></main></body></html>
 
             """

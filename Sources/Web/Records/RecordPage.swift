@@ -8,13 +8,15 @@ struct RecordPage: Sendable {
     /// The records as a JSON array.
     var records = JSONText(.http, capacity: 4_096)
     var count = 0
-    /// The last record's key if there are more behind it.
+    /// The last record's key if there may be more behind it.
     var next: String?
+    /// Its first id in the disclosure log; 0 without one.
+    var disclosure: UInt64 = 0
 }
 
 extension Caller {
     /// Finds a page. What takes longer than `milliseconds` ends with what was found, if that is anything; so does what would
-    /// need more memory than a request may.
+    /// need more memory than a request may, or meets a daily limit.
     func page(
         of code: String, _ query: PageQuery, context: RequestContext, began: MonotonicTime, within milliseconds: Int
     ) async throws(Problem) -> RecordPage {
@@ -23,10 +25,11 @@ extension Caller {
             let fields = try query.fields.map { names throws(Problem) in try view.fields(named: names) }
             let options = ReadOptions(fields: fields, consistency: self.consistency, context: context)
             let text = RecordText(view, fields: fields)
-            // One more than asked for tells whether there is a next page.
+            // One more than asked for tells whether there is a next page. Only the public never causes a line by it.
+            let asked = self.kind == .anonymous ? query.limit + 1 : query.limit
+            let selection = view.forNode(query.selection)
             let scan = self.client.scan(
-                view.description.id, view.forNode(query.selection), limit: UInt32(query.limit + 1),
-                batchRecords: UInt16(query.limit + 1), options)
+                view.description.id, selection, limit: UInt32(asked), batchRecords: UInt16(asked), options)
             var batches = scan.batches.makeAsyncIterator()
             var page = RecordPage()
             var last: [UInt8] = []
@@ -34,11 +37,17 @@ extension Caller {
             search: while true {
                 let rows: [ScanBatch.Row]?
                 do throws(KhoError) { rows = try await batches.next() } catch {
-                    throw view.explained(self.problem(error, view), filter: query.condition)
+                    guard error.isLimitReached, page.count > 0 else {
+                        throw view.explained(self.problem(error, view), filter: query.condition).disclosing(
+                            page.disclosure)
+                    }
+                    page.next = String(decoding: last, as: UTF8.self)
+                    break
                 }
                 guard let rows else { break }
+                if page.disclosure == 0 { page.disclosure = batches.info?.disclosure ?? 0 }
                 let policy = batches.info?.policyIndex ?? view.policy
-                if policy != view.policy { return (policy, page) }
+                guard try await self.isShown(by: view, policy) else { return (policy, page) }
                 for row in rows {
                     if page.count == query.limit || page.records.bytes.count >= Limits.webBodyBytes {
                         page.next = String(decoding: last, as: UTF8.self)
@@ -48,11 +57,24 @@ extension Caller {
                     page.count += 1
                     last = row.key
                 }
+                if batches.token.isEmpty { break }
+                if page.count == asked {
+                    // A look behind a page that was logged could be logged and charged too: keys may be personal, which
+                    // no description says. An empty last page costs less.
+                    var hasMore = true
+                    if page.disclosure == 0 {
+                        hasMore = await self.mayHaveMore(
+                            view, selection, options, after: last, batches.token, until: end)
+                    }
+                    if hasMore { page.next = String(decoding: last, as: UTF8.self) }
+                    break
+                }
                 guard MonotonicTime.now() >= end else { continue }
                 guard page.count > 0 else {
                     throw Problem(
                         .unavailable,
-                        detail: "no record was found within the time; narrow the condition or use a prefix")
+                        detail: "no record was found within the time; narrow the condition or use a prefix"
+                    ).disclosing(page.disclosure)
                 }
                 page.next = String(decoding: last, as: UTF8.self)
                 break
@@ -60,6 +82,28 @@ extension Caller {
             page.records.endArray()
             return (view.policy, page)
         }.value
+    }
+
+    /// Looks for one record behind a page that needed no line, so neither its keys nor its filter are personal.
+    /// False only if there is none: no page fails for this look.
+    private func mayHaveMore(
+        _ view: DatasetView, _ selection: Selection, _ options: ReadOptions, after last: [UInt8], _ token: [UInt8],
+        until end: MonotonicTime
+    ) async -> Bool {
+        var (selection, options, token) = (selection, options, token)
+        // The page's token makes the look no request of its own, but holds for the page's fields alone.
+        let personal = view.description.schema.fields.filter { $0.sensitivity >= .personal }
+        if personal.contains(where: { options.fields?.contains($0.id) ?? true }) {
+            (selection.from, options.fields, token) = (last + [0], [], [])
+        }
+        var batches = client.scan(view.description.id, selection, limit: 1, options).steadyBatches(behind: token)
+            .makeAsyncIterator()
+        do throws(KhoError) {
+            while let rows = try await batches.next() {
+                if !rows.isEmpty || MonotonicTime.now() >= end { return true }
+            }
+            return false
+        } catch { return true }
     }
 }
 

@@ -105,6 +105,16 @@ package final class Caller: Sendable {
         throw Problem(.unavailable, detail: "rights are being changed")
     }
 
+    /// Whether an answer that was made under `policy` can be shown by `view`. Most changes of the catalogue concern
+    /// others, and to read again would log the records and charge them to a daily limit a second time.
+    func isShown(by view: DatasetView, _ policy: LogIndex) async throws(Problem) -> Bool {
+        if policy == view.policy { return true }
+        over.store(true, ordering: .relaxed)
+        let newer = try await freshView(view.description.code)
+        return newer.policy == policy && newer.description.isLike(view.description)
+            && newer.description.schema.version == view.description.schema.version
+    }
+
     /// How the dataset looks now, after an error: one that was closed meanwhile must look as one that there is not. Nil if
     /// nothing has changed.
     func newer(than view: DatasetView, _ code: String) async throws(Problem) -> DatasetView? {

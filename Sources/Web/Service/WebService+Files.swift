@@ -19,16 +19,19 @@ extension WebService {
             return response
         }
         let lease = try caller.load.file()
+        // By an outdated view the first records would be read, logged and charged twice.
+        if current == nil, caller.kind == .token { _ = try await caller.freshView(code) }
         // The first records come before the answer's head, since what is wrong with the question can be said there alone.
         let (view, download) = try await caller.consistent(code) { view throws(Problem) in
-            try await FileDownload.begin(query, view, caller, context)
+            try await FileDownload.begin(query, view, caller, context, isDownload: request.method != .HEAD)
         }
         if kind == .xlsx, view.description.actions.contains(.count), request.method != .HEAD {
             let end = request.began.adding(milliseconds: UInt64(patience.pageMilliseconds))
-            let count = try await caller.lasting.count(code, query.selection, context: context, until: end)
+            let count = try await caller.lasting.count(code, query.selection, context: context, until: end).records
             guard count <= WorkbookLimits.records else {
                 throw Problem(
-                    .tooLarge, detail: "\(RecordWriterError.tooManyRecords): narrow the condition, or take records.csv")
+                    .tooLarge, detail: "\(RecordWriterError.tooManyRecords): narrow the condition, or take records.csv"
+                ).disclosing(download.disclosure)
             }
         }
         var response = WebResponse(type: kind.type) { body in try await download.write(as: kind, to: body) }
@@ -39,7 +42,7 @@ extension WebService {
             response.headers.add(name: "ETag", value: tag.text)
         }
         response.lease = lease
-        return response
+        return response.disclosing(download.disclosure)
     }
 }
 
@@ -72,6 +75,8 @@ private struct FileDownload: Sendable {
     /// What was found before the answer began, and the token that goes on behind it; empty if that was all.
     let first: [ScanBatch.Row]
     let token: [UInt8]
+    /// Of the first records.
+    let disclosure: UInt64
 
     /// Bytes of a piece, of which a slow reader costs two.
     private static let pieceBytes = 1 << 17
@@ -80,7 +85,7 @@ private struct FileDownload: Sendable {
 
     /// Finds the first records, and the rights that they were found under.
     static func begin(
-        _ query: PageQuery, _ view: DatasetView, _ caller: Caller, _ context: RequestContext
+        _ query: PageQuery, _ view: DatasetView, _ caller: Caller, _ context: RequestContext, isDownload: Bool
     ) async throws(Problem) -> (policy: LogIndex, value: FileDownload) {
         let dataset = view.description
         let asked = try query.fields.map { names throws(Problem) in try view.fields(named: names) }
@@ -93,21 +98,21 @@ private struct FileDownload: Sendable {
         let options = ReadOptions(fields: asked, consistency: caller.consistency, context: context)
         let selection = view.forNode(query.selection)
         // The first records need a token that has not expired, and the others do not.
-        let scan = caller.lasting.client.scan(dataset.id, selection, batchRecords: batchRecords, options)
-        var batches = caller.client.scan(dataset.id, selection, limit: 100, options).steadyBatches()
-            .makeAsyncIterator()
+        let scan = caller.lasting.client.scan(dataset.id, selection, batchRecords: batchRecords, options).asDownload()
+        var batches = caller.client.scan(dataset.id, selection, limit: 100, options).asDownload(isDownload)
+            .steadyBatches().makeAsyncIterator()
         let first: [ScanBatch.Row]
         do throws(KhoError) { first = try await batches.next() ?? [] } catch {
             throw view.explained(caller.problem(error, view), filter: query.condition)
         }
         let download = FileDownload(
             view: view, columns: RecordColumns(keyName: dataset.keyName, fields: fields), dialect: query.dialect,
-            scan: scan, first: first, token: batches.token)
+            scan: scan, first: first, token: batches.token, disclosure: batches.info?.disclosure ?? 0)
         return (batches.info?.policyIndex ?? view.policy, download)
     }
 
     /// Writes the file. Throws where it cannot be whole: also if the caller's rights change, since what follows would have
-    /// other fields or records.
+    /// other fields or records, and at a daily limit.
     func write(as kind: Route.FileKind, to body: BodyWriter) async throws {
         var writer = RecordWriter(format(kind), columns)
         var piece: [UInt8] = []

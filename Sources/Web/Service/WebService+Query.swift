@@ -12,7 +12,7 @@ extension WebService {
             guard ["where", "prefix", "after", "limit"].allSatisfy({ body[$0] == nil }) else {
                 throw .invalid("keys goes with no other member than fields")
             }
-            let records = try await caller.records(
+            let (records, disclosure) = try await caller.records(
                 of: code, keys, fields: try body.texts("fields"), context: context,
                 until: request.began.adding(milliseconds: UInt64(patience.pageMilliseconds)))
             return try WebResponse.json { json in
@@ -20,7 +20,7 @@ extension WebService {
                 json.name("records")
                 json.raw(written: records.bytes)
                 json.end()
-            }
+            }.disclosing(disclosure)
         }
         let query = try PageQuery(body)
         let page = try await caller.page(
@@ -32,7 +32,7 @@ extension WebService {
             // The same body with this member asks for the next page.
             if let next = page.next { json.member("after", next) }
             json.end()
-        }
+        }.disclosing(page.disclosure)
     }
 }
 
@@ -55,9 +55,10 @@ extension PageQuery {
 
 extension Caller {
     /// The records of these keys in their order, as a JSON array; without those that there are not, or that the caller does not see.
+    /// So a daily limit refuses them all: a key that was left out would look like one without a record.
     func records(
         of code: String, _ keys: [String], fields names: [String]?, context: RequestContext, until end: MonotonicTime
-    ) async throws(Problem) -> JSONText {
+    ) async throws(Problem) -> (records: JSONText, disclosure: UInt64) {
         guard (1...Limits.multigetKeys).contains(keys.count) else {
             throw .invalid("keys must have 1 to \(Limits.multigetKeys) elements")
         }
@@ -70,13 +71,17 @@ extension Caller {
             var json = JSONText(.http, capacity: 4_096)
             json.beginArray()
             var done = 0
+            var disclosure: UInt64 = 0
             while done < bytes.count {
                 let reply: KhoReply<[[UInt8]?]>
                 do throws(KhoError) {
                     reply = try await self.client.recordsBytes(
                         Array(bytes[done...]), from: view.description.id, options)
-                } catch { throw self.problem(error, view) }
-                guard reply.info.policyIndex == view.policy else { return (reply.info.policyIndex, json) }
+                } catch { throw self.problem(error, view).disclosing(disclosure) }
+                if disclosure == 0 { disclosure = reply.info.disclosure }
+                guard try await self.isShown(by: view, reply.info.policyIndex) else {
+                    return (reply.info.policyIndex, (records: json, disclosure: disclosure))
+                }
                 for (key, record) in zip(bytes[done...], reply.value) {
                     if let record { try text.append(key, record, to: &json) }
                 }
@@ -84,12 +89,15 @@ extension Caller {
                 guard json.bytes.count <= Limits.webBodyBytes else {
                     throw Problem(
                         .tooLarge,
-                        detail: "the records have more than \(Limits.webBodyBytes) bytes; ask for fewer keys or fields")
+                        detail: "the records have more than \(Limits.webBodyBytes) bytes; ask for fewer keys or fields"
+                    ).disclosing(disclosure)
                 }
-                guard done == bytes.count || MonotonicTime.now() < end else { throw Problem(.unavailable) }
+                guard done == bytes.count || MonotonicTime.now() < end else {
+                    throw Problem(.unavailable).disclosing(disclosure)
+                }
             }
             json.endArray()
-            return (view.policy, json)
+            return (view.policy, (records: json, disclosure: disclosure))
         }.value
     }
 }

@@ -15,12 +15,15 @@ extension WebService {
         let (view, found) = try await caller.consistent(code) { view throws(Problem) in
             let fields = try names.map { names throws(Problem) in try view.fields(named: names) }
             let options = ReadOptions(fields: fields, consistency: caller.consistency, context: context)
+            let answer: RecordBytes
             do throws(KhoError) {
-                let answer = try await caller.client.recordBytes(bytes, from: view.description.id, options)
-                return (answer.info.policyIndex, (answer: answer, fields: fields))
+                answer = try await caller.client.recordBytes(bytes, from: view.description.id, options)
             } catch { throw caller.problem(error, view) }
+            let isShown = try await caller.isShown(by: view, answer.info.policyIndex)
+            return (isShown ? view.policy : answer.info.policyIndex, (answer: answer, fields: fields))
         }
-        guard let place = found.answer.place else { throw Problem(.notFound) }
+        let disclosure = found.answer.info.disclosure
+        guard let place = found.answer.place else { throw Problem(.notFound).disclosing(disclosure) }
         let record = found.answer.body.span.bytes.extracting(place)
         var json = JSONText(.http, capacity: 1_024)
         do throws(RecordError) {
@@ -31,7 +34,7 @@ extension WebService {
             if request.knows(version.tag) { response = WebResponse(status: .notModified) }
             response.headers.add(name: "ETag", value: version.tag)
         }
-        return response
+        return response.disclosing(disclosure)
     }
 
     /// `GET /v1/datasets/D/records`
@@ -45,7 +48,7 @@ extension WebService {
             json.raw(written: page.records.bytes)
             if let next = page.next { json.member("next", Self.next(request, after: next)) }
             json.end()
-        }
+        }.disclosing(page.disclosure)
     }
 
     /// The same question for the next page. It is relative, since proxies have other paths.
@@ -64,16 +67,16 @@ extension WebService {
             until: request.began.adding(milliseconds: UInt64(patience.pageMilliseconds)))
         return try WebResponse.json { json in
             json.begin()
-            json.member("count", Int(clamping: count))
+            json.member("count", Int(clamping: count.records))
             json.end()
-        }
+        }.disclosing(count.disclosure)
     }
 }
 
 extension Caller {
     func count(
         _ code: String, _ selection: Selection, context: RequestContext, until end: MonotonicTime
-    ) async throws(Problem) -> UInt64 {
+    ) async throws(Problem) -> (records: UInt64, disclosure: UInt64) {
         let view = try await view(code)
         do throws(Problem) { return try await count(view, selection, context: context, until: end) } catch {
             guard error.status != .serviceUnavailable else { throw error }
@@ -84,21 +87,23 @@ extension Caller {
 
     private func count(
         _ view: DatasetView, _ selection: Selection, context: RequestContext, until end: MonotonicTime
-    ) async throws(Problem) -> UInt64 {
+    ) async throws(Problem) -> (records: UInt64, disclosure: UInt64) {
         let options = ReadOptions(consistency: consistency, context: context)
         let sent = view.forNode(selection)
-        var total: UInt64 = 0
+        var (total, disclosure): (UInt64, UInt64) = (0, 0)
         var token: [UInt8] = []
         while true {
             do throws(KhoError) {
                 let step = try await client.countStep(view.description.id, sent, token, options)
                 total += step.records
                 token = step.token
-            } catch { throw view.explained(problem(error, view), filter: selection.filter) }
-            if token.isEmpty { return total }
+                if disclosure == 0 { disclosure = step.info.disclosure }
+            } catch { throw view.explained(problem(error, view), filter: selection.filter).disclosing(disclosure) }
+            if token.isEmpty { return (total, disclosure) }
             guard MonotonicTime.now() < end else {
                 throw Problem(
-                    .unavailable, detail: "not all was counted within the time; narrow the condition or use a prefix")
+                    .unavailable, detail: "not all was counted within the time; narrow the condition or use a prefix"
+                ).disclosing(disclosure)
             }
         }
     }

@@ -50,21 +50,18 @@ package final class WebService: Responder {
             let method = request.method == .HEAD ? .GET : request.method
             guard route.methods.contains(method) else { throw .method(allowed: route.allowed) }
             let caller = try await callers.caller(of: request, lateSeconds: request.tokenAgeSeconds)
-            var note = AnswerNote()
-            note.principal = caller.principal
             do throws(Problem) {
                 let lease = try caller.load.request()
                 var response = try await answer(route, method, request, caller)
                 // Only what the caller has seen: the log would otherwise hold whatever strangers ask for.
-                note.dataset = route.dataset
-                response.note = note
+                (response.note.principal, response.note.dataset) = (caller.principal, route.dataset)
                 response.lease = response.lease ?? lease
                 decorate(&response, for: caller, method)
                 return response
             } catch {
                 var response = refuse(await blamed(error))
-                if caller.knows(route.dataset) { note.dataset = route.dataset }
-                response.note = note
+                if caller.knows(route.dataset) { response.note.dataset = route.dataset }
+                response.note.principal = caller.principal
                 return response
             }
         } catch { return refuse(await blamed(error)) }

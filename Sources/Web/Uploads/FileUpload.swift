@@ -17,7 +17,7 @@ struct FileUpload: Sendable {
         let input: OpenedFile
         do throws(FileRefusal) {
             input = try await OpenedFile(file, arguments.hints, for: view.description, isWhole: arguments.isWhole) {
-                await CodeDigits(of: view.description, by: caller.client)
+                await CodeDigits(of: view.description, by: caller.client, context: context)
             }
         } catch { throw Problem(error, written: 0) }
         var options = ImportOptions()

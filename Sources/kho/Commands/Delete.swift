@@ -62,7 +62,7 @@ struct DeleteCommand: AsyncParsableCommand {
         let record: Record?
         do throws(KhoError) {
             record = try await client.get(
-                KeyText.typed(key), from: dataset.id, ReadOptions(context: disclosure.context)
+                KeyText.typed(key), from: dataset.id, ReadOptions(fields: [], context: disclosure.context)
             )
             .value
         } catch {

@@ -47,6 +47,7 @@ struct ExportCommand: AsyncParsableCommand {
     var fields: String?
     @Flag(help: "Continue an interrupted export.")
     var resume = false
+    @OptionGroup var disclosure: DisclosureOptions
     @OptionGroup var transfer: TransferOptions
 
     mutating func validate() throws {
@@ -84,8 +85,9 @@ struct ExportCommand: AsyncParsableCommand {
         do throws(CommandError) {
             let ids = fields == nil ? nil : chosen.map(\.id)
             let scan = client.scan(
-                dataset.id, selection, batchRecords: UInt16(Limits.scanBatchRecords), ReadOptions(fields: ids, deadline: transfer.timeout.duration))
-            var batches = scan.steadyBatches().makeAsyncIterator()
+                dataset.id, selection, batchRecords: UInt16(Limits.scanBatchRecords), readOptions(ids))
+            // What is resumed was counted when it began.
+            var batches = scan.asDownload(last == nil).steadyBatches().makeAsyncIterator()
             if last == nil { try Self.write { () throws(RecordWriterError) in try writer.begin(into: &output.pending) } }
             while let batch = try await Self.next(&batches) {
                 // A range begins with its first key.
@@ -100,6 +102,7 @@ struct ExportCommand: AsyncParsableCommand {
             if let file, format == .xlsx, output.isStream {
                 failure.details.append("\(file) is not whole")
             } else if output.isResumable, error.number != ErrorCode.invalidToken.rawValue {
+                if error.number == WireError.limitReached.number, let advice = error.remedy { failure.details.append(advice) }
                 failure.remedy = "kho export \(RepeatedArguments().without(flags: ["--resume"])) --resume"
             }
             throw failure
@@ -116,6 +119,10 @@ struct ExportCommand: AsyncParsableCommand {
         } else if format == .csv, file != nil, Terminal.current().errorsAreTerminal {
             StandardStreams.note("Excel takes the zeros away from codes in CSV; for Excel: kho export \(arguments) -f \(workbookName)")
         }
+    }
+
+    private func readOptions(_ fields: [FieldID]?) -> ReadOptions {
+        ReadOptions(fields: fields, context: disclosure.context, deadline: transfer.timeout.duration)
     }
 
     private var arguments: String { RepeatedArguments().ofAnyFormat }
@@ -138,7 +145,7 @@ struct ExportCommand: AsyncParsableCommand {
         guard dataset.actions.contains(.count) else { return nil }
         let count: UInt64
         do throws(KhoError) {
-            count = try await client.count(dataset.id, Selection(filter: filter), ReadOptions(deadline: transfer.timeout.duration)).value
+            count = try await client.count(dataset.id, Selection(filter: filter), readOptions(nil)).value
         } catch { throw CommandError(error) }
         guard count <= WorkbookLimits.records else {
             var error = RecordWriterError.tooManyRecords.commandError

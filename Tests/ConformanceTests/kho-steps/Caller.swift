@@ -23,7 +23,10 @@ struct Caller: Sendable {
             return ["datasets": .array(try await client.describe().map { .string($0.code) })]
         case "get":
             let found = try await dataset.get(key, fields: fields)
-            return ["record": found?.document ?? .null, "index": .int(Int64(found?.modifiedAt?.rawValue ?? 0))]
+            return [
+                "record": found?.document ?? .null, "index": .int(Int64(found?.modifiedAt?.rawValue ?? 0)),
+                "disclosed": .bool((found?.disclosure ?? 0) != 0),
+            ]
         case "multiGet":
             let found = try await dataset.getMany(step["keys"]?.array?.compactMap(\.string) ?? [], fields: fields)
             return ["records": .array(found.map { $0?.document ?? .null })]
@@ -32,8 +35,12 @@ struct Caller: Sendable {
             let records = dataset.scan(
                 prefix: prefix, from: from, to: to, where: step.string("where"), limit: limit, fields: fields)
             var rows: [Document] = []
-            for try await record in records { rows.append(["key": .string(record.key), "record": record.document]) }
-            return ["rows": .array(rows), "count": .int(Int64(rows.count))]
+            var isDisclosed = false
+            for try await record in records {
+                rows.append(["key": .string(record.key), "record": record.document])
+                isDisclosed = isDisclosed || record.disclosure != 0
+            }
+            return ["rows": .array(rows), "count": .int(Int64(rows.count)), "disclosed": .bool(isDisclosed)]
         case "count":
             let count = try await dataset.count(prefix: prefix, from: from, to: to, where: step.string("where"))
             return ["count": .int(Int64(count))]

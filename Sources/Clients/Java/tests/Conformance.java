@@ -102,6 +102,7 @@ public final class Conformance {
                 KhoRecord record = (fields == null ? caller.get(dataset, key) : caller.get(dataset, key, fields)).orElse(null);
                 answer.put("record", record(record));
                 answer.put("index", record == null ? 0 : record.index());
+                answer.put("disclosed", record != null && record.disclosure() != 0);
             }
             case "multiGet" -> {
                 List<String> keys = (List<String>) step.get("keys");
@@ -117,6 +118,7 @@ public final class Conformance {
                 if (step.get("limit") instanceof Long limit) query = query.limit(limit);
                 List<Object> rows = new ArrayList<>();
                 try (Scan records = caller.scan(dataset, query)) {
+                    answer.put("disclosed", records.disclosure() != 0);
                     for (KhoRecord record : records) rows.add(Map.of("key", record.key(), "record", record(record)));
                 }
                 answer.put("rows", rows);

@@ -107,7 +107,7 @@ public class Caller {
             Answers.Found found = Answers.Found.read(core.requester.call(Opcode.GET, Opcode.RECORD, token, attempt,
                     Requests.get(context, seen.number(), numbers, bytes)));
             if (found.record() == null) return new Reading.Reply<>(Optional.empty(), found.info().policyIndex());
-            KhoRecord record = new KhoRecord(bytes, found.record(), seen, numbers);
+            KhoRecord record = new KhoRecord(bytes, found.record(), seen, numbers, found.info().disclosure());
             return new Reading.Reply<>(Optional.of(record), found.info().policyIndex());
         });
     }
@@ -152,7 +152,8 @@ public class Caller {
         List<KhoRecord> records = new ArrayList<>(count);
         for (int i = 0; i < count; i++) {
             byte[] record = answer.records().get(i);
-            records.add(record == null ? null : new KhoRecord(keys.get(i), record, seen, fields));
+            long disclosure = answer.info().disclosure();
+            records.add(record == null ? null : new KhoRecord(keys.get(i), record, seen, fields, disclosure));
         }
         return new Reading.Reply<>(records, answer.info().policyIndex());
     }

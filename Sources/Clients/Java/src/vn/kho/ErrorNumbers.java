@@ -44,6 +44,7 @@ final class ErrorNumbers {
             entry(INVALID_TOKEN, "INVALID_TOKEN", 400), entry(INVALID_REQUEST, "INVALID_REQUEST", 400),
             entry(TOO_LARGE, "TOO_LARGE", 413), entry(3007, "REFUSED", 400),
             entry(CATALOGUE_CHANGED, "CATALOGUE_CHANGED", 409), entry(THROTTLED, "THROTTLED", 429),
+            entry(4002, "LIMIT_REACHED", 429),
             entry(UNAVAILABLE, "UNAVAILABLE", 503), entry(5002, "STALE", 503), entry(5003, "GOING_AWAY", 503),
             entry(5004, "SHUTTING_DOWN", 503), entry(OUTCOME_UNKNOWN, "OUTCOME_UNKNOWN", 503),
             entry(LOW_SPACE, "LOW_SPACE", 503), entry(SESSION_ENDED, "SESSION_ENDED", 410),

@@ -61,7 +61,7 @@ public class KhoException extends RuntimeException {
         }
     }
 
-    /** No node could answer before the deadline. The same call may succeed later. */
+    /** No node could answer before the deadline, or a daily limit is reached (4002). It may succeed later. */
     public static final class Unavailable extends KhoException {
         private static final long serialVersionUID = 1;
 

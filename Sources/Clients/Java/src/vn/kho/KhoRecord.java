@@ -20,13 +20,15 @@ public final class KhoRecord {
     private final String key;
     private final Dataset dataset;
     private final WireRecord record;
+    private final long disclosure;
     /** By the names of the fields that were asked for: a value, null, or {@link Value.Hidden}. */
     private final Map<String, Object> fields = new LinkedHashMap<>();
 
     /**
      * @param asked the numbers of the fields that were asked for; null: all
      */
-    KhoRecord(byte[] key, byte[] bytes, Dataset dataset, int[] asked) throws Malformed {
+    KhoRecord(byte[] key, byte[] bytes, Dataset dataset, int[] asked, long disclosure) throws Malformed {
+        this.disclosure = disclosure;
         this.key = new String(key, java.nio.charset.StandardCharsets.UTF_8);
         this.dataset = dataset;
         record = new WireRecord(bytes, key);
@@ -53,6 +55,11 @@ public final class KhoRecord {
      */
     public long index() {
         return record.index;
+    }
+
+    /** The id under which the disclosure log has the answer that brought the record; 0 if that needed no line. */
+    public long disclosure() {
+        return disclosure;
     }
 
     /** When the record was last changed; null if the caller does not see every field. */

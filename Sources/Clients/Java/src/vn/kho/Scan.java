@@ -31,6 +31,7 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
     private byte[] last;
     private boolean isComplete;
     private long received;
+    private long disclosure;
     private List<KhoRecord> records = List.of();
     private int position;
 
@@ -63,6 +64,11 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
     public KhoRecord next() {
         if (!hasNext()) throw new NoSuchElementException();
         return records.get(position++);
+    }
+
+    /** The scan's first id in the disclosure log; 0 as long as it has needed no line. */
+    public long disclosure() {
+        return disclosure;
     }
 
     /** Ends the scan at the node. */
@@ -150,9 +156,10 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
         List<KhoRecord> taken = new ArrayList<>(batch.rows().size());
         for (Answers.Row row : batch.rows()) {
             if (Arrays.equals(row.key(), last)) continue;
-            taken.add(new KhoRecord(row.key(), row.record(), seen, fields));
+            taken.add(new KhoRecord(row.key(), row.record(), seen, fields, batch.info().disclosure()));
             last = row.key();
         }
+        if (disclosure == 0) disclosure = batch.info().disclosure();
         records = taken;
         position = 0;
         received += taken.size();

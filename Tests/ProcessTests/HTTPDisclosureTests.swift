@@ -1,0 +1,107 @@
+import Core
+import Harness
+import JSON
+import Testing
+
+extension ProcessTests {
+    /// Ids of the disclosure log and daily limits by HTTP. What is left of a limit tells how many keys were logged.
+    @Suite @Processes struct HTTPDisclosureTests {
+        /// A dataset of 150 persons that only two new systems see. Gives their tokens.
+        private func register(_ code: String, keys: String, limit: Int) async throws -> (owner: String, reader: String)
+        {
+            let http = try await HTTPWorld.ready()
+            let parties = ["\(code)-owner", "\(code)-reader"].map {
+                "kind: agency\ncode: \($0)\nname: A\n---\nkind: principal\nagency: \($0)\ncode: s\nidentities: {http: \($0)}"
+            }
+            let objects = """
+                kind: dataset
+                code: \(code)
+                name: A
+                owner: \(code)-owner
+                class: sharedOnRequest
+                keySensitivity: \(keys)
+                fields: [{name: name, kind: string, sensitivity: personal}, {name: ward, kind: string, sensitivity: public}]
+                ---
+                kind: agreement
+                code: \(code)
+                dataset: \(code)
+                consumer: \(code)-reader/s
+                actions: [get, scan, count]
+                fields: [name, ward]
+                purpose: Thử
+                recordsADay: \(limit)
+                """
+            let file = "\(http.world.folder)/\(code).yaml"
+            try Files.write((parties + [objects]).joined(separator: "\n---\n"), to: file)
+            _ = try await http.world.succeed(["apply", "-f", file])
+            let owner = try await HTTPWorld.token(of: "\(code)-owner", http.world)
+            let puts = (100..<250).map { #"{"put":"\#($0)","dataset":"\#(code)","fields":{"name":"A","ward":"B"}}"# }
+            let body = #"{"operations":[\#(puts.joined(separator: ","))]}"#
+            try #require(try http.ask("/v1/batch", as: owner, method: "POST", body: body).status == 200)
+            return (owner, try await HTTPWorld.token(of: "\(code)-reader", http.world))
+        }
+
+        @Test(arguments: ["public", "personal"]) func aPageOf100OverHTTPLogs100Keys(keys: String) async throws {
+            let http = try await HTTPWorld.ready()
+            let (code, base) = ("page-\(keys)", "/v1/datasets/page-\(keys)")
+            let reader = try await register(code, keys: keys, limit: 102).reader
+            // A change that concerns others makes nothing be read twice.
+            #expect(try http.ask(base + "/count", as: reader)["Kho-Disclosure"] == nil)
+            let other = "\(http.world.folder)/\(code)-other.yaml"
+            try Files.write("kind: agency\ncode: \(code)-other\nname: A\n", to: other)
+            _ = try await http.world.succeed(["apply", "-f", other])
+
+            let page = try http.ask(base + "/records", as: reader)
+            #expect(try page.json["records"]?.array?.count == 100)
+            #expect(try page.json["next"]?.string == "?after=199")
+            #expect(page["Kho-Disclosure"]?.utf8.count == 16)
+            // The limit ends a page, and refuses the next request.
+            let rest = try http.ask(base + "/records", as: reader)
+            #expect(try rest.json["records"]?.array?.count == 2)
+            #expect(try rest.json["next"]?.string == "?after=101")
+            let refused = try http.ask(base + "/records/100", as: reader)
+            #expect(refused.status == 429)
+            #expect(try refused.json["code"]?.string == "KHO-4002")
+            #expect((1...86_400).contains(refused["Retry-After"].flatMap { Int($0) } ?? 0))
+            #expect(try http.ask("/errors/4002").status == 200)
+        }
+
+        @Test func everyAnswerWithALineHasItsID() async throws {
+            let http = try await HTTPWorld.ready()
+            let (owner, reader) = try await register("ids", keys: "personal", limit: 2)
+            let base = "/v1/datasets/ids"
+            let tag = try #require(try http.ask(base + "/records/100", as: owner)["ETag"])
+            let keys = #"{"keys":["100","101","102"]}"#
+            let answers = [
+                try http.ask(base + "/records/100", as: owner, method: "HEAD"),
+                try http.ask(base + "/records/100", as: owner, ["If-None-Match": tag]),
+                try http.ask(base + "/records/7", as: owner), try http.ask(base + "/count?prefix=1", as: owner),
+                try http.ask(base + "/query", as: owner, method: "POST", body: keys),
+                try http.ask(base + "/records.csv", as: owner),
+                // Two records of three would say that there is no third.
+                try http.ask(base + "/query", as: reader, method: "POST", body: keys),
+            ]
+            #expect(answers.map(\.status) == [200, 304, 404, 200, 200, 200, 429])
+            #expect(Set(answers.compactMap { $0["Kho-Disclosure"] }).count == answers.count)
+            #expect(try http.ask("/v1/datasets/mo/records")["Kho-Disclosure"] == nil)
+        }
+
+        @Test func aDownloadThatMeetsTheLimitIsCut() async throws {
+            let http = try await HTTPWorld.ready()
+            let reader = try await register("cut", keys: "public", limit: 120).reader
+            let curl = try ChildProcess.run(
+                "/bin/sh",
+                [
+                    "-c", #"curl -s --noproxy '*' -o /dev/null -H "X-JWT-Assertion: $0" "$1""#, reader,
+                    "http://127.0.0.1:\(http.bus.port)/v1/datasets/cut/records.csv",
+                ])
+            #expect(curl.status != 0)
+            #expect(try http.ask("/v1/datasets/cut/records/100", as: reader).status == 429)
+            // What is not personal is still shown, and there the last page is known.
+            let page = try http.ask("/v1/datasets/cut/records?fields=ward&limit=150", as: reader)
+            #expect(try page.json["records"]?.array?.count == 150)
+            #expect(try page.json["next"] == nil)
+            #expect(page["Kho-Disclosure"] == nil)
+        }
+    }
+}
