@@ -164,7 +164,10 @@ extension ProcessTests {
                 socket.send("HEAD /v1/datasets\(target) HTTP/1.1\r\nHost: a\r\nX-JWT-Assertion: \(http.owner)\r\n\r\n")
                 let head = try socket.answer(to: "HEAD")
                 #expect(head.status == get.status)
-                #expect(head.fields.filter { $0.name != "Date" } == get.fields.filter { $0.name != "Date" })
+                #expect(
+                    head.fields.filter { !["Date", "Kho-Disclosure"].contains($0.name) }
+                        == get.fields.filter { !["Date", "Kho-Disclosure"].contains($0.name) })
+                #expect((head["Kho-Disclosure"] == nil) == (get["Kho-Disclosure"] == nil))
             }
         }
 
