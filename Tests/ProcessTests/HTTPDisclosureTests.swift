@@ -84,6 +84,22 @@ extension ProcessTests {
             #expect(answers.map(\.status) == [200, 304, 404, 200, 200, 200, 429])
             #expect(Set(answers.compactMap { $0["Kho-Disclosure"] }).count == answers.count)
             #expect(try http.ask("/v1/datasets/mo/records")["Kho-Disclosure"] == nil)
+            let id = try #require(answers[2]["Kho-Disclosure"])
+            try await wait(for: "the request log", seconds: 10) {
+                try Files.text("\(http.world.folder)/\(http.bus.name).out").contains(" disclosure=\(id)\n")
+            }
+        }
+
+        @Test func anExportThatMeetsTheLimitLeavesNoWholeFile() async throws {
+            let world = try await HTTPWorld.ready().world
+            _ = try await register("limited", keys: "public", limit: 120)
+            try world.cluster.makeConsumer(agency: "limited-reader", system: "s", name: "limited")
+            let file = world.folder + "/limited.csv"
+            let export = try await world.run(["export", "limited", "-f", file, "--purpose", "Thử"], as: "limited")
+            #expect(export.status == 75)
+            #expect(
+                ["KHO-4002", "recordsADay", "--resume"].allSatisfy { export.errors.contains($0) }, "\(export.errors)")
+            #expect(!Files.exists(file))
         }
 
         @Test func aDownloadThatMeetsTheLimitIsCut() async throws {
