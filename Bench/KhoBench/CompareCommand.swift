@@ -20,6 +20,7 @@ struct CompareCommand: AsyncParsableCommand {
             """)
 
     @Flag(help: "The runs and the aims of the documentation's table.") var table = false
+    @Option(help: "With --table, only the aims that need this workload, with both sides of their ratios.") var only: String?
     @Option(help: "Targets, with commas; with --table, only aims that these can show.") var target = "kho,redis-tls"
     @Option(help: "Workloads, with commas.") var workload = "lgsp-lookup"
     @Option(help: "Shapes, with commas.") var shapes = "1x1,16x16,64x1,64x64"
@@ -31,6 +32,9 @@ struct CompareCommand: AsyncParsableCommand {
 
     func validate() throws {
         guard (1...100).contains(rounds) else { throw ValidationError("--rounds is from 1 to 100, not \(rounds)") }
+        if let only, !table || !ComparisonPlan.table.lines.contains(where: { $0.workload == only }) {
+            throw ValidationError("--only needs --table and one of its workloads, as in --table --only logged-lookup")
+        }
         guard before == nil || target.split(separator: ",").contains("kho") else {
             throw ValidationError("--before needs kho among the targets")
         }
@@ -49,6 +53,7 @@ struct CompareCommand: AsyncParsableCommand {
                 targets: targets, workloads: workload.split(separator: ",").map(String.init),
                 shapes: try shapes.split(separator: ",").map { try LoadShape(String($0)) })
         }
+        if let only { plan.keepAims(of: only) }
         plan.lines.removeAll { !targets.contains($0.target) }
         if before != nil { plan.addEarlierBuild() }
         var leftOut: [String] = []

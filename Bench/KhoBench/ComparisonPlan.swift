@@ -19,6 +19,8 @@ struct ComparisonPlan: Sendable {
         var isNear = false
         /// The peer's runs, one for each of its settings. The aim is held against the strongest.
         var peers: [Line] = []
+        /// All runs that it needs.
+        var lines: [Line] = []
         /// What each round reached; none if a run that it needs was not made.
         var reached: @Sendable (Medians) -> [Double]
     }
@@ -48,11 +50,21 @@ struct ComparisonPlan: Sendable {
 
     /// Gives the earlier build each run of `kho`, next to it. Near aims then get no more rounds, since each build is to
     /// be the first one started for half of them.
+    /// It gets no logged reads, which it may not know.
     mutating func addEarlierBuild() {
         lines = lines.flatMap { line in
-            line.target == "kho" ? [line, Line(target: Self.earlier, workload: line.workload, shape: line.shape)] : [line]
+            line.target == "kho" && line.workload != Self.logged ? [line, Line(target: Self.earlier, workload: line.workload, shape: line.shape)] : [line]
         }
         near = []
+    }
+
+    /// Keeps the aims that need the workload, with the runs on both sides of their ratios.
+    mutating func keepAims(of workload: String) {
+        goals.removeAll { !$0.lines.contains { $0.workload == workload } }
+        let needed = Set(goals.flatMap(\.lines))
+        lines.removeAll { !needed.contains($0) }
+        near = Set(goals.filter(\.isNear).flatMap(\.lines))
+        engines = []
     }
 
     /// Rounds in which anything is measured, where everything is in so many.
@@ -114,7 +126,11 @@ extension ComparisonPlan {
 
     private init(alone: Set<String>, engines: [Int], goals: [(Goal, [Line])]) {
         (self.alone, self.engines, lengthOfOpenLoads) = (alone, engines, 3)
-        self.goals = goals.map(\.0)
+        self.goals = goals.map { goal, lines in
+            var goal = goal
+            goal.lines = lines
+            return goal
+        }
         lines = []
         for line in goals.flatMap(\.1) where !lines.contains(line) { lines.append(line) }
         near = Set(goals.filter(\.0.isNear).flatMap(\.1))
@@ -146,6 +162,11 @@ extension ComparisonPlan {
             against("postgres", "GET by field mask and row condition", "filtered-read-both", s64x1, 5),
             near(against("postgres", "GET by field mask and row condition", "filtered-read-both", s64x16, 10)),
             against("postgres-batch", "GET by field mask and row condition", "filtered-read-both", s64x16, 0),
+            within("logged GET, of that without personal data", logged, "lgsp-lookup", s64x1, 0.5),
+            within("logged GET, of that without personal data", logged, "lgsp-lookup", s16x16, 0.7),
+            within("logged GET, of that without personal data", logged, "lgsp-lookup", s64x64, 0.7),
+            against("postgres", "logged GET, beside a statement log that is not synced", logged, s64x1, 0),
+            against("postgres", "logged GET, beside a statement log that is not synced", logged, s16x16, 0),
             against("etcd", "linearizable GET", "lgsp-lookup", s64x1, 6), against("etcd", "linearizable GET", "lgsp-lookup", s64x16, 12),
             near(against("etcd", "PUT, three durable nodes", "put", s64x16, 3)),
             against(strongestOf: replicated, "PUT, durable on two of three nodes", "put", s64x16, 0.5),
@@ -210,6 +231,9 @@ extension ComparisonPlan {
         let goal = Goal(name: "linearizable GET, \(shape): p99 idle, of p99 while an import runs", atLeast: 1 / 3.0, unit: "×") { $0.ratios(idle, busy, of: \.p99s) }
         return (goal, [idle, busy])
     }()
+
+    /// `lgsp-lookup` where one of its fields is personal.
+    private static let logged = "logged-lookup"
 
     /// With ten times as many records.
     private static let large = "large-lookup"

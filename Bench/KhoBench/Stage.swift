@@ -29,6 +29,9 @@ enum Stage {
         let target = try Targets.make(name, programs: programs ?? Places.programs, queryNodes: queryNodes)
         for workload in workloads {
             if let refusal = target.refusal(of: workload) { throw BenchError("\(workload.name) cannot be run on \(name): \(refusal)") }
+            guard target.logsReads || !workload.isLogged else {
+                throw BenchError("\(workload.name) cannot be run on \(name), which logs no reads", remedy: "--target kho,postgres")
+            }
             guard workload.valueBytes == workloads[0].valueBytes else {
                 throw BenchError(
                     "\(workload.name) has values of \(workload.valueBytes) bytes and \(workloads[0].name) of \(workloads[0].valueBytes)",

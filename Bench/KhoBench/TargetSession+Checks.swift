@@ -30,6 +30,12 @@ extension TargetSession {
         return checks
     }
 
+    /// That the log's files have gained a key for each record that was shown, in warm-up and measurement.
+    func checkLog(_ outcome: LoadOutcome, keysBefore: UInt64) throws -> CheckResult {
+        let keys = try target.loggedKeys() - keysBefore, shown = outcome[.get]?.shown ?? 0
+        return CheckResult(name: "the log has a key for every answer", passed: keys == shown && shown > 0, detail: "\(keys) keys, \(shown) answers")
+    }
+
     /// Whether the workload's reader may see every record that it asks for.
     private func seesWhatItAsksFor(_ workload: Workload) -> Bool { workload.onlyVisible || workload.rights == .none || workload.rights == .field }
 

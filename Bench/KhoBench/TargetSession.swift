@@ -132,6 +132,7 @@ import Glibc
             throw BenchError("\(workload.name) disturbs the target until second \(fault.endSeconds), and is to be measured for \(request.seconds) s", remedy: "--seconds \(fault.endSeconds + 5)")
         }
         try await target.prepare(workload)
+        let loggedBefore = workload.isLogged ? try target.loggedKeys() : nil
         let restored = FileMemory.restore(target.filesInMemory)
         let loadBefore = EnvironmentProbe.load
         // What the runs before have left to write is not this one's: without it, the first import behind writes of others had a fifth less.
@@ -162,7 +163,9 @@ import Glibc
         let stolen = Warnings.stolenShare(seconds: course.stolenSeconds, outcome, processors: request.environment.processors)
         importNext += (workload.imports ? Self.imported(outcome, job) : 0) + (beside.map { Self.imported($0.outcome, $0.job) } ?? 0)
         let checkBegin = MonotonicTime.now()
-        let checks = try await check(workload, outcome, imported: outcome.ledger.batches + (beside?.outcome.ledger.batches ?? []))
+        // Before the other checks read too.
+        let logChecks = try loggedBefore.map { [try checkLog(outcome, keysBefore: $0)] } ?? []
+        let checks = try await logChecks + check(workload, outcome, imported: outcome.ledger.batches + (beside?.outcome.ledger.batches ?? []))
         let checkSeconds = MonotonicTime.now().milliseconds(since: checkBegin) / 1_000
         var kinds = workload.shares.map(\.kind)
         var operations = kinds.compactMap { kind in outcome[kind].map { self.operation(kind, $0, outcome, countsSending: kind == kinds.first) } }

@@ -14,6 +14,8 @@ package struct DataShape: Sendable, Equatable {
     package static let updatedField = 0
     /// The field that is a number, and what stands in the row condition.
     package static let numberField = 1
+    /// The field that is personal and names the person where reads are logged. The mask shows it.
+    package static let personField = 7
     package static let rowCondition = "f1 <= 8"
 
     package let valueBytes: Int

@@ -11,6 +11,8 @@ package struct KindRecorder: Sendable {
     package var missing: UInt64 = 0
     /// Answers to what must be refused: of the whole load, warm-up and end as well.
     package var leaked: UInt64 = 0
+    /// GETs that were answered with a record: of the whole load, warm-up and end as well.
+    package var shown: UInt64 = 0
     package var errors: UInt64 = 0
     package var denied: UInt64 = 0
     package var service = LatencyHistogram()
@@ -35,6 +37,7 @@ package struct KindRecorder: Sendable {
         absent += other.absent
         missing += other.missing
         leaked += other.leaked
+        shown += other.shown
         errors += other.errors
         denied += other.denied
         service.add(other.service)

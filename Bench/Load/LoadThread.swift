@@ -284,6 +284,7 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
         underWay -= 1
         if operation.kind.writes { note(operation, answer, now) }
         if operation.kind == .deniedGet, answer.outcome == .found || answer.outcome == .absent { recorders[Int(operation.kind.rawValue)].leaked += 1 }
+        if operation.kind == .get, answer.outcome == .found { recorders[Int(operation.kind.rawValue)].shown += 1 }
         if answer.outcome == .absent, operation.record < loadedRecords { recorders[Int(operation.kind.rawValue)].missing += 1 }
         if captures { capture(answer, operation, bytes, failure) }
         // Of an open load what was due in the measured time, however late its answer: a stall at the end is seen too.

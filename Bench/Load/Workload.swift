@@ -57,6 +57,8 @@ package struct Workload: Sendable, Equatable {
     package var importOrder: ImportOrder
     package var rights: Rights
     package var reads: Reads
+    /// `DataShape.personField` is personal, so the target logs each read with its key.
+    package var isLogged: Bool
     /// Connections that import beside the measured load; 0 for none.
     package var backgroundImports: Int
     package var fault: Fault?
@@ -90,7 +92,7 @@ extension Workload {
     private static let operationKeys = OperationKind.allCases.map { "operations." + key($0) }
     private static let keys = [
         "name", "about", "data.records", "data.value_bytes", "keys.distribution", "keys.only_visible", "scan.records", "scan.lengths", "import.batch", "import.order",
-        "access.rights", "access.reads", "background.import_connections", "fault.kind", "fault.after_seconds", "fault.lasts_seconds",
+        "access.rights", "access.reads", "access.logged", "background.import_connections", "fault.kind", "fault.after_seconds", "fault.lasts_seconds",
     ] + operationKeys
 
     private static func key(_ kind: OperationKind) -> String { kind.name.replacing("-", with: "_") }
@@ -113,6 +115,7 @@ extension Workload {
         importOrder = file["import.order"] == nil ? .key : try reader.choice("import.order")
         rights = file["access.rights"] == nil ? .none : try reader.choice("access.rights")
         reads = file["access.reads"] == nil ? .lease : try reader.choice("access.reads")
+        isLogged = try Self.boolean("access.logged", reader) ?? false
         backgroundImports = try reader.integer("background.import_connections", in: 0...64) ?? 0
         fault = try Self.fault(reader)
         if writes, rights != .none, let entry = file["access.rights"] {
@@ -120,6 +123,9 @@ extension Workload {
         }
         if rights == .none, let entry = file["operations.denied_get"] {
             throw reader.error(entry, "operations.denied_get needs access.rights: without them the records' owner reads, and may read everything")
+        }
+        if isLogged, shares.map(\.kind) != [.get], let entry = file["access.logged"] {
+            throw reader.error(entry, "access.logged needs operations.get = 100: the log is checked against the answers to GETs")
         }
         if imports, shares.count > 1, let entry = file["operations.import"] {
             throw reader.error(entry, "operations.import must be 100: for an import beside other operations there is [background] import_connections")

@@ -16,6 +16,8 @@ final class KhoTarget: Target {
     private var shape = DataShape()
     private var dataset = DatasetID(0), secrets = DatasetID(0)
     private var reads = Workload.Reads.readIndex
+    private var isLogged = false
+    private var disclosed = DisclosedKeys()
     private var administrator: AdminClient?
     /// Of the query nodes, to ask how they answer.
     private var nodes: [AdminClient] = []
@@ -118,6 +120,12 @@ final class KhoTarget: Target {
     }
 
     func prepare(_ workload: Workload) async throws {
+        if workload.isLogged != isLogged {
+            // The same records in the same pages serve both sides of a ratio.
+            let change = ApplyRequest(kind: "dataset", object: Self.dataset("things", namesPerson: workload.isLogged))
+            _ = try await administrator?.call(.catalogueApply, change)
+            isLogged = workload.isLogged
+        }
         guard workload.reads != reads else { return }
         try cluster.commandWhenReady(["cluster", "configure", "--read-mode", workload.reads.rawValue])
         reads = workload.reads
@@ -130,6 +138,10 @@ final class KhoTarget: Target {
             }
         }
     }
+
+    var logsReads: Bool { true }
+
+    func loggedKeys() throws -> UInt64 { try disclosed.count(in: cluster.queryNodes.map { $0.folder + "/disclosures" }) }
 
     func readGrounds() async throws -> ReadGrounds? {
         var sum = ReadGrounds(leased: 0, behindBarrier: 0)
@@ -145,17 +157,26 @@ final class KhoTarget: Target {
 
     private static func agency(_ rights: Workload.Rights) -> String { rights == .none ? "owner" : "reader" }
 
+    /// - Parameter namesPerson: nil leaves the member out, which older builds do not know.
+    private static func dataset(_ code: String, namesPerson: Bool?) -> Document {
+        let fields = (0..<DataShape.fields).map { place -> Document in
+            let kind = place == DataShape.numberField ? "int64" : "string"
+            let sensitivity = namesPerson == true && place == DataShape.personField ? "personal" : "internal"
+            return ["name": .string("f\(place)"), "kind": .string(kind), "sensitivity": .string(sensitivity)]
+        }
+        var members: [Document.Member] = [
+            .init("code", .string(code)), .init("owner", "owner"), .init("class", "sharedOnRequest"), .init("fields", .array(fields)),
+        ]
+        if let namesPerson { members.append(.init("person", namesPerson ? .string("f\(DataShape.personField)") : .null)) }
+        return .object(members)
+    }
+
     private static var catalogue: [ApplyRequest] {
         func apply(_ kind: String, _ document: Document) -> ApplyRequest { ApplyRequest(kind: kind, object: document) }
         let names = (0..<DataShape.fields).map { "f\($0)" }
-        let fields = names.enumerated().map { place, name -> Document in
-            ["name": .string(name), "kind": .string(place == DataShape.numberField ? "int64" : "string"), "sensitivity": "internal"]
-        }
         var changes = ["owner", "reader"].map { apply("agency", ["code": .string($0)]) }
         changes += Workload.Rights.allCases.map { apply("principal", ["code": .string($0.rawValue), "agency": .string(agency($0))]) }
-        changes += ["things", "secrets"].map { code in
-            apply("dataset", ["code": .string(code), "owner": "owner", "class": "sharedOnRequest", "fields": .array(fields)])
-        }
+        changes += ["things", "secrets"].map { apply("dataset", dataset($0, namesPerson: nil)) }
         for rights in Workload.Rights.allCases where rights != .none {
             let shown = rights == .row ? names : Array(names.prefix(DataShape.shownFields))
             var members: [Document.Member] = [
@@ -193,10 +214,11 @@ final class KhoTarget: Target {
             case .row: "row condition by agreement, \(DataShape.rowCondition)"
             case .both: "field mask and row condition by agreement, 8 of 10 fields, \(DataShape.rowCondition)"
             }
+        let logging = workload.isLogged ? "; key and person in the disclosure log, fdatasync before the answer" : ""
         return TargetDescription(
             name: name, version: Version.current, durability: "fdatasync on a majority of three before the answer",
             replication: "3 storage nodes, Raft; \(queryNodes) query node\(queryNodes > 1 ? "s" : "")",
-            encryption: "TLS 1.3 with certificates on both sides, between nodes too", filtering: filtering,
+            encryption: "TLS 1.3 with certificates on both sides, between nodes too", filtering: filtering + logging,
             consistency: workload.reads == .lease ? "linearizable, read lease" : "linearizable, ReadIndex",
             configuration: ["storage.map_size = 32GiB", "log.level = notice", "backup.key = a file"])
     }

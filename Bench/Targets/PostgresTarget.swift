@@ -51,7 +51,7 @@ final class PostgresTarget: Target {
         try run(initdb, ["-D", data, "-A", "trust", "-U", "postgres", "--no-locale", "-E", "UTF8", "--no-sync"])
         let local = [
             "port = \(port.number)", "listen_addresses = '127.0.0.1'", "unix_socket_directories = ''", "ssl_cert_file = '\(data)/server.crt'",
-            "ssl_key_file = '\(data)/server.key'", "ssl_ca_file = '\(data)/ca.crt'",
+            "ssl_key_file = '\(data)/server.key'", "ssl_ca_file = '\(data)/ca.crt'", "log_line_prefix = '%m [%p] %u '",
         ]
         let old = try Files.text(data + "/postgresql.conf")
         try Files.write(old + "\n" + (Self.configuration + local).joined(separator: "\n") + "\n", to: data + "/postgresql.conf")
@@ -169,6 +169,13 @@ final class PostgresTarget: Target {
     // MARK: Loads
 
     func prepare(_ workload: Workload) async throws {
+        let logged = workload.isLogged ? Self.user(workload.rights) : nil
+        if logged != loggedUser {
+            // Each run has new connections, which take the role's settings.
+            if let loggedUser { try sql("ALTER ROLE \(loggedUser) RESET log_statement;", database: Self.database) }
+            if let logged { try sql("ALTER ROLE \(logged) SET log_statement = 'all';", database: Self.database) }
+            loggedUser = logged
+        }
         guard !workload.writes else { return }
         // As autovacuum would some time after a load: without it every read looks whether a row is visible.
         guard needsVacuum else { return }
@@ -178,6 +185,16 @@ final class PostgresTarget: Target {
     }
 
     private var needsVacuum = false
+    /// Whose statements go to the server's log, with their parameters.
+    private var loggedUser: String?
+
+    var logsReads: Bool { true }
+
+    func loggedKeys() throws -> UInt64 {
+        let result = try ChildProcess.run("/bin/grep", ["-c", "-i", "-F", "parameters: $1 = ", log])
+        guard let count = UInt64(result.output.dropLast()) else { throw BenchError("\(log) cannot be read: \(result.errors)") }
+        return count
+    }
 
     func refusal(of workload: Workload) -> String? { workload.fault.map { _ in "faults are for kho" } }
 
@@ -212,9 +229,10 @@ final class PostgresTarget: Target {
             case .row: "row-level security, \(DataShape.rowCondition)"
             case .both: "column grants, 8 of 10 columns; row-level security, \(DataShape.rowCondition)"
             }
+        let logging = workload.isLogged ? "; statement and key written to a file (log_statement = all), which is never synced" : ""
         return TargetDescription(
             name: name, version: Programs.version(server, ["--version"]), durability: "fdatasync before the answer (synchronous_commit on)",
-            replication: "none: one server", encryption: "TLS 1.3 with certificates on both sides", filtering: filtering,
+            replication: "none: one server", encryption: "TLS 1.3 with certificates on both sides", filtering: filtering + logging,
             consistency: "read committed, one server; statements prepared, pipelined, \(sharesSync ? "reads that are sent together in one transaction" : "each in a transaction of its own")", configuration: Self.configuration)
     }
 

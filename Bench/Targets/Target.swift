@@ -43,6 +43,10 @@ package struct BenchError: Error, Sendable, CustomStringConvertible {
     func scanned(_ answer: CapturedAnswer) -> [(number: UInt64, seen: SeenRecord)]?
     /// What allowed the target to answer the reads since it was started; nil of one that does not say.
     func readGrounds() async throws -> ReadGrounds?
+    /// Whether it can log reads with their keys.
+    var logsReads: Bool { get }
+    /// Keys that the files of that log have, since it was started.
+    func loggedKeys() throws -> UInt64
     /// Begins a fault and gives what was done, then ends it.
     func begin(_ fault: Workload.Fault.Kind) async throws -> String
     func end(_ fault: Workload.Fault.Kind) async throws -> String
@@ -102,6 +106,8 @@ package struct SeenRecord: Sendable {
 extension Target {
     package var filesInMemory: [String] { [] }
     package var tellsScans: Bool { false }
+    package var logsReads: Bool { false }
+    package func loggedKeys() throws -> UInt64 { 0 }
     package func readGrounds() async throws -> ReadGrounds? { nil }
     package func scanned(_ answer: CapturedAnswer) -> [(number: UInt64, seen: SeenRecord)]? { nil }
     package func begin(_ fault: Workload.Fault.Kind) async throws -> String { throw BenchError("\(name) cannot be disturbed; faults are for kho") }

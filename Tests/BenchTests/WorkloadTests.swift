@@ -36,6 +36,16 @@ import Testing
         #expect(ComparisonPlan.table.targets == ["kho", "redis-tls", "redis-tls-io", "redis", "null", "lmdb", "postgres", "postgres-batch", "etcd", "redis-repl", "redis-repl-io"])
     }
 
+    @Test func loggedReadsAreMeasuredAloneWithBothSidesOfTheirRatios() {
+        var plan = ComparisonPlan.table
+        plan.keepAims(of: "logged-lookup")
+        #expect(plan.goals.map(\.atLeast) == [0.5, 0.7, 0.7, 0, 0] && plan.targets == ["kho", "postgres"])
+        #expect(plan.lines.count == 8 && plan.lines.count { $0.workload == "lgsp-lookup" } == 3)
+        #expect(plan.engines.isEmpty && plan.roundsInAll(of: 5) == 5)
+        plan.addEarlierBuild()
+        #expect(plan.lines.filter { $0.target == "kho-before" }.map(\.workload) == Array(repeating: "lgsp-lookup", count: 3))
+    }
+
     /// No run always follows the same one, each round has every run once, and what makes the data grow comes last.
     @Test func roundsGoThroughTheTableInOrdersOfTheirOwn() {
         let plan = ComparisonPlan.table, rounds = (1...5).map { plan.lines(inRound: $0, of: 5) }
