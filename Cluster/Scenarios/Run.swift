@@ -39,6 +39,7 @@ import Synchronization
         let schedule = Schedule(scenario, seconds: seconds, seed: seed)
         let stage = try Stage(scenario, Set(schedule.occurrences.map(\.kind)), folder: folder, programs: programs)
         defer { stage.tearDown() }
+        if !scenario.logFaults.isEmpty { return try await runDisclosures(on: stage, schedule) }
         try await stage.form()
         tell("\(scenario.name): the cluster stands; \(seconds) s of load and \(schedule.occurrences.count) faults; seed \(seed)")
 
@@ -110,6 +111,15 @@ import Synchronization
         verdict.leaderSegmentsMax = watch.leaderSegmentsMax
         verdict.leaderStateMax = watch.leaderStateMax
         verdict.judgeProof(scenario, schedule)
+        return verdict
+    }
+
+    private func runDisclosures(on stage: Stage, _ schedule: Schedule) async throws -> Verdict {
+        let run = DisclosureRun(stage)
+        try await run.run(seconds: seconds, seed: seed, tell: tell)
+        var verdict = Verdict(scenario, schedule, seed: seed, seconds: seconds)
+        verdict.network = stage.networkName
+        try await run.judge(&verdict)
         return verdict
     }
 

@@ -88,6 +88,8 @@ package struct Scenario: Equatable, Sendable {
     package var workload = Workload()
     package var faults: [Fault] = []
     package var mix: Mix?
+    /// If there are any, the clients read personal data and the disclosure logs are judged (`DisclosureRun`).
+    package var logFaults: [LogFault] = []
     package var bounds = Bounds()
 
     /// Bytes that the clients must have written in a run of the whole length, so that a log which was never cut would be twice its bound.

@@ -6,7 +6,7 @@ extension Scenario {
         "name", "about", "seconds", "storage", "query", "network", "disk", "read_mode", "workload.clients", "workload.keys", "workload.operations_per_key",
         "workload.pause_milliseconds", "workload.value_bytes", "workload.long_texts", "workload.import_records", "mix.kinds", "mix.every_milliseconds",
         "mix.lasts_milliseconds", "mix.together", "bounds.leader_within_milliseconds", "bounds.leader_memory", "bounds.leader_log",
-        "bounds.leader_segments", "bounds.leader_state", "bounds.caught_up_within_milliseconds",
+        "bounds.leader_segments", "bounds.leader_state", "bounds.caught_up_within_milliseconds", "log_faults",
     ] + CallKind.allCases.map { "weights.\($0.rawValue)" }
     private static let faultKeys = ["kind", "target", "first_milliseconds", "every_milliseconds", "lasts_milliseconds", "amount"]
 
@@ -53,6 +53,7 @@ extension Scenario {
         bounds.leaderSegments = try reader.size("bounds.leader_segments", in: 1 << 20...1 << 40)
         bounds.leaderState = try reader.size("bounds.leader_state", in: 1 << 20...1 << 40)
         bounds.caughtUpWithinMilliseconds = try reader.integer("bounds.caught_up_within_milliseconds", in: 1...600_000)
+        try readLogFaults(reader)
         try check(reader)
     }
 
@@ -94,6 +95,17 @@ extension Scenario {
         let lasts = try reader.integer("mix.lasts_milliseconds", in: 1...86_400_000) ?? 3_000
         guard lasts < every else { throw reader.error(reader.file["mix.lasts_milliseconds"] ?? entry, "they must end (after \(lasts) ms) before others come") }
         return Mix(kinds: kinds, everyMilliseconds: every, lastsMilliseconds: lasts, together: try reader.integer("mix.together", in: 1...4) ?? 1)
+    }
+
+    private mutating func readLogFaults(_ reader: ConfigurationReader) throws(ConfigurationError) {
+        guard let entry = reader.file["log_faults"] else { return }
+        for name in try reader.strings("log_faults") ?? [] {
+            guard let fault = LogFault(rawValue: name) else {
+                throw reader.error(entry, "there is no fault \"\(name)\" of a log; there are \(LogFault.allCases.map(\.rawValue).joined(separator: ", "))")
+            }
+            logFaults.append(fault)
+        }
+        guard faults.isEmpty, mix == nil, query > 1 else { throw reader.error(entry, "log_faults needs 2 query nodes or more, and no other faults") }
     }
 
     /// What only the whole can tell.

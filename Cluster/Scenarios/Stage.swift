@@ -35,6 +35,8 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
     /// Those of them that vote.
     private(set) var voters: [String] = []
     private var commands = 0
+    /// Other processes that end with the stage.
+    var companions: [ChildProcess] = []
 
     /// Small segments and little retention, so that the log is cut and snapshots are sent within a run; frequent checkpoints.
     private static let configuration = """
@@ -123,6 +125,12 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
             }
             return placement
         }
+    }
+
+    /// Gives a node a disk in memory, at a new folder.
+    func mountDisk(of name: String, at path: String, bytes: Int) throws {
+        try Files.makeFolder(path)
+        disks[name] = try SmallDisk(at: path, bytes: bytes, kind: .memory)
     }
 
     // MARK: Nodes
@@ -288,6 +296,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
     /// Ends every process and gives back what was made in the system.
     package func tearDown() {
         for client in administrators.values { client.close() }
+        for process in companions { process.destroy() }
         cluster.killAll()
         network?.tearDown()
         for disk in disks.values { disk.unmount() }

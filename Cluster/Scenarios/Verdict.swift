@@ -43,12 +43,14 @@ package struct Verdict: Sendable {
     /// Of the log the segments alone; and of the state.
     package var leaderSegmentsMax = 0
     package var leaderStateMax = 0
+    /// Of a scenario with `log_faults`, which has none of the figures above.
+    package var personalReads: (asked: Int, answered: Int, faults: Int)?
     package var checks: [Check] = []
     package var folder: String?
 
     package var holds: Bool { checks.allSatisfy(\.violations.isEmpty) }
     /// Calls that were answered or acknowledged: what was refused, or of which nobody knows, proves little.
-    package var operations: Int { evidence.operations }
+    package var operations: Int { personalReads?.answered ?? evidence.operations }
 
     package init(_ scenario: Scenario, _ schedule: Schedule, seed: UInt64, seconds: Int) {
         (self.scenario, about, self.seed, self.seconds) = (scenario.name, scenario.about, seed, seconds)
@@ -88,22 +90,28 @@ package struct Verdict: Sendable {
         let history = evidence.history ?? HistoryCounts()
         var lines = ["\(scenario): \(storage) storage and \(query) query nodes, \(seconds) s, seed \(seed), network \(network)\(disks.map { ", disks: \($0)" } ?? "")"]
         if !about.isEmpty { lines.append(line("about", about)) }
-        let counts = calls.map { "\(HumanText.grouped($0.done)) \($0.kind)" }.joined(separator: ", ")
-        let asked = calls.reduce(0) { $0 + $1.asked }
-        lines.append(line("load", "\(HumanText.grouped(asked)) calls, of which came through \(HumanText.grouped(operations)): \(counts)"))
-        let reasons = refusals.isEmpty ? "" : " (" + refusals.prefix(4).map { "\($0.reason) \($0.count)" }.joined(separator: ", ") + ")"
-        lines.append(
-            line("", "\(HumanText.grouped(unknown)) of unknown outcome, \(HumanText.grouped(conflicts)) conflicts, \(HumanText.grouped(refused)) refused\(reasons)"))
-        lines.append(
-            line("", "\(HumanText.grouped(history.finals)) keys read in the end, \(HumanText.grouped(history.sessionOperations)) operations of sessions, \(size(evidence.writtenBytes)) of texts written"))
-        lines.append(line("faults", tally.text))
+        if let personalReads {
+            lines.append(line("load", "\(HumanText.grouped(personalReads.asked)) reads, of which \(HumanText.grouped(operations)) were answered"))
+        } else {
+            let counts = calls.map { "\(HumanText.grouped($0.done)) \($0.kind)" }.joined(separator: ", ")
+            let asked = calls.reduce(0) { $0 + $1.asked }
+            lines.append(line("load", "\(HumanText.grouped(asked)) calls, of which came through \(HumanText.grouped(operations)): \(counts)"))
+            let reasons = refusals.isEmpty ? "" : " (" + refusals.prefix(4).map { "\($0.reason) \($0.count)" }.joined(separator: ", ") + ")"
+            lines.append(
+                line("", "\(HumanText.grouped(unknown)) of unknown outcome, \(HumanText.grouped(conflicts)) conflicts, \(HumanText.grouped(refused)) refused\(reasons)"))
+            lines.append(
+                line("", "\(HumanText.grouped(history.finals)) keys read in the end, \(HumanText.grouped(history.sessionOperations)) operations of sessions, \(size(evidence.writtenBytes)) of texts written"))
+            lines.append(line("faults", tally.text))
+        }
         for check in checks {
             lines.append(line(check.violations.isEmpty ? "✔" : "✘", check.claim))
             for violation in check.violations { lines.append("      " + violation) }
         }
-        lines.append(line("figures", "a leader after a heal: \(times(leaderAfterHeal)); a write: \(times(writeAfterHeal))"))
-        if !catchUps.isEmpty { lines.append(line("", "all voters follow after a heal: \(times(catchUps.compactMap(\.milliseconds)))")) }
-        lines.append(line("", "the leader's memory at most \(size(leaderMemoryMax)), its log \(size(leaderLogMax)), of which segments \(size(leaderSegmentsMax)), its state \(size(leaderStateMax))"))
+        if personalReads == nil {
+            lines.append(line("figures", "a leader after a heal: \(times(leaderAfterHeal)); a write: \(times(writeAfterHeal))"))
+            if !catchUps.isEmpty { lines.append(line("", "all voters follow after a heal: \(times(catchUps.compactMap(\.milliseconds)))")) }
+            lines.append(line("", "the leader's memory at most \(size(leaderMemoryMax)), its log \(size(leaderLogMax)), of which segments \(size(leaderSegmentsMax)), its state \(size(leaderStateMax))"))
+        }
         if let folder {
             lines.append(line("kept", folder))
             lines.append(line("again", "kho-scenario \(scenario) --seed \(seed) --seconds \(seconds)"))
@@ -117,9 +125,9 @@ package struct Verdict: Sendable {
         return [
             "schema": "kho.scenario/1", "scenario": .string(scenario), "seed": .string(String(seed)), "seconds": .int(Int64(seconds)),
             "storage": .int(Int64(storage)), "query": .int(Int64(query)), "network": .string(network), "disks": disks.map { .string($0) } ?? .null, "holds": .bool(holds),
-            "operations": .int(Int64(operations)), "calls": .int(Int64(calls.reduce(0) { $0 + $1.asked })), "unknown": .int(Int64(unknown)),
+            "operations": .int(Int64(operations)), "calls": .int(Int64(personalReads?.asked ?? calls.reduce(0) { $0 + $1.asked })), "unknown": .int(Int64(unknown)),
             "conflicts": .int(Int64(conflicts)), "refused": .int(Int64(refused)), "evidence": evidence.document,
-            "faults": .int(Int64(tally.begunCount)), "faultsPlanned": .int(Int64(tally.plannedCount)), "faultKinds": tally.document, "leaderAfterHealMilliseconds": figures(leaderAfterHeal),
+            "faults": .int(Int64(personalReads?.faults ?? tally.begunCount)), "faultsPlanned": .int(Int64(tally.plannedCount)), "faultKinds": tally.document, "leaderAfterHealMilliseconds": figures(leaderAfterHeal),
             "writeAfterHealMilliseconds": figures(writeAfterHeal), "leaderMemoryMax": .int(Int64(leaderMemoryMax)),
             "caughtUpAfterHealMilliseconds": figures(catchUps.compactMap(\.milliseconds)), "snapshotsUnderLoad": .int(Int64(catchUps.reduce(0) { $0 + $1.snapshots })),
             "healsWithoutWrite": .int(Int64(healsWithoutWrite)), "leaderLogMax": .int(Int64(leaderLogMax)),

@@ -20,7 +20,7 @@ import Testing
             let scenario = try Scenario.load(folder.path + "/" + name)
             #expect(scenario.name + ".toml" == name)
             let schedule = Schedule(scenario, seconds: 60, seed: 1)
-            #expect(!schedule.occurrences.isEmpty || name.hasPrefix("calm"), "\(name): nothing happens")
+            #expect(!schedule.occurrences.isEmpty || !scenario.logFaults.isEmpty || name.hasPrefix("calm"), "\(name): nothing happens")
         }
     }
 
@@ -39,6 +39,8 @@ import Testing
                 == "s.toml:5: it must end (after 9 ms) before it comes again")
         #expect(error(head + "[mix]\nkinds = [\"kill\", \"flood\"]\n")?.hasPrefix("s.toml:4: there is no fault \"flood\"") == true)
         #expect(error(head + CallKind.allCases.reduce("[weights]\n") { $0 + "\($1.rawValue) = 0\n" })?.contains("every weight is 0") == true)
+        #expect(error(head + "log_faults = [\"flood\"]\n")?.hasPrefix("s.toml:3: there is no fault \"flood\" of a log") == true)
+        #expect(error(head + "query = 1\nlog_faults = [\"kill\"]\n")?.hasPrefix("s.toml:4: log_faults needs 2 query nodes") == true)
         #expect(error("about = \"x\"\n") == "s.toml: name is missing")
     }
 

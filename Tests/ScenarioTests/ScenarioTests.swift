@@ -1,16 +1,20 @@
 import Core
+import Faults
 import Foundation
 import Harness
 import Scenarios
 import Testing
 
-/// Short forms of four scenarios with real processes. They run after all other tests, one after the other; `Cluster/verify` runs the long forms.
+/// Short forms of five scenarios with real processes. They run after all other tests, one after the other; `Cluster/verify` runs the long forms.
 @Suite(.serialized) struct ScenarioTests {
     @Test func killedLeadersLoseNothing() async throws { try await hold("short-kills") }
     @Test func partitionsLoseNothing() async throws { try await hold("short-partitions") }
     @Test func pausesHalfOpenConnectionsAndSlowLinksLoseNothing() async throws { try await hold("short-mixed") }
 
     @Test func votersThatChangeRotAndAreLostLoseNothing() async throws { try await hold("short-members") }
+
+    @Test(.enabled(if: FailingFile.isPossible))
+    func noPersonalFieldLeavesWithoutItsLine() async throws { try await hold("short-disclosures") }
 
     /// A node that waits for signals is seen to leave SIGTERM to whoever waits, so that a scenario's stop is sent at once.
     @Test func aNodeIsSeenToHear() async throws {
