@@ -14,11 +14,16 @@ extension DisclosureRun {
     func report() async throws -> [String: Int] {
         var records: [String: Int] = [:]
         for year in Set([began, LocalDay(at: Self.now)].map { CalendarDate(day: $0.rawValue).text.prefix(4) }) {
-            let result = try await stage.kho(
-                ["disclosure", "report", String(year), "--by", "consumer,dataset", "-o", "json"])
-            guard result.status == 0 else { throw ScenarioFailure("kho disclosure report: \(result.errors)") }
-            for row in try JSONReader.document(Array(result.output.utf8), file: "report").array ?? [] {
-                let account = "\(row["consumer"]?.string ?? "") in \(row["dataset"]?.string ?? "")"
+            let command = ["disclosure", "report", String(year), "--by", "consumer,dataset", "-o", "json"]
+            var result = CommandResult(status: 0, output: "", errors: "")
+            // It warns of a node that has not marked.
+            try await stage.wait(for: "a report without a warning", seconds: 60) {
+                result = try await stage.kho(command)
+                guard result.status == 0 else { throw ScenarioFailure("kho disclosure report: \(result.errors)") }
+                return result.errors.isEmpty
+            }
+            for row in try JSONReader.document(Array(result.output.utf8), file: "report")["usage"]?.array ?? [] {
+                let account = "consumer/\(row["consumer"]?.string ?? "") in \(row["dataset"]?.string ?? "")"
                 records[account, default: 0] += Int(row["records"]?.int ?? 0)
             }
         }
