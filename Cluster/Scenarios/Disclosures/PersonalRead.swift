@@ -40,17 +40,17 @@ package struct PersonalRead: Sendable {
 
     /// A random one.
     init(way: String, caller: String, _ random: inout SeededRandom) {
-        func any<T>(_ choices: [T]) -> T { choices[Int(random.next() % UInt64(choices.count))] }
+        func pick<T>(_ choices: [T]) -> T { choices[Int(random.next() % UInt64(choices.count))] }
         self.init(
-            way: way, caller: caller, dataset: any(PersonalRegisters.datasets), operation: any(Operation.allCases))
-        fields = any([nil, nil, ["name"], ["name", "holder"]])
+            way: way, caller: caller, dataset: pick(PersonalRegisters.datasets), operation: pick(Operation.allCases))
+        fields = pick([nil, nil, ["name"], ["name", "holder"]])
         // Some keys are absent.
         let first = Int(random.next() % UInt64(PersonalRegisters.records + 30))
         switch operation {
         case .get: keys = [PersonalRegisters.key(first, in: dataset)]
         case .multiGet: keys = (0..<5).map { PersonalRegisters.key(first + 7 * $0, in: dataset) }
         case .scan:
-            filter = any(["", "", "commune = 'c1'", Self.personalFilter])
+            filter = pick(["", "", "commune = 'c1'", Self.personalFilter])
             // An HTTP answer has only the first id of a scan that went on at another node.
             let isWhole = way != "http" && random.next() % 40 == 0
             prefix = isWhole ? "" : String(PersonalRegisters.key(first, in: dataset).dropLast())
