@@ -73,7 +73,7 @@ let package = Package(
             name: "kho-scenario", dependencies: ["Scenarios", "Harness", "Console", "Configuration", "KhoClient", "JSON", "Core", arguments],
             path: "Cluster/Runner", swiftSettings: common),
         .target(
-            name: "Scenarios", dependencies: ["Faults", "Harness", "Console", "Configuration", "KhoClient", "Core"], path: "Cluster/Scenarios",
+            name: "Scenarios", dependencies: ["Faults", "Harness", "Console", "Configuration", "KhoClient", "Records", "JSON", "Core"], path: "Cluster/Scenarios",
             exclude: ["Files"], swiftSettings: common),
         .target(name: "Faults", dependencies: ["Harness", "Core"], path: "Cluster/Faults", swiftSettings: common),
         .target(name: "Harness", dependencies: ["Core"], path: "Cluster/Harness", swiftSettings: common),
@@ -226,7 +226,7 @@ let package = Package(
             dependencies: ["TestSupport", "kho", "Console", "Messages", "Imports", "Files", "Harness", "Faults", "KhoClient", "Wire", "Transport", "DemoData", "JSON", "Core"], path: "Tests/ProcessTests",
             swiftSettings: common),
         .testTarget(
-            name: "ScenarioTests", dependencies: ["kho", "khod", "kho-check", "Scenarios", "Harness", "Core"], path: "Tests/ScenarioTests", swiftSettings: common),
+            name: "ScenarioTests", dependencies: ["kho", "khod", "kho-http", "kho-steps", "kho-check", "Scenarios", "Faults", "Harness", "Core"], path: "Tests/ScenarioTests", swiftSettings: common),
         .testTarget(
             name: "FaultTests", dependencies: ["Scenarios", "Faults", "Harness", "Checks", "Configuration", "KhoClient", "Core"], path: "Tests/FaultTests", swiftSettings: common),
         // Clients of every language are given the same steps; this is the Swift one's program.

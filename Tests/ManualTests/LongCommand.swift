@@ -33,7 +33,9 @@ struct LongCommand {
         .read("swift build --build-tests --scratch-path .build", since: "it has built this test"),
         .read("Cluster/build kho-sim", since: release),
         .read("Cluster/build kho-counts", since: release),
-        .read("Cluster/build kho khod kho-sim kho-search kho-crash kho-scenario kho-check", since: release),
+        .read(
+            "Cluster/build kho khod kho-http kho-steps kho-sim kho-search kho-crash kho-scenario kho-check",
+            since: release),
         .shortened(
             "swift test --scratch-path .build --filter CoreTests.ShortenedTests",
             to: "swift test --scratch-path .build --filter CoreTests.ShortenedTests --skip-build", since: built),
@@ -101,6 +103,7 @@ struct LongCommand {
         .shortened(
             "kho-scenario mixed-3 --seconds 30 --seed 7 --keep",
             to: "kho-scenario mixed-3 --seconds 3 --seed 7 --keep", since: "ScenarioTests runs longer ones"),
+        .read("kho-scenario disclosures-3 --seconds 60", since: "ScenarioTests runs its short form"),
     ]
 
     private static let fuzzing = "builds the fuzz targets with libFuzzer; FuzzTests runs them on every case"

@@ -25,22 +25,27 @@ struct Caller: Sendable {
             let found = try await dataset.get(key, fields: fields)
             return [
                 "record": found?.document ?? .null, "index": .int(Int64(found?.modifiedAt?.rawValue ?? 0)),
-                "disclosed": .bool((found?.disclosure ?? 0) != 0),
+                "disclosed": .bool((found?.disclosure ?? 0) != 0), "disclosures": [id(found)],
             ]
         case "multiGet":
             let found = try await dataset.getMany(step["keys"]?.array?.compactMap(\.string) ?? [], fields: fields)
-            return ["records": .array(found.map { $0?.document ?? .null })]
+            return ["records": .array(found.map { $0?.document ?? .null }), "disclosures": .array(found.map(id))]
         case "scan":
             let limit = step["limit"]?.int.map { Int($0) }
             let records = dataset.scan(
                 prefix: prefix, from: from, to: to, where: step.string("where"), limit: limit, fields: fields)
             var rows: [Document] = []
+            var ids: [Document] = []
             var isDisclosed = false
             for try await record in records {
                 rows.append(["key": .string(record.key), "record": record.document])
+                ids.append(id(record))
                 isDisclosed = isDisclosed || record.disclosure != 0
             }
-            return ["rows": .array(rows), "count": .int(Int64(rows.count)), "disclosed": .bool(isDisclosed)]
+            return [
+                "rows": .array(rows), "count": .int(Int64(rows.count)), "disclosed": .bool(isDisclosed),
+                "disclosures": .array(ids),
+            ]
         case "count":
             let count = try await dataset.count(prefix: prefix, from: from, to: to, where: step.string("where"))
             return ["count": .int(Int64(count))]
@@ -64,6 +69,8 @@ struct Caller: Sendable {
         default: throw .invalid("a batch has only put, update and delete")
         }
     }
+
+    private func id(_ record: KhoRecord?) -> Document { .string(String(record?.disclosure ?? 0, radix: 16)) }
 
     private func written(_ index: LogIndex) -> Document { ["index": .int(Int64(index.rawValue))] }
 

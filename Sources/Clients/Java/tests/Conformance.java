@@ -103,6 +103,7 @@ public final class Conformance {
                 answer.put("record", record(record));
                 answer.put("index", record == null ? 0 : record.index());
                 answer.put("disclosed", record != null && record.disclosure() != 0);
+                answer.put("disclosures", List.of(id(record)));
             }
             case "multiGet" -> {
                 List<String> keys = (List<String>) step.get("keys");
@@ -111,17 +112,23 @@ public final class Conformance {
                 List<Object> records = new ArrayList<>();
                 for (String wanted : keys) records.add(record(found.get(wanted)));
                 answer.put("records", records);
+                answer.put("disclosures", keys.stream().map(wanted -> id(found.get(wanted))).toList());
             }
             case "scan" -> {
                 Query query = query(step);
                 if (fields != null) query = query.fields(fields);
                 if (step.get("limit") instanceof Long limit) query = query.limit(limit);
                 List<Object> rows = new ArrayList<>();
+                List<Object> ids = new ArrayList<>();
                 try (Scan records = caller.scan(dataset, query)) {
                     answer.put("disclosed", records.disclosure() != 0);
-                    for (KhoRecord record : records) rows.add(Map.of("key", record.key(), "record", record(record)));
+                    for (KhoRecord record : records) {
+                        rows.add(Map.of("key", record.key(), "record", record(record)));
+                        ids.add(id(record));
+                    }
                 }
                 answer.put("rows", rows);
+                answer.put("disclosures", ids);
                 answer.put("count", rows.size());
             }
             case "count" -> answer.put("count", caller.count(dataset, query(step)));
@@ -195,6 +202,10 @@ public final class Conformance {
         record.fields().forEach((name, value) -> values.put(name, text(value)));
         for (String name : record.withheld()) values.put(name, Map.of("state", "withheld"));
         return values;
+    }
+
+    private static String id(KhoRecord record) {
+        return Long.toHexString(record == null ? 0 : record.disclosure());
     }
 
     private static Object text(Object value) {
