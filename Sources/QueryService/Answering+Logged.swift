@@ -41,11 +41,12 @@ extension Answering {
             allowances: allowances, id: id)
     }
 
-    func refuseForLimit() {
+    /// With the time until midnight.
+    var limitReached: WireError {
         let now = settings.wallClock()
         var error = WireError.limitReached
         error.retryAfterMilliseconds = UInt32(clamping: LocalDay(at: now).end - now)
-        connection.fail(stream, error)
+        return error
     }
 
     /// What came of one key.
@@ -64,8 +65,9 @@ extension Answering {
         let start = connection.out.count
         let found: Lookup? = try view.get(key, at: place, through: plan) { record in
             connection.out.write(found: record, fields: fields)
-            guard connection.out.count <= end else { return .tooLarge }
-            return read?.show(record, key: key, in: lines) == false ? .limitReached : .found
+            // Also for one that does not fit: that tells that it is there, and how large.
+            guard read?.show(record, key: key, in: lines) != false else { return .limitReached }
+            return connection.out.count <= end ? .found : .tooLarge
         }
         if let found {
             if found != .found { connection.out.cancelFrame(at: start) }
@@ -91,14 +93,15 @@ extension Answering {
             let end = start + connection.frameBytesMax
             lookup = try writeRecord(key, at: place, fields: fields, through: plan, end: end, &read, view)
         } catch { return damaged(error, frame: start) }
-        guard lookup == .found || lookup == .notFound else { return refuse(lookup, frame: start) }
+        guard lookup == .found || lookup == .notFound else { return refuse(lookup, frame: start, receipt(of: read)) }
         plan.tally.addGet(isFound: lookup == .found)
         end(frame: start, receipt(of: read))
     }
 
-    func refuse(_ lookup: Lookup, frame start: Int) {
+    /// The error depends on a record, so it waits for the request's lines as an answer does.
+    func refuse(_ lookup: Lookup, frame start: Int, _ receipt: Receipt) {
         connection.out.cancelFrame(at: start)
-        if lookup == .limitReached { refuseForLimit() } else { fail(.tooLarge) }
+        connection.fail(stream, lookup == .limitReached ? limitReached : WireError(.tooLarge), after: receipt.ticket)
     }
 
     /// What the answer has to wait for, after the lines of `read` and those of the request's earlier turns.

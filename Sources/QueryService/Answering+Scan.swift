@@ -61,24 +61,27 @@ extension Answering {
     private func ask(_ selection: Selection, _ filter: Condition?, in read: inout LoggedRead) -> Bool {
         let fields = (filter?.fields ?? .none).intersection(read.personal.fields)
         if worker.turnLines.ask(selection, about: fields, in: &read) { return true }
-        refuseForLimit()
+        connection.fail(stream, limitReached)
         return false
     }
 
     // MARK: Counting
 
-    func count(_ message: Count, _ view: borrowing ReadView, _ plans: inout PlanCache) {
+    /// - Parameter receipt: of a count that begins again.
+    func count(_ message: Count, receipt: Receipt = Receipt(), _ view: borrowing ReadView, _ plans: inout PlanCache) {
         guard let plan = plan(message.preamble.dataset, for: .count, view, &plans),
             let position = position(message.token, .count, message.selection, nil, plan, view)
         else { return }
-        stepCount(CountState(message: message, position: position, policyIndex: view.state.policyIndex, began: MonotonicTime.now()), view, &plans)
+        let state = CountState(
+            message: message, position: position, policyIndex: view.state.policyIndex, began: MonotonicTime.now(), receipt: receipt)
+        stepCount(state, view, &plans)
     }
 
     func stepCount(_ state: CountState, _ view: borrowing ReadView, _ plans: inout PlanCache) {
         var state = state
         let message = state.message
         // A total of two policies would be nobody's.
-        guard state.policyIndex == view.state.policyIndex else { return count(message, view, &plans) }
+        guard state.policyIndex == view.state.policyIndex else { return count(message, receipt: state.receipt, view, &plans) }
         guard let plan = plan(message.preamble.dataset, for: .count, view, &plans), let filter = filter(message.selection.filter, plan) else { return }
         if state.receipt.id == 0, let personal = plan.personal, personal.isAsked(by: message.selection, filter) {
             guard var read = beginLogged(.count, plan, personal, asked: filter?.fields, view), ask(message.selection, filter, in: &read)
@@ -132,7 +135,7 @@ extension Answering {
         guard var scan = connection.scans[stream] else { return }
         let message = scan.message
         guard let plan = plan(message.preamble.dataset, for: .scan, view, &plans), let filter = filter(message.selection.filter, plan) else { return }
-        if let partial = scan.partial, partial.policyIndex != view.state.policyIndex {
+        if let partial = scan.partial, partial.policyIndex != view.state.policyIndex, partial.loggedRights != plan.rights {
             scan.position = partial.start
             scan.partial = nil
         }
@@ -172,8 +175,10 @@ extension Answering {
                 let place = connection.out.count
                 writer.append(key: key, into: &connection.out) { record.write(into: &$0, requested: message.preamble.fields) }
                 let isTooLarge = connection.out.count - start > hard
-                if isTooLarge || read?.show(record, key: key, in: lines) == false {
-                    cause = isTooLarge ? .tooLarge : .limitReached
+                // One that is too large gets its line with the next batch, or here if it ends the scan.
+                let isAllowed = isTooLarge && writer.rows > 1 || read?.show(record, key: key, in: lines) != false
+                if isTooLarge || !isAllowed {
+                    cause = isAllowed ? .tooLarge : .limitReached
                     connection.out.bytes.removeSubrange(place...)
                     overflow = key.withUnsafeBytes { [UInt8]($0) }
                     writer.removedLast()
@@ -182,14 +187,15 @@ extension Answering {
                 return writer.rows < most && connection.out.count - start < soft
             }
         } catch { return damaged(error, frame: start) }
-        if overflow != nil && writer.rows == 0 { return refuse(cause, frame: start) }
         scan.receipt = receipt(of: read, after: scan.receipt)
+        if overflow != nil && writer.rows == 0 { return refuse(cause, frame: start, scan.receipt) }
         if let overflow { scan.position = .at(overflow) } else if let last = end.lastKey { scan.position = .after(last) }
         let isFull = overflow != nil || writer.rows >= most || connection.out.count - start >= soft
         if !isFull, !end.isComplete, !isTimeOver(since: began, partial?.basis) {
             scan.partial = PartialBatch(
                 rows: writer.rows, bytes: Array(connection.out.bytes[rowsPlace...]), start: partial?.start ?? from,
-                policyIndex: view.state.policyIndex, began: began, basis: basis.older(of: partial?.basis))
+                policyIndex: view.state.policyIndex, loggedRights: scan.receipt.id == 0 ? nil : plan.rights, began: began,
+                basis: basis.older(of: partial?.basis))
             connection.out.cancelFrame(at: start)
             connection.scans[stream] = scan
             return connection.submit(

@@ -236,7 +236,7 @@ struct Answering {
                 case .tooLarge, .limitReached:
                     // The client asks again for the rest.
                     if counts.records + counts.notFound > 0 { break answering }
-                    return refuse(lookup, frame: start)
+                    return refuse(lookup, frame: start, receipt(of: read))
                 }
             }
         } catch { return damaged(error, frame: start) }

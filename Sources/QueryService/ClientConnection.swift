@@ -269,13 +269,14 @@ final class ClientConnection: ChannelInboundHandler {
         worker.requests.took(nanoseconds: requestBytes.nanoseconds(since: stream), request.operation)
     }
 
-    func fail(_ stream: UInt32, _ error: WireError) {
+    /// - Parameter ticket: of lines of the disclosure log that must be durable before the error leaves.
+    func fail(_ stream: UInt32, _ error: WireError, after ticket: UInt64 = 0) {
         guard isOpen, state.isUnderWay(stream) else { return }
         worker.requests.failed(requestBytes.operation(of: stream), .init(error.code))
         let start = out.count
         write(error, on: stream)
         // It must not pass batches that are held.
-        if let scan = scans[stream] { worker.hold(from: start, of: self, until: scan.receipt.ticket) }
+        worker.hold(from: start, of: self, until: max(ticket, scans[stream]?.receipt.ticket ?? 0))
         answered(stream)
     }
 

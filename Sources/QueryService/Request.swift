@@ -154,6 +154,8 @@ struct PartialBatch {
     let start: PageToken.Position
     /// The rights that they were read under; under others they are read again.
     let policyIndex: LogIndex
+    /// `AccessPlan.rights`, if the scan has lines. While these stay, its rows do: reading them again would charge them twice.
+    let loggedRights: UInt64?
     let began: MonotonicTime
     /// That of the oldest snapshot they are from.
     let basis: Basis

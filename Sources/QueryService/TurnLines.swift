@@ -88,7 +88,9 @@ final class TurnLines {
         guard read.personal.hasKeys, key.byteCount > 0,
             TextRules.isPlain(key) || key.withUnsafeBytes({ String(validating: $0, as: UTF8.self) != nil })
         else { return true }
-        guard chargeWholePlan(read, about: .none, andKeys: true) else { return false }
+        // Refused whenever a record with this key could be, or a refusal would tell that there is one.
+        let fields = read.asked.intersection(read.personal.fields)
+        guard chargeWholePlan(read, about: fields, andKeys: true) else { return false }
         let place = line(of: &read, fields: .none, isNotFound: true)
         key.withUnsafeBytes { text in
             lines[place].keys.append(text)

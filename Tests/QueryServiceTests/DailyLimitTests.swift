@@ -61,6 +61,42 @@ import Wire
         await world.stop()
     }
 
+    @Test func aRefusalTellsOfNobodyWhereAnotherGrantShowsEveryKey() async throws {
+        let world = try await World.logged()
+        try await world.change(
+            .agreement,
+            [
+                "code": "near-districts", "dataset": "people", "consumer": "near/sys", "actions": ["get"],
+                "fields": ["district"], "purpose": "test",
+            ])
+        try await limit("near-people", to: 1, in: world)
+        let near = try await Asker(world, as: "near", about: "people")
+        _ = try await near.get("p0")
+        for key in ["p2", "p9"] {
+            #expect(try await refusal { try await near.get(key) } == reached)
+            #expect(try await near.get(Array(key.utf8), fields: [1]).info.disclosure != 0)
+        }
+        await world.stop()
+    }
+
+    @Test func aChangeOfTheCatalogueDoesNotChargeAScanTwice() async throws {
+        let disk = GatedDisk()
+        // After its first step the scan has a part of a batch, and waits for the disk.
+        let world = try await World.logged(disk: disk) {
+            ($0.examinedMax, $0.stepMilliseconds, $0.disclosureBacklogBytes) = (4, 60_000, 2)
+        }
+        try await limit("near-own", to: 3, in: world)
+        let near = try await Asker(world, as: "near")
+        disk.set(.wait)
+        let scan = try near.send(Scan(preamble: near.preamble, selection: Selection(), credit: 9))
+        try await until("the log syncs") { disk.isSyncing }
+        try await world.change(.agency, ["code": "later"])
+        disk.set(.pass)
+        let (batches, error) = try await near.batches(of: scan)
+        #expect(batches.flatMap(\.rows).count == 3 && error == nil)
+        await world.stop()
+    }
+
     /// Asks for one record over several connections at once, until each is refused. How often it was shown.
     private func drain(_ world: World, port: Int) async throws -> Int {
         var askers: [Asker] = []

@@ -1,5 +1,7 @@
 import Core
 import Disclosures
+import KhoClient
+import Records
 import TestSupport
 import Testing
 import Wire
@@ -44,6 +46,32 @@ import Wire
         disk.set(.pass)
         let (batches, error) = try await stat.batches(of: scan)
         #expect(batches.flatMap { $0.rows.map(\.key) } == (0..<6).map(World.key) && error?.code == .cancelled)
+        await world.stop()
+    }
+
+    @Test func anErrorThatTellsOfAPersonHasItsLineAndWaitsForIt() async throws {
+        let world = try await World.logged(disk: disk)
+        let writer = try await world.client("own")
+        let name = Value.string(String(repeating: "x", count: 2 * Limits.greetingFrameBytes))
+        let large = WriteOperation(
+            kind: .update, dataset: try world.dataset("houses"), key: World.key(1), fields: [.init(FieldID(1), name)])
+        _ = try await writer.batch([large])
+        writer.close()
+        try await world.change(.agreement, ["code": "near-own", "recordsADay": 1])
+        let owner = try await Asker(world, as: "own", frameBytes: Limits.greetingFrameBytes)
+        let near = try await Asker(world, as: "near")
+        disk.set(.wait)
+        let get = try owner.send(Get(preamble: owner.preamble, key: World.key(1)))
+        // Its `asked` takes the last of the limit, so the error says that a record matches.
+        let selection = Selection(filter: "owner = 'OWNER-CANARY-0!'")
+        let scan = try near.send(Scan(preamble: near.preamble, selection: selection, credit: 1))
+        while await world.server.requests().failures(.scan, .throttled) == 0 { try await othersGoOn(near) }
+        for asker in [owner, near] { try await othersGoOn(asker) }
+        #expect((owner.client.frames + near.client.frames).allSatisfy { $0.error == nil })
+        disk.set(.pass)
+        #expect(try await owner.client.answer(get).error?.code == .tooLarge)
+        #expect(try await near.client.answer(scan).error?.number == WireError.limitReached.number)
+        #expect(try world.lines().map(\.keys.strings).sorted { $0.count < $1.count } == [[], ["h000001"]])
         await world.stop()
     }
 
