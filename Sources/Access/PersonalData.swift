@@ -34,7 +34,8 @@ package final class PersonalData: Sendable {
             guard case let .agreement(code) = grant.source, let agreement = catalogue.agreement(code: code) else {
                 return Right(agreement: nil, purpose: "", recordsADay: nil, isClass: grant.source != .owner)
             }
-            return Right(agreement: code, purpose: agreement.purpose, recordsADay: agreement.recordsADay, isClass: false)
+            return Right(
+                agreement: code, purpose: agreement.purpose, recordsADay: agreement.recordsADay, isClass: false)
         }
         isLimited = rights.contains { $0.recordsADay != nil }
     }

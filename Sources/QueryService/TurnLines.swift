@@ -145,7 +145,8 @@ final class TurnLines {
 
     private func add(_ line: DisclosureLine, of read: LoggedRead) {
         lines.append(line)
-        unlimited.append(rights.map { read.personal.rights[$0] }.compactMap { $0.recordsADay == nil ? $0.agreement : nil })
+        unlimited.append(
+            rights.map { read.personal.rights[$0] }.compactMap { $0.recordsADay == nil ? $0.agreement : nil })
         bytes += Self.headBytes
     }
 
@@ -189,7 +190,8 @@ final class TurnLines {
         guard !read.allowances.isEmpty else { return true }
         func code(_ place: Int) -> String { read.personal.rights[place].agreement ?? "" }
         return charges.update(on: today) { records in
-            let spent = rights.filter { place in read.allowances[place].map { records[code(place)] ?? 0 >= $0 } ?? false }
+            let spent = rights.filter { place in read.allowances[place].map { records[code(place)] ?? 0 >= $0 } ?? false
+            }
             if !spent.isEmpty {
                 rights.removeAll(where: spent.contains)
                 guard isEnough(rights, spent) else { return false }

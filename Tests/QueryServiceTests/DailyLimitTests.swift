@@ -24,7 +24,8 @@ import Wire
         // What was read before there was a limit counts too.
         _ = try await near.get(World.key(0))
         try await limit("near-own", to: 3, in: world)
-        #expect(try await near.multiGet([3, 4, 6, 9, 12].map(World.key)).records.map { $0 != nil } == [true, false, true])
+        #expect(
+            try await near.multiGet([3, 4, 6, 9, 12].map(World.key)).records.map { $0 != nil } == [true, false, true])
         let refused = try await near.client.answer(try near.send(Get(preamble: near.preamble, key: World.key(9))))
         let error = try #require(refused.error)
         #expect(error.number == 4_002 && error.errorClass == .throttled && error.retry == .never)

@@ -51,10 +51,11 @@ import Wire
         let lines = try world.lines()
         #expect(Set(batches.map(\.info.disclosure) + lines.map(\.id)).count == 1 && batches.count == 3)
         #expect(
-            lines.flatMap { line in line.keys.strings.map { "\($0) \(line.right.joined(separator: ","))" } }.sorted() == [
-                "h000000 stat-219", "h000003 stat-219", "h000006 stat-219,stat-rich", "h000007 stat-rich",
-                "h000008 stat-rich",
-            ])
+            lines.flatMap { line in line.keys.strings.map { "\($0) \(line.right.joined(separator: ","))" } }.sorted()
+                == [
+                    "h000000 stat-219", "h000003 stat-219", "h000006 stat-219,stat-rich", "h000007 stat-rich",
+                    "h000008 stat-rich",
+                ])
         await world.stop()
     }
 
@@ -82,7 +83,9 @@ import Wire
         var replies = [try await near.get("p1"), try await near.get("p9")]
         var lines = try world.lines()
         #expect(replies.map(\.info.disclosure) == lines.map(\.id))
-        #expect(lines.map(\.keys.strings) == [["p1"], ["p9"]] && lines.allSatisfy { $0.isNotFound && $0.persons == $0.keys })
+        #expect(
+            lines.map(\.keys.strings) == [["p1"], ["p9"]] && lines.allSatisfy { $0.isNotFound && $0.persons == $0.keys }
+        )
         for place in 0..<2 {
             (replies[place].info.disclosure, replies[place].info.appliedIndex) = (0, LogIndex(0))
             (lines[place].id, lines[place].time, lines[place].index) = (0, 0, 0)

@@ -79,10 +79,14 @@ final class Asker {
     var preamble: RequestPreamble
     private var stream: UInt32 = 0
 
-    init(_ world: World, as name: String, about dataset: String = "houses", port: Int? = nil, frameBytes: Int = Limits.frameBytes) async throws {
+    init(
+        _ world: World, as name: String, about dataset: String = "houses", port: Int? = nil,
+        frameBytes: Int = Limits.frameBytes
+    ) async throws {
         client = try await RawClient(
             port: port ?? world.port, identity: try Certificates.shared.get().identity(name), group: world.group)
-        preamble = RequestPreamble(handle: try await client.greet(frameBytes: frameBytes), dataset: try world.dataset(dataset))
+        preamble = RequestPreamble(
+            handle: try await client.greet(frameBytes: frameBytes), dataset: try world.dataset(dataset))
     }
 
     deinit { client.close() }
