@@ -56,7 +56,7 @@ final class LogThread {
 
     private func turn(_ work: DisclosureLog.Work, looks: Bool) {
         if work.brokenLog == writer.name.log { writer.beginNewLog() }
-        if looks { look() }
+        if looks || writer.isUnlinked { look() }
         let time = options.wallClock()
         let isDue = period != time / Limits.disclosureCountsMilliseconds || !work.cuts.isEmpty || work.isLast
         period = time / Limits.disclosureCountsMilliseconds

@@ -66,10 +66,17 @@ final class LogWriter {
         return files
     }
 
-    /// Closes the open file if somebody has removed it, since its lines would be lost. Returns its name then.
+    /// Whether the open file has lost its name, as by `rm` or `sed -i`. One call of the system.
+    var isUnlinked: Bool {
+        guard let descriptor = (file?.handle as? SystemFile)?.descriptor else { return false }
+        var status = stat()
+        return fstat(descriptor, &status) == 0 && status.st_nlink == 0
+    }
+
+    /// Closes the open file if somebody has removed or replaced it, since its lines would be lost. Returns its name then.
     func closeRemovedFile() throws(DiskError) -> LogFile? {
         var removed: LogFile?
-        if file != nil, try !disk.exists(path) {
+        if file != nil, try isUnlinked || !disk.exists(path) {
             removed = name
             closeFile()
         }
@@ -126,6 +133,7 @@ final class LogWriter {
         try file.handle.write(batch, at: size)
         let start = MonotonicTime.now()
         try file.handle.syncData()
+        guard !isUnlinked else { throw DiskError("write", path, ENOENT) }
         return (batch.count, MonotonicTime.now().nanoseconds(since: start))
     }
 

@@ -18,7 +18,8 @@ extension Answering {
         id: UInt64 = 0, _ view: borrowing ReadView
     ) -> LoggedRead? {
         guard worker.canLog else {
-            connection.fail(stream, WireError(.unavailable, retryAfterMilliseconds: 200))
+            let detail = "the node cannot write its disclosure log, and shows no personal data until it can"
+            connection.fail(stream, WireError(.unavailable, retryAfterMilliseconds: 200, detail: detail))
             return nil
         }
         guard !worker.hasBacklog else {

@@ -34,6 +34,18 @@ import Testing
         #expect(log.figures.records == 501 && log.figures.syncs.cumulative.last == 2)
     }
 
+    /// As `sed -i` and editors do.
+    @Test func noLineGoesIntoAFileThatWasReplacedWhileOpen() throws {
+        let temporary = try TemporaryFolder(prefix: "kho-disclosures")
+        let rig = LogRig(SystemDisk.shared, folder: temporary.path + "/disclosures"), log = rig.open()
+        try log.shows("1")
+        let copy = temporary.path + "/copy"
+        try SystemDisk.shared.open(copy, .replace).write(try rig.bytes(of: rig.files[0]), at: 0)
+        try SystemDisk.shared.rename(copy, to: rig.folder + "/" + rig.files[0].name)
+        #expect(try log.shows("2") && rig.keys() == ["1", "2"] && log.figures.wasBroken)
+        log.stop()
+    }
+
     @Test func filesAndTheirFolderAreTheOwnersAlone() throws {
         let temporary = try TemporaryFolder(prefix: "kho-disclosures")
         let rig = LogRig(SystemDisk.shared, folder: temporary.path + "/disclosures"), log = rig.open()

@@ -36,6 +36,7 @@ extension ErrorGuide {
                 "The network between the nodes is interrupted, or a firewall closes the peer ports.",
                 "The nodes elect a leader, which takes less than a second.",
                 "The node that was asked rebuilds its damaged state.",
+                "The request can show personal data, and the query node cannot write its disclosure log.",
             ],
             remedies: [
                 "See which nodes do not answer: `kho cluster status`.",

@@ -23,7 +23,7 @@ struct DisclosurePages {
         self.format = format
         let always: [Table.Column] = [
             .init("TIME", "time", .time), .init("NODE", "node"), .init("EVENT", "event"), .init("BY", "by"),
-            .init("DATASET", "dataset"), .init("RIGHT", "right"), .init("FIELDS", "fields"),
+            .init("DATASET", "dataset"), .init("RIGHT", "right"), .init("FIELD", "fields"),
             .init("RECORDS", "records", .count), .init("NOT FOUND", "keysNotFound", .count),
             .init("PURPOSE", "purpose"),
         ]

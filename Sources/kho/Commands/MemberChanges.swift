@@ -133,6 +133,8 @@ enum MemberChange {
         }
         let report = try await carryOut(call, request, of: member, administration)
         StandardStreams.note("keep the audit files of \(member): kho audit no longer lists the acts that it answered")
+        StandardStreams.note(
+            "keep the disclosure folder of \(member) too: only kho disclosure search --files can still read it")
         return report
     }
 
