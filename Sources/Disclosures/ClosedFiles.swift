@@ -16,26 +16,43 @@ struct ClosedFiles {
         options.folder + "/" + LogFile(log: file.log, number: file.number, isCompressed: compressed).name
     }
 
-    /// Removes the oldest files of each log whose lines are from before a day, and returns the others.
-    func remove(_ files: [LogFile], before day: LocalDay) throws(DiskError) -> [LogFile] {
+    /// Removes the oldest files of each log whose marks the cluster took before a day, and returns the others.
+    func remove(_ files: [LogFile], before day: LocalDay, marks: KeptMark.Source) throws(DiskError) -> [LogFile] {
         var kept: [LogFile] = []
         for log in Set(files.map(\.log)).sorted() {
             var rest = files.filter { $0.log == log }[...]
-            // A file without a readable line goes with the next one that has one.
-            for place in rest.indices {
-                guard let time = try? disk.firstTime(of: rest[place], in: options.folder) else { continue }
-                guard LocalDay(at: time) < day else { break }
-                for file in rest[...place] {
-                    try disk.remove(path(file, compressed: true))
-                    try disk.remove(path(file, compressed: false))
-                    // One by one, so that a power cut leaves no gap.
-                    try disk.openFolder(options.folder).sync()
-                }
-                rest = rest[(place + 1)...]
+            while let file = rest.first, hasExpired(file, keptFrom: day, marks: marks) {
+                try disk.remove(path(file, compressed: true))
+                try disk.remove(path(file, compressed: false))
+                // One by one, so that a power cut leaves no gap.
+                try disk.openFolder(options.folder).sync()
+                rest.removeFirst()
             }
             kept += rest
         }
         return kept
+    }
+
+    /// Whether every line of the file has a mark, and all of these have expired.
+    private func hasExpired(_ file: LogFile, keptFrom: LocalDay, marks: KeptMark.Source) -> Bool {
+        var place = DisclosureMark.Place(file: file.number, bytes: 0)
+        while true {
+            guard let page = marks(file.log, place) else { return false }
+            if page.isEmpty { break }
+            for kept in page {
+                // Marks leave nothing out, so this file has all of its own. One without any goes with the next.
+                if kept.file.number > file.number { return place.bytes > 0 || kept.hasExpired(keptFrom: keptFrom) }
+                guard kept.hasExpired(keptFrom: keptFrom) else { return false }
+                place = kept.mark.place
+            }
+        }
+        guard place.bytes > 0 else { return false }
+        // The log's last mark is in this file, perhaps not at its end.
+        do throws(DiskError) {
+            let lines = try LogFileReader(file, in: options.folder, on: disk)
+            while !isCancelled(), try lines.next({ _ in true }) != nil {}
+            return !isCancelled() && lines.offset == place.bytes
+        } catch { return false }
     }
 
     /// Whether a plain file ends within a line.

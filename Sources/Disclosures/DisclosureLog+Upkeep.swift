@@ -59,8 +59,10 @@ extension DisclosureLog {
     /// Removes the files that have expired, and compresses the other closed ones. Costs nothing until another file
     /// closes or the day changes. Throws the first error, after it has tried every file.
     ///
-    /// - Parameter today: by a clock that is not ahead.
-    package func tidy(on today: LocalDay) throws(DiskError) {
+    /// - Parameters:
+    ///   - today: by a clock that is not ahead.
+    ///   - marks: the cluster's. They tell a file's age, and a file that lacks one stays.
+    package func tidy(on today: LocalDay, marks: KeptMark.Source) throws(DiskError) {
         try tidied.withLock { tidied throws(DiskError) in
             let closed = ClosedFiles(options: options) { self.isStopping.load(ordering: .relaxed) }
             guard !closed.isCancelled(), let open = progress.withLock({ $0.open }) else { return }
@@ -69,7 +71,8 @@ extension DisclosureLog {
                 .filter { ($0.log, $0.number) < (open.log, open.number) }
             let keptFrom = LocalDay(rawValue: Int32(clamping: Int(today.rawValue) - options.keepDays))
             var failure: DiskError?
-            for file in try closed.remove(files, before: keptFrom) where !file.isCompressed && !closed.isCancelled() {
+            let kept = try closed.remove(files, before: keptFrom, marks: marks)
+            for file in kept where !file.isCompressed && !closed.isCancelled() {
                 do throws(DiskError) { try closed.compress(file) } catch { failure = failure ?? error }
             }
             if closed.isCancelled() { return }

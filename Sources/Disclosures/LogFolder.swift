@@ -46,9 +46,12 @@ final class FileLines {
     func next<T>(_ body: (UnsafeRawBufferPointer) -> T) throws(DiskError) -> T? {
         guard let twin else { return try reader.next(body) }
         let plain = try reader.next { [UInt8]($0) }
-        let other = try? twin.next { [UInt8]($0) }
+        var (other, isTwinSound): ([UInt8]?, Bool) = (nil, true)
+        do throws(DiskError) { other = try twin.next { [UInt8]($0) } } catch { isTwinSound = false }
         if let plain, let other { formsDiffer = formsDiffer || plain != other } else { self.twin = nil }
-        if plain == nil, other != nil { reader = twin }
+        // Compression cuts off a torn line, which a copy of the plain form still has.
+        let endsCleanly = isTwinSound && twin.restBytes == 0 && twin.offset == reader.offset
+        if plain == nil, other != nil || endsCleanly { reader = twin }
         return (plain ?? other)?.withUnsafeBytes(body)
     }
 }
@@ -65,10 +68,18 @@ package struct KeptMark: Equatable, Sendable {
     package var sumsHash: [UInt8]
     /// The days on which its lines were written.
     package var days: ClosedRange<LocalDay>
+    /// When the cluster took it, by the time of the replicated log, in milliseconds since 1970.
+    package var time: Int64
 
-    package init(_ mark: DisclosureMark, sumsHash: [UInt8], days: ClosedRange<LocalDay>) {
-        (self.mark, self.sumsHash, self.days) = (mark, sumsHash, days)
+    /// Some of a log's marks after a place, ascending; none at the end; nil if they cannot be read.
+    package typealias Source = (_ log: UInt64, _ after: DisclosureMark.Place) -> [KeptMark]?
+
+    package init(_ mark: DisclosureMark, sumsHash: [UInt8], days: ClosedRange<LocalDay>, time: Int64) {
+        (self.mark, self.sumsHash, self.days, self.time) = (mark, sumsHash, days, time)
     }
+
+    /// A file may be removed once all its marks have expired. Its lines' times are of one clock, and do not count.
+    package func hasExpired(keptFrom: LocalDay) -> Bool { LocalDay(at: time) < keptFrom }
 
     package var file: LogFile { LogFile(log: mark.log, number: mark.place.file) }
 }

@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import Records
 
 /// Reads the files of a folder through, and finds the lines of a query.
 package final class LogSearch: LogWalk {
@@ -26,8 +27,10 @@ package final class LogSearch: LogWalk {
     ///   - marked: the files that must exist, by their plain names, with the bytes that have a mark. Nil where the marks
     ///     are unknown: then only a file between two others is missed.
     ///   - began: searches from this time on are not found, so that this one does not find itself.
+    ///   - keptFrom: the first day that is kept, if files of the period have expired.
     package init(
-        _ query: LogQuery, in folder: LogFolder, showsAll: Bool, marked: [LogFile: UInt64]?, began: Int64 = .max
+        _ query: LogQuery, in folder: LogFolder, showsAll: Bool, marked: [LogFile: UInt64]?, began: Int64 = .max,
+        keptFrom: LocalDay? = nil
     ) {
         (self.folder, self.began, self.marked) = (folder, began, marked ?? [:])
         (matcher, days, waiting) = (LineMatcher(query, showsAll: showsAll), query.days, folder.files[...])
@@ -41,6 +44,8 @@ package final class LogSearch: LogWalk {
             }
         }
         found.gaps = missing.map(\.name).sorted().map { "the file \($0) is missing" }
+        guard let day = keptFrom.map({ CalendarDate(day: $0.rawValue).text }) else { return }
+        found.gaps.append("the log is kept from \(day) on: add --since \(day), or search an older copy with --files")
     }
 
     package func step() -> WalkStep {

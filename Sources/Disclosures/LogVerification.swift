@@ -1,14 +1,13 @@
 import Core
 import Cryptography
+import Records
 
 /// Compares the logs of a folder with their marks. Gives a row for each log, with its first stretch that does not fit.
 package final class LogVerification: LogWalk {
-    /// Some of a log's marks after a place, ascending; none at the end; nil if they cannot be read.
-    package typealias Marks = (_ log: UInt64, _ after: DisclosureMark.Place) -> [KeptMark]?
-
     private let folder: LogFolder
     private let keptFrom: LocalDay
-    private let marks: Marks
+    private let isCopy: Bool
+    private let marks: KeptMark.Source
     private let sumsHash: (DisclosureMark) -> [UInt8]
     private var logs: ArraySlice<UInt64>
     private var course: Course?
@@ -26,6 +25,10 @@ package final class LogVerification: LogWalk {
         var hash = SHA256()
         var sums = MarkSums()
         var node: String?
+        /// Of the last line that was read.
+        var time: Int64?
+        /// The marks that lie beyond the end of a copy.
+        var later: Int64 = 0
         var (fitting, expired): (Int64, Int64) = (0, 0)
         var (markedBytes, unmarkedBytes): (UInt64, UInt64) = (0, 0)
 
@@ -40,14 +43,17 @@ package final class LogVerification: LogWalk {
     }
 
     /// - Parameters:
-    ///   - keptFrom: files of earlier days may have been removed.
+    ///   - keptFrom: files that were marked on earlier days may have been removed.
+    ///   - isCopy: the logs may have gone on since the files were copied.
+    ///   - expiredLogs: those that were in the folder until all their files expired.
     ///   - sumsHash: of a whole mark, as the cluster computes it.
     package init(
-        _ folder: LogFolder, keptFrom: LocalDay, marks: @escaping Marks,
-        sumsHash: @escaping (DisclosureMark) -> [UInt8]
+        _ folder: LogFolder, keptFrom: LocalDay, isCopy: Bool, expiredLogs: [UInt64] = [],
+        marks: @escaping KeptMark.Source, sumsHash: @escaping (DisclosureMark) -> [UInt8]
     ) {
         (self.folder, self.keptFrom, self.marks, self.sumsHash) = (folder, keptFrom, marks, sumsHash)
-        logs = folder.logs[...]
+        self.isCopy = isCopy
+        logs = Set(folder.logs + expiredLogs).sorted()[...]
     }
 
     package func step() -> WalkStep {
@@ -65,8 +71,8 @@ package final class LogVerification: LogWalk {
                 continue
             }
             do throws(Fault) {
-                if try advance(current) { course = current } else { step.rows.append(Self.row(current, nil)) }
-            } catch { step.rows.append(Self.row(current, error)) }
+                if try advance(current) { course = current } else { step.rows.append(row(current, nil)) }
+            } catch { step.rows.append(row(current, error)) }
         }
         return step
     }
@@ -85,7 +91,10 @@ package final class LogVerification: LogWalk {
     private func advance(_ course: Course) throws(Fault) -> Bool {
         guard let kept = course.marks.first else { return try countUnmarked(course) }
         course.node = kept.mark.node
-        if let open = course.open, open.file.number == kept.file.number {
+        if isCopy, course.open == nil, course.files.isEmpty {
+            course.later += 1
+            course.place = course.marks.removeFirst().mark.place
+        } else if let open = course.open, open.file.number == kept.file.number {
             try check(kept, open.file, open.lines, course)
         } else if let open = course.open.take() {
             // A later file has a mark, so this one is closed, and its last mark was at its end.
@@ -97,8 +106,7 @@ package final class LogVerification: LogWalk {
             course.files.removeFirst()
             (course.open, course.hash) = ((file, try lines(of: file)), SHA256())
         } else {
-            // A file expires as a whole, though its last mark may have come late.
-            guard kept.days.lowerBound < keptFrom || course.place.file == kept.file.number else {
+            guard kept.hasExpired(keptFrom: keptFrom) else {
                 throw Fault(file: kept.file, problem: "the file is missing")
             }
             course.expired += 1
@@ -113,10 +121,20 @@ package final class LogVerification: LogWalk {
         func fault(_ problem: String) -> Fault { Fault(file: file, from: from, to: to, problem: problem) }
         for _ in 0..<64 where lines.offset < to {
             guard let bytes = try next(lines, of: file, from: from, { [UInt8]($0) }) else {
-                throw fault("the file ends before its mark")
+                // Only a log's last file can have been open when it was copied, and an open one is plain.
+                guard isCopy, course.files.isEmpty, !file.isCompressed else {
+                    throw fault("the file ends before its mark")
+                }
+                guard !lines.formsDiffer else { throw fault("the plain and the compressed form differ") }
+                course.unmarkedBytes += lines.offset - from + UInt64(lines.restBytes)
+                course.open = nil
+                return
             }
             course.hash.update(bytes)
-            if let line = DisclosureLine(parsing: bytes) { course.sums.add(line) }
+            if let line = DisclosureLine(parsing: bytes) {
+                course.sums.add(line)
+                course.time = line.time
+            }
         }
         guard lines.offset >= to else { return }
         guard lines.offset == to, course.hash.digestSoFar().bytes == kept.mark.hash else {
@@ -160,16 +178,19 @@ package final class LogVerification: LogWalk {
         }
     }
 
-    private static func row(_ course: Course, _ fault: Fault?) -> Document {
+    private func row(_ course: Course, _ fault: Fault?) -> Document {
         func number(_ value: UInt64?) -> Document { value.map { .int(Int64(clamping: $0)) } ?? .null }
         func text(_ value: String?) -> Document { value.map(Document.string) ?? .null }
+        let firstDay = course.expired > 0 ? CalendarDate(day: keptFrom.rawValue).text : nil
+        let end = course.later > 0 ? course.time.map { TimestampText.write($0, alwaysInMilliseconds: true) } : nil
         return .object([
             .init("log", text(Hex.encode(course.log))), .init("node", text(course.node)),
             .init("ok", .bool(fault == nil)), .init("marks", .int(course.fitting)),
             .init("expiredMarks", .int(course.expired)), .init("markedBytes", number(course.markedBytes)),
             .init("unmarkedBytes", number(fault == nil ? course.unmarkedBytes : nil)),
             .init("file", text(fault?.file.name)), .init("from", number(fault?.from)), .init("to", number(fault?.to)),
-            .init("problem", text(fault?.problem)),
+            .init("problem", text(fault?.problem)), .init("keptFrom", text(firstDay)),
+            .init("laterMarks", .int(course.later)), .init("copyEnds", text(end)),
         ])
     }
 }

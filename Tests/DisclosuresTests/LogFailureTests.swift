@@ -23,7 +23,7 @@ import Testing
             if step == 3 { rig.pass(days: 1) }
             guard step % 3 == 2, try log.cuts() else { continue }
             do { try rig.propose(from: log) } catch is DiskError {}
-            try? log.tidy(on: rig.today)
+            try? rig.tidy(log)
         }
         return confirmed
     }
@@ -51,7 +51,7 @@ import Testing
                 break
             }
             let log = rig.open()
-            try log.tidy(on: rig.today)
+            try rig.tidy(log)
             try rig.propose(from: log)
             log.stop()
             #expect(try rig.keys().filter(confirmed.contains) == confirmed, note)
@@ -76,16 +76,16 @@ import Testing
     @Test func lowSpaceEndsByItselfAndCountsWaitForRoom() throws {
         let rig = LogRig(disk)
         try disk.with { $0.capacityBytes = 100 }
-        let log = rig.open { $0.freeBytesMin = 1 << 20 }
+        let log = rig.open { $0.freeBytesMin = 3 << 20 }
         #expect(log.condition == .lowSpace && log.figures.trouble == .lowSpace && log.figures.freeBytes == 100)
         log.count(LogRig.reads(7))
         #expect(try !log.cuts() && rig.files.isEmpty)
-        try disk.with { $0.capacityBytes = 2 << 20 }
+        try disk.with { $0.capacityBytes = 4 << 20 }
         try LogRig.wait("there is room") { log.condition == .ready }
         #expect(try log.cuts() && rig.lines().map(\.counts.requests) == [7])
-        // Much writing is noticed without the timer.
+        // Much writing is noticed without the timer, also if that has looked just before the room ended.
         let long = String(repeating: "k", count: 60_000)
-        for _ in 0..<20 { #expect(try log.shows(long)) }
+        for _ in 0..<40 { #expect(try log.shows(long)) }
         #expect(log.condition == .lowSpace)
         log.stop()
     }

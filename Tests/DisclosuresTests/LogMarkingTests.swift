@@ -17,7 +17,7 @@ import Testing
             #expect(try log.shows("k\(step)") && log.cuts())
         }
         try rig.propose(from: log)
-        try log.tidy(on: rig.today)
+        try rig.tidy(log)
         log.stop()
         return rig
     }

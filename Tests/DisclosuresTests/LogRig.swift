@@ -14,6 +14,10 @@ final class LogRig: Sendable {
     let time = Atomic<Int64>(1_797_988_502_123)
     let nanoseconds = Atomic<UInt64>(0)
     let marks = Mutex<[DisclosureMark]>([])
+    /// When it took each, by its hash.
+    private let markTimes = Mutex<[[UInt8]: Int64]>([:])
+    /// How far the node's clock is ahead of the cluster's.
+    let skew = Atomic<Int64>(0)
     /// What `Options.broken` was told.
     let breaks = Mutex<[String]>([])
 
@@ -26,7 +30,9 @@ final class LogRig: Sendable {
     func open(_ change: (inout DisclosureLog.Options) -> Void = { _ in }) -> DisclosureLog {
         var options = DisclosureLog.Options(folder: folder, node: "q1")
         options.disk = disk
-        options.wallClock = { self.time.load(ordering: .sequentiallyConsistent) }
+        options.wallClock = {
+            self.time.load(ordering: .sequentiallyConsistent) + self.skew.load(ordering: .sequentiallyConsistent)
+        }
         options.clock = { MonotonicTime(nanoseconds: self.nanoseconds.load(ordering: .sequentiallyConsistent)) }
         options.broken = { _, what in self.breaks.withLock { $0.append(what) } }
         options.marked = { log, today in
@@ -51,6 +57,7 @@ final class LogRig: Sendable {
         let last = marks(of: mark.log).last?.place ?? .zero
         guard mark.previous == last, mark.place > last else { return false }
         marks.withLock { $0.append(mark) }
+        markTimes.withLock { $0[mark.hash] = time.load(ordering: .sequentiallyConsistent) }
         return true
     }
 
@@ -58,6 +65,15 @@ final class LogRig: Sendable {
     func propose(from log: DisclosureLog) throws {
         while let number = log.logThatLacksMarks {
             for mark in try log.missingMarks(ofLog: number, after: marks(of: number).last) { try #require(take(mark)) }
+        }
+    }
+
+    /// As a node does.
+    func tidy(_ log: DisclosureLog) throws(DiskError) {
+        try log.tidy(on: today) { number, place in
+            marks(of: number).filter { $0.place > place }.prefix(2).map { mark in
+                KeptMark(mark, sumsHash: [], days: today...today, time: markTimes.withLock { $0[mark.hash] ?? .max })
+            }
         }
     }
 

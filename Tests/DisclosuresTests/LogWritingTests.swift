@@ -12,7 +12,7 @@ import Testing
     @Test func withoutALineNothingIsOnTheDisk() throws {
         let rig = LogRig(disk), log = rig.open()
         #expect(try log.cuts() && log.condition == .ready && log.logThatLacksMarks == nil)
-        try log.tidy(on: rig.today)
+        try rig.tidy(log)
         log.stop()
         #expect(try disk.with { $0.list("/") } == [])
         #expect(try !log.shows("late"))
@@ -43,7 +43,7 @@ import Testing
         rig.pass(days: 1)
         try log.shows("2")
         try log.cuts()
-        try log.tidy(on: rig.today)
+        try rig.tidy(log)
         log.stop()
         func mode(_ path: String) -> mode_t {
             var status = stat()
@@ -75,7 +75,7 @@ import Testing
         for day in 0..<5 {
             #expect(try log.shows("\(day)") && log.cuts())
             try rig.propose(from: log)
-            try log.tidy(on: rig.today)
+            try rig.tidy(log)
             #expect(try rig.keys() == (max(0, day - 2)...day).map(String.init))
             rig.pass(days: 1)
         }
@@ -86,9 +86,44 @@ import Testing
         try rig.propose(from: next)
         #expect(rig.marks.withLock { $0.map(\.place.file) } == [1, 3, 4, 5] && rig.breaks.withLock { $0.isEmpty })
         rig.pass(days: 2)
-        try next.tidy(on: rig.today)
+        try rig.tidy(next)
+        #expect(rig.files.count == 3, "their marks were made again, and are young")
+        rig.pass(days: 1)
+        try rig.tidy(next)
         #expect(rig.files.isEmpty)
         next.stop()
+    }
+
+    @Test(arguments: [-2_000, 2_000] as [Int64])
+    func aWrongClockNeitherShortensNorLengthensTheLifeOfFiles(_ days: Int64) throws {
+        let rig = LogRig(disk)
+        rig.skew.store(days * 86_400_000, ordering: .sequentiallyConsistent)
+        let wrong = rig.open { $0.keepDays = 2 }
+        try wrong.shows("0")
+        wrong.stop()
+        rig.skew.store(0, ordering: .sequentiallyConsistent)
+        let log = rig.open { $0.keepDays = 2 }
+        for day in 1..<6 {
+            #expect(try log.shows("\(day)") && log.cuts())
+            try rig.propose(from: log)
+            try rig.tidy(log)
+            #expect(try rig.keys() == ((day > 3 ? day - 2 : 0)...day).map(String.init))
+            rig.pass(days: 1)
+        }
+        log.stop()
+    }
+
+    @Test(arguments: [false, true])
+    func aFileStaysWhileALineLacksItsMark(_ hasFirstMark: Bool) throws {
+        let rig = LogRig(disk), log = rig.open { $0.keepDays = 2 }
+        #expect(try log.shows("1") && log.cuts())
+        if hasFirstMark { try rig.propose(from: log) }
+        try log.shows("2")
+        rig.pass(days: 9)
+        #expect(try log.shows("3") && log.cuts())
+        try rig.tidy(log)
+        #expect(try rig.keys() == ["1", "2", "3"])
+        log.stop()
     }
 
     @Test(arguments: [0, 1, 2])

@@ -39,7 +39,7 @@ final class WrittenLog {
         let mark = DisclosureMark(
             log: 7, node: "q1", previous: .zero, place: .init(file: file, bytes: UInt64(bytes.count)),
             hash: SHA256.digest(of: bytes).bytes, usage: sums.usage, agreements: sums.agreements)
-        if isMarked { marks.append(KeptMark(mark, sumsHash: Self.sumsHash(mark), days: day...day)) }
+        if isMarked { marks.append(KeptMark(mark, sumsHash: Self.sumsHash(mark), days: day...day, time: day.start)) }
     }
 
     func name(_ file: UInt32) -> String { path + "/" + LogFile(log: 7, number: file).name }
@@ -62,17 +62,18 @@ final class WrittenLog {
         return all
     }
 
-    func search(showsAll: Bool = false, _ ask: (inout LogQuery) -> Void) throws -> WalkStep {
+    func search(showsAll: Bool = false, keptFrom: LocalDay? = nil, _ ask: (inout LogQuery) -> Void) throws -> WalkStep {
         var query = LogQuery()
         ask(&query)
         let marked = Dictionary(marks.map { ($0.file, $0.mark.place.bytes) }) { $1 }
-        return finish(LogSearch(query, in: try LogFolder(path), showsAll: showsAll, marked: marked))
+        return finish(LogSearch(query, in: try LogFolder(path), showsAll: showsAll, marked: marked, keptFrom: keptFrom))
     }
 
-    func verify(keptFrom: LocalDay = day, sumsHash: @escaping (DisclosureMark) -> [UInt8] = sumsHash) throws -> Document
-    {
+    func verify(
+        keptFrom: LocalDay = day, isCopy: Bool = false, sumsHash: @escaping (DisclosureMark) -> [UInt8] = sumsHash
+    ) throws -> Document {
         let verification = LogVerification(
-            try LogFolder(path), keptFrom: keptFrom,
+            try LogFolder(path), keptFrom: keptFrom, isCopy: isCopy, expiredLogs: [7],
             marks: { [marks] _, place in Array(marks.filter { $0.mark.place > place }.prefix(2)) }, sumsHash: sumsHash)
         return try #require(finish(verification).rows.first)
     }
@@ -132,6 +133,11 @@ final class WrittenLog {
         let gaps = try log.search { $0.person = "nobody" }.gaps
         let endings = ["2.jsonl is missing", "first is line 4", "3.jsonl is cut off", "is damaged"]
         #expect(gaps.count == 4 && zip(gaps, endings).allSatisfy { $0.hasSuffix($1) }, "\(gaps)")
+    }
+
+    @Test func aSearchOverExpiredDaysSaysWhereTheLogBegins() throws {
+        let gaps = try log.search(keptFrom: WrittenLog.day) { _ in }.gaps
+        #expect(gaps.count == 1 && gaps[0].hasPrefix("the log is kept from 2026-12-13 on"), "\(gaps)")
     }
 
     @Test func manyHitsComeInPieces() throws {
@@ -197,6 +203,43 @@ final class WrittenLog {
         let row = try log.verify()
         #expect(row["problem"] == "the file is missing" && row["file"]?.string == LogFile(log: 7, number: file).name)
         #expect(try log.verify(keptFrom: LocalDay(rawValue: 30_000))["expiredMarks"] == 2)
+    }
+
+    @Test func aLogThatHasExpiredWhollyIsShown() throws {
+        for file: UInt32 in 1...3 { try log.remove(file) }
+        let row = try log.verify(keptFrom: LocalDay(rawValue: 20_816))
+        #expect(row["ok"] == true && row["expiredMarks"] == 6 && row["keptFrom"] == "2026-12-29", "\(row)")
+    }
+
+    @Test(arguments: [0, 1, 2, 3])
+    func aCopyMayEndBeforeTheLastMarksButANodeMayNot(_ lines: Int) throws {
+        try log.remove(3)
+        try log.write(Array(try #require(log.contents[2])[..<(lines * line + 9)]), 2)
+        let row = try log.verify(isCopy: true)
+        #expect(row["ok"] == true && row["laterMarks"]?.int == Int64(4 - lines / 2), "\(row)")
+        #expect(row["unmarkedBytes"]?.int == Int64(lines % 2 * line + 9))
+        #expect(row["copyEnds"]?.string?.hasPrefix(lines == 0 ? "2026-12-17T17:00" : "2026-12-22T17:00") == true)
+        #expect(try log.verify()["problem"] == "the file ends before its mark")
+    }
+
+    @Test func aCopyMayLackTheLastFilesButNothingBeforeItsEnd() throws {
+        try log.remove(3)
+        #expect(try log.verify(isCopy: true)["laterMarks"] == 2)
+        try log.remove(2)
+        log.compress(Array(try #require(log.contents[2])[..<line]), 2)
+        #expect(try log.verify(isCopy: true)["problem"] == "the file ends before its mark")
+        try log.write(Array(first[..<line]), 1)
+        #expect(try log.verify(isCopy: true)["file"]?.string == LogFile(log: 7, number: 1).name)
+        try log.remove(1)
+        #expect(try log.verify(isCopy: true)["problem"] == "the file is missing")
+    }
+
+    @Test func aTornLineInACopyYieldsToTheCompressedForm() throws {
+        try log.write(first + first[..<9], 1)
+        try Data([0x1F, 0x8B]).write(to: URL(filePath: log.name(1) + ".gz"))
+        #expect(try log.verify()["ok"] == false && log.search { _ in }.gaps.count == 1)
+        log.compress(first, 1)
+        #expect(try log.verify()["ok"] == true && log.search { _ in }.gaps.isEmpty)
     }
 
     @Test func swappedFilesAreNamed() throws {

@@ -98,6 +98,9 @@ extension ProcessTests {
         #expect(String(try shell("sha256sum \(folder.path)/list").prefix(64)) == marks["sha256"]?.string)
         _ = try await succeed("disclosure", "verify")
         _ = try await succeed("disclosure", "verify", "--files", copy)
+        _ = try await succeed("disclosure", "search", "--person", "NO-9")
+        let behind = try cluster.run(["disclosure", "verify", "--files", copy])
+        #expect(behind.status == 0 && behind.errors.contains("later marks not in it"), "\(behind.errors)")
         #expect(try await succeed("disclosure", "search", "--files", copy).contains("KEY-2"))
         _ = try shell("sed -i s/KEY-2/KEY-3/ \(copy)/\(name)")
         let tampered = try cluster.run(["disclosure", "verify", "--files", copy])
@@ -123,5 +126,7 @@ extension ProcessTests {
         for node in [first, query] { try cluster.start(node.name) }
         _ = try await succeed("member", "add", "--learner", query.adminAddress)
         try await wait(for: "the missing mark", seconds: 40, saying: { "" }) { try await counted() == "so/app,4,5,0,0" }
+        _ = try await succeed("export", "dan", as: "app")
+        #expect(try await counted().hasSuffix(",0,1"), "an export is a download")
     }
 }

@@ -23,7 +23,8 @@ extension ProcessTests {
         """
 
     @Test func theDisclosureLogBeginsWithTheUpgradeAndOutlivesKillsAndChangedFiles() async throws {
-        let small = try SmallCluster(configuration: "[storage]\nsegment_size = \"16MiB\"\nlow_space = \"1MiB\"\n")
+        let small = try SmallCluster(
+            configuration: "[storage]\nsegment_size = \"16MiB\"\nlow_space = \"1MiB\"\n", hasMetrics: true)
         defer { small.end() }
         let (cluster, storage, query) = (small.cluster, try small.storage, try small.query)
         let folder = query.folder + "/disclosures"
@@ -88,6 +89,12 @@ extension ProcessTests {
         }
         try await health(says: "n2 DISCLOSURES")
         try await read()
+        let port = try #require(query.placement.metricsPort)
+        try await wait(for: "/readyz under the alarm", seconds: 30, saying: { "" }) {
+            let socket = try HTTPSocket(port: port)
+            socket.send("GET /readyz HTTP/1.0\r\n\r\n")
+            return try socket.answer().status == 200
+        }
         #expect(try Files.text(query.dataFolder + "/audit.jsonl").contains("disclosuresBroken"))
         #expect(Set(Files.names(in: folder).map { $0.prefix(16) }).count == 2)
         #expect(try await Set(marks()).isSuperset(of: ["000001.jsonl", "000002.jsonl"]))

@@ -14,14 +14,17 @@ import Testing
     ///   - launcher: a command that becomes the node's program, as `["/usr/bin/prlimit", "--nofile=99"]`.
     ///   - environment: of the process of the node of this name; `FOLDER` stands for the cluster's folder.
     init(
-        launcher: [String] = [], configuration: String = "",
+        launcher: [String] = [], configuration: String = "", hasMetrics: Bool = false,
         environment: @escaping (String) -> [String: String] = { _ in [:] }
     ) throws {
         temporary = try TemporaryFolder(prefix: "kho-small")
         cluster = LocalCluster(name: "small", folder: temporary.path, programs: try World.programs)
         let folder = temporary.path
         cluster.placement = { name in
-            .init(launcher: launcher, environment: environment(name).mapValues { $0.replacing("FOLDER", with: folder) })
+            let variables = environment(name).mapValues { $0.replacing("FOLDER", with: folder) }
+            var placement = LocalCluster.Placement(launcher: launcher, environment: variables)
+            if hasMetrics { placement.metricsPort = HeldPort.forGood(1)[0] }
+            return placement
         }
         cluster.extraConfiguration = "\n[consensus]\ntick_milliseconds = 20\n" + configuration
         try cluster.makeAuthority()

@@ -15,8 +15,10 @@ extension AdminService {
             let began = WallClock.now()
             try await record(query.line(by: caller.principal), stack)
             let found = try await inventory(of: query.days, stack)
-            let search = LogSearch(query, in: found.folder, showsAll: false, marked: found.marked, began: began)
-            return DisclosureJob.Course(search, logs: found.logs)
+            let search = LogSearch(
+                query, in: found.folder, showsAll: false, marked: found.marked, began: began,
+                keptFrom: found.expired.isEmpty ? nil : found.keptFrom)
+            return DisclosureJob.Course(search, logs: found.logs + found.expiredElsewhere)
         }
     }
 
@@ -25,7 +27,9 @@ extension AdminService {
         let stack = try await loggingStack(for: caller, needsQuorum: false)
         return try await disclosureJob.begin(for: caller.description) { () async throws(Failure) in
             let found = try await inventory(of: LogQuery().days, stack)
-            let verification = LogVerification.of(found.folder, keptFrom: keptFrom) { log, place in
+            let verification = LogVerification.of(
+                found.folder, keptFrom: found.keptFrom, isCopy: false, expiredLogs: found.expired
+            ) { log, place in
                 (try? storedMarks(of: log, after: place, stack))?.map { KeptMark($0) }
             }
             return DisclosureJob.Course(verification, logs: found.logs)
@@ -124,7 +128,7 @@ extension AdminService {
         return try await disclosureJob.piece(place, for: caller.description)
     }
 
-    /// Files of earlier days may have been removed.
+    /// Files that were marked on earlier days may have been removed.
     private var keptFrom: LocalDay {
         let today = Int(LocalDay(at: WallClock.now()).rawValue)
         return LocalDay(rawValue: Int32(clamping: today - runtime.configuration.disclosures.keepDays))
@@ -141,6 +145,11 @@ extension AdminService {
         var folder: LogFolder
         var marked: [LogFile: UInt64]
         var logs: [LogPiece.Log]
+        var keptFrom: LocalDay
+        /// This node's logs that have lost files of these days to `keep_days`.
+        var expired: [UInt64] = []
+        /// Other nodes' logs whose marks of these days have all expired.
+        var expiredElsewhere: [LogPiece.Log] = []
     }
 
     private func inventory(of days: ClosedRange<LocalDay>, _ stack: ReplicaStack) async throws(Failure) -> Inventory {
@@ -151,13 +160,17 @@ extension AdminService {
     private func takeInventory(of days: ClosedRange<LocalDay>, _ stack: ReplicaStack) throws(Failure) -> Inventory {
         var marked: [LogFile: UInt64] = [:]
         var nodes: [UInt64: String] = [:]
+        var old: [UInt64: (node: String, files: Set<LogFile>)] = [:]
         let keptFrom = keptFrom
         for newest in try view(stack, { view throws(StoreError) in try view.lastMarks() }) {
             var page = try storedMarks(of: newest.mark.log, after: .zero, stack)
             while let last = page.last?.mark {
                 for kept in page.map({ KeptMark($0) }) where kept.days.overlaps(days) {
-                    guard kept.days.lowerBound >= keptFrom else { continue }
-                    (marked[kept.file], nodes[last.log]) = (kept.mark.place.bytes, newest.mark.node)
+                    if !kept.hasExpired(keptFrom: keptFrom) {
+                        (marked[kept.file], nodes[last.log]) = (kept.mark.place.bytes, newest.mark.node)
+                    } else if days.lowerBound < keptFrom {
+                        old[last.log, default: (newest.mark.node, [])].files.insert(kept.file)
+                    }
                 }
                 page = try storedMarks(of: last.log, after: last.place, stack)
             }
@@ -170,7 +183,19 @@ extension AdminService {
         let logs = Set(here + nodes.keys).sorted().map {
             LogPiece.Log(log: Hex.encode($0), node: nodes[$0] ?? runtime.identity.name, isHere: here.contains($0))
         }
-        return Inventory(folder: folder, marked: marked, logs: logs)
+        var found = Inventory(folder: folder, marked: marked, logs: logs, keptFrom: keptFrom)
+        let present = Set(folder.files.map { LogFile(log: $0.log, number: $0.number) })
+        for (log, (node, files)) in old.sorted(by: { $0.key < $1.key }) where !files.isSubset(of: present) {
+            if here.contains(log) {
+                found.expired.append(log)
+            } else if nodes[log] == nil {
+                let isOwn = node == runtime.identity.name
+                let named = LogPiece.Log(log: Hex.encode(log), node: node, isHere: isOwn)
+                if isOwn { found.expired.append(log) }
+                if isOwn { found.logs.append(named) } else { found.expiredElsewhere.append(named) }
+            }
+        }
+        return found
     }
 }
 

@@ -45,7 +45,7 @@ extension KeptMark {
     init(_ stored: StoredMark) {
         let time = stored.time.milliseconds
         let days = stored.days ?? LocalDay(at: time - Self.delay)...LocalDay(at: time)
-        self.init(stored.mark, sumsHash: stored.sumsHash, days: days)
+        self.init(stored.mark, sumsHash: stored.sumsHash, days: days, time: time)
     }
 
     /// Nil for a malformed one. Its place before and its last day are not known.
@@ -56,7 +56,7 @@ extension KeptMark {
         let place = DisclosureMark.Place(file: file.number, bytes: UInt64(sent.bytes))
         let day = LocalDay(rawValue: Int32(clamping: sent.day))
         let mark = DisclosureMark(log: file.log, node: sent.node, previous: .zero, place: place, hash: hash)
-        self.init(mark, sumsHash: sumsHash, days: day...day)
+        self.init(mark, sumsHash: sumsHash, days: day...day, time: sent.time)
     }
 }
 
@@ -72,7 +72,12 @@ extension MarksPage.Mark {
 
 extension LogVerification {
     /// Compares sums as the state does.
-    package static func of(_ folder: LogFolder, keptFrom: LocalDay, marks: @escaping Marks) -> LogVerification {
-        LogVerification(folder, keptFrom: keptFrom, marks: marks) { $0.sumsHash }
+    package static func of(
+        _ folder: LogFolder, keptFrom: LocalDay, isCopy: Bool, expiredLogs: [UInt64] = [],
+        marks: @escaping KeptMark.Source
+    ) -> LogVerification {
+        LogVerification(folder, keptFrom: keptFrom, isCopy: isCopy, expiredLogs: expiredLogs, marks: marks) {
+            $0.sumsHash
+        }
     }
 }

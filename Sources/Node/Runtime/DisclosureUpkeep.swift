@@ -118,11 +118,20 @@ final class DisclosureUpkeep: Sendable {
             // By the cluster's time too, so that one clock that jumps ahead removes nothing.
             let time = try? store.withReadView { view throws(StoreError) in view.state.time.milliseconds }
             let today = LocalDay(at: min(WallClock.now(), time ?? 0))
-            let done = await Blocking.run { [log] in Result { () throws(DiskError) in try log.tidy(on: today) } }
+            let done = await Blocking.run { [self] in
+                Result { () throws(DiskError) in try log.tidy(on: today, marks: marks) }
+            }
             if case .failure(let error) = done {
                 await wait(after: error, "a file of the disclosure log cannot be compressed or removed")
             }
         } while (try? await Task.sleep(for: .seconds(2))) != nil
+    }
+
+    private func marks(of log: UInt64, after place: DisclosureMark.Place) -> [KeptMark]? {
+        let stored = try? store.withReadView { view throws(StoreError) in
+            try view.marks(ofLog: log, after: place, max: 200)
+        }
+        return stored?.map { KeptMark($0) }
     }
 
     private func wait(after error: DiskError, _ message: Logger.Message) async {

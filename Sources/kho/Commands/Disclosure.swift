@@ -124,6 +124,7 @@ struct DisclosureCommand: ParsableCommand {
                 gaps = try await logs.verify { rows += $0 }
             }
             output.print(Self.report(rows, gaps))
+            for row in rows { Self.warnOfEnd(row) }
             let faults = rows.filter { $0["ok"] != true }.map(Self.fault)
             guard !faults.isEmpty || !gaps.isEmpty else { return }
             throw CommandError.checkFailed(
@@ -141,8 +142,18 @@ struct DisclosureCommand: ParsableCommand {
                 let node = byLog[log]?.last?.mark.node ?? ""
                 StandardStreams.warn("the copy has no file of the log \(Hex.encode(log)) of \(node)")
             }
-            return .of(copy, keptFrom: LocalDay(rawValue: Int32(clamping: page.keptFrom))) { log, place in
+            let keptFrom = LocalDay(rawValue: Int32(clamping: page.keptFrom))
+            return .of(copy, keptFrom: keptFrom, isCopy: true) { log, place in
                 Array(byLog[log, default: []].drop { $0.mark.place <= place })
+            }
+        }
+
+        private static func warnOfEnd(_ row: Document) {
+            guard let later = row["laterMarks"]?.int, later > 0, let log = row["log"]?.string else { return }
+            if let end = row["copyEnds"]?.string {
+                StandardStreams.warn("the copy of the log \(log) ends at \(end); later marks not in it: \(later)")
+            } else {
+                StandardStreams.warn("the copy of the log \(log) has no line; later marks not in it: \(later)")
             }
         }
 
@@ -159,6 +170,7 @@ struct DisclosureCommand: ParsableCommand {
                 columns: [
                     .init("LOG", "log"), .init("NODE", "node"), .init("OK", "ok"), .init("MARKS", "marks", .count),
                     .init("CHECKED", "markedBytes", .bytes), .init("NO MARK YET", "unmarkedBytes", .bytes),
+                    .init("EXPIRED MARKS", "expiredMarks", .count), .init("KEPT FROM", "keptFrom"),
                     .init("FILE", "file"), .init("PROBLEM", "problem", .words),
                 ])
         }
