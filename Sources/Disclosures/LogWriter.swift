@@ -76,7 +76,7 @@ final class LogWriter {
     /// Closes the open file if somebody has removed or replaced it, since its lines would be lost. Returns its name then.
     func closeRemovedFile() throws(DiskError) -> LogFile? {
         var removed: LogFile?
-        if file != nil, try isUnlinked || !disk.exists(path) {
+        if file != nil, try !disk.exists(path) || isUnlinked {
             removed = name
             closeFile()
         }

@@ -85,6 +85,11 @@ extension ProcessTests {
             #expect(events == ["explained", "read", "read"] + Array(repeating: "searched", count: searches))
             #expect(!found.contains(/KEY-|NO-2/))
         }
+        // A typing mistake does not look as if nobody had read.
+        let mistyped = try cluster.run(["disclosure", "search", "--dataset", "dann", "--consumer", "so/ap"])
+        #expect(mistyped.errors.contains(#"dann now; did you mean "dan"?"#) && mistyped.errors.contains("code ap now"))
+        #expect(try await succeed("disclosure", "search", "--person", " NO-2 ").contains("read"))
+        #expect(try cluster.run(["disclosure", "search", "--since", "2026-12-01T08:30:00Z"]).status == 64)
         for node in cluster.nodes { #expect(try !Files.text(node.dataFolder + "/audit.jsonl").contains(/KEY-|NO-/)) }
 
         // The inspector's check, and a copy with a changed line.

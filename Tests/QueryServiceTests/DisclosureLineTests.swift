@@ -187,6 +187,9 @@ import Wire
             scan.token = try await tax.batches(of: stream).batches.last?.token ?? []
         }
         _ = try await Asker(world, as: "near").get(World.key(0))
+        let everybody = try await Asker(world, as: "near", about: "units")
+        everybody.preamble.handle = try await everybody.client.bind(Array(Bind.anonymous.utf8), 99).get().handle
+        _ = try await everybody.get("none")
         await world.server.flushCounts()
         world.disclosures.stop()
         var sums: [String: ReadCounts] = [:]
@@ -196,6 +199,7 @@ import Wire
         #expect(
             sums == [
                 "own houses consumer/tax/sys": ReadCounts(requests: 5, records: 12, notFound: 2, downloads: 1),
+                "own units anonymous": ReadCounts(requests: 1, notFound: 1),
                 "own houses consumer/near/sys": ReadCounts(requests: 1, records: 1),
             ])
         await world.stop()

@@ -68,7 +68,11 @@ struct DisclosureCommand: ParsableCommand {
 
         func run() async throws {
             var request = LogSearchRequest()
-            (request.person, request.dataset, request.key, request.id) = (person, dataset, key, id)
+            // A pasted number often has a blank at an end.
+            request.person = person.map {
+                String(String($0.reversed().drop(while: \.isWhitespace).reversed()).drop(while: \.isWhitespace))
+            }
+            (request.dataset, request.key, request.id) = (dataset, key, id)
             (request.consumer, request.agreement) = (consumer, agreement)
             (request.since, request.until) = (try Self.day(since, of: "--since"), try Self.day(until, of: "--until"))
             let query: LogQuery
@@ -82,18 +86,46 @@ struct DisclosureCommand: ParsableCommand {
                 let search = LogSearch(query, in: try DisclosureCommand.folder(files), showsAll: true, marked: nil)
                 gaps = search.run(at: files) { StandardStreams.write(pages.take($0)) }
             } else {
-                gaps = try await nodes.logs().search(request) { StandardStreams.write(pages.take($0)) }
+                let logs = try await nodes.logs()
+                gaps = try await logs.search(request) { StandardStreams.write(pages.take($0)) }
+                await warnOfUnknownCodes(logs)
             }
             StandardStreams.write(pages.end(gaps: gaps))
+            if person != nil {
+                StandardStreams.note(
+                    "--person finds only reads made while a dataset named its person; for others give --dataset and --key"
+                )
+            }
             guard !gaps.isEmpty else { return }
             throw CommandError.checkFailed(
                 "the list may be incomplete", details: gaps.map(\.message),
                 remedy: "repeat the command when all nodes answer, or search a copy of the log with --files")
         }
 
+        /// A typing mistake must not look as if nobody had read. The log outlives objects, so it is no error.
+        private func warnOfUnknownCodes(_ logs: ClusterLogs) async {
+            let parts = consumer?.split(separator: "/").map(String.init) ?? []
+            let codes = [
+                ("dataset", dataset), ("agreement", agreement), ("agency", consumer == "anonymous" ? nil : parts.first),
+                ("principal", parts.dropFirst().last),
+            ]
+            for case (let kind, let code?) in codes {
+                guard let objects = try? await logs.call(.catalogueList, ListRequest(kind: kind)) else { return }
+                let known = objects.compactMap { $0["code"]?.string }
+                guard !known.contains(code) else { continue }
+                let warning: Message = "the catalogue has nothing with the code \(code) now"
+                StandardStreams.warn(
+                    NearestName.of(code, among: known).map { "\(warning); did you mean \"\($0)\"?" } ?? warning)
+            }
+        }
+
         /// Takes a day as `kho audit` does.
         private static func day(_ text: String?, of option: String) throws(CommandError) -> String? {
-            try AuditCommand.moment(text, of: option, isEnd: false).map {
+            guard text?.contains(":") != true else {
+                throw .usage(
+                    "\(option) takes a day such as 2026-12-01, without a time", remedy: "kho disclosure search --help")
+            }
+            return try AuditCommand.moment(text, of: option, isEnd: false).map {
                 CalendarDate(day: LocalDay(at: $0).rawValue).text
             }
         }
@@ -141,6 +173,9 @@ struct DisclosureCommand: ParsableCommand {
             for log in byLog.keys.sorted() where !copy.logs.contains(log) {
                 let node = byLog[log]?.last?.mark.node ?? ""
                 StandardStreams.warn("the copy has no file of the log \(Hex.encode(log)) of \(node)")
+            }
+            for log in copy.logs.sorted() where byLog[log] == nil {
+                StandardStreams.warn("the cluster has no mark of the log \(Hex.encode(log)): nothing of it was checked")
             }
             let keptFrom = LocalDay(rawValue: Int32(clamping: page.keptFrom))
             return .of(copy, keptFrom: keptFrom, isCopy: true) { log, place in
