@@ -151,7 +151,7 @@ package struct EngineRun {
                             plans.lastPlan(principal: principal, dataset: get.dataset, policyIndex: view.state.policyIndex, at: view.state.time)
                             ?? plans.plan(principal: principal, dataset: get.dataset, in: view.catalogue, at: view.state.time)
                         guard let plan else { throw StoreError.corrupt(path: "", what: "no plan") }
-                        if let personal = plan.personal, personal.isShown(by: get.fields) {
+                        if plan.showsPersonalData, let personal = plan.personal, personal.isShown(by: get.fields) {
                             throw StoreError.corrupt(path: "", what: "a read that would be logged")
                         }
                         let info = ReplyInfo(

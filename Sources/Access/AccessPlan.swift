@@ -3,7 +3,7 @@ import Core
 import Records
 
 /// What one principal may do with one dataset, as of one policy index: agreements in force and the rights of the dataset's
-/// class, compiled. No rights is a plan too, with nothing in it: deny by default. It never changes; an object, so that to hand it on costs one count of
+/// class, compiled. No rights is a plan too, with nothing in it: deny by default. Its rights never change; an object, so that to hand it on costs one count of
 /// references and not one for each of its parts.
 package final class AccessPlan: Sendable {
     /// One source of rights: some actions, some fields, of the records that fulfil a condition.
@@ -59,8 +59,15 @@ package final class AccessPlan: Sendable {
     package let putsByCondition: Bool
     /// Nil if nothing that the plan shows has to be logged: it is not personal, or the level keeps no log.
     package let personal: PersonalData?
-    /// What was read by this plan.
-    package let tally: ReadTally
+    /// `personal != nil`, without counting a reference for each GET.
+    package let showsPersonalData: Bool
+    /// Who reads what by this plan.
+    package let usageKey: UsageKey
+    /// What was read by this plan since `PlanCache.takeCounts`: the one thing in it that changes. Unchecked because only
+    /// the event loop whose cache compiled the plan counts here, and calls nothing meanwhile.
+    @exclusivity(unchecked) package nonisolated(unsafe) var counts = ReadCounts()
+    /// False below `Level.logsDisclosures`.
+    let keepsCounts: Bool
 
     /// Compiles a plan. Costs by the number of agreements between the two.
     ///
@@ -137,11 +144,12 @@ package final class AccessPlan: Sendable {
         let readable = grants.filter { !$0.actions.isDisjoint(with: .read) }
         let visible = readable.reduce(FieldMask.none) { $0.union($1.fields) }
         self.visible = visible
-        let isLogged = catalogue.level.logsDisclosures
-        personal = isLogged ? PersonalData(dataset, grants: grants, visible: visible, in: catalogue) : nil
+        keepsCounts = catalogue.level.logsDisclosures
+        let personal = catalogue.level.logsDisclosures ? PersonalData(dataset, grants: grants, visible: visible, in: catalogue) : nil
+        (self.personal, showsPersonalData) = (personal, personal != nil)
         let name = principal.id == .anonymous ? principal.code : "\(principal.role.rawValue)/\(catalogue.path(of: principal.id))"
         let owner = catalogue.agency(dataset.owner)?.code ?? ""
-        tally = ReadTally(key: UsageKey(owner: owner, dataset: dataset.code, principal: name), isKept: isLogged)
+        usageKey = UsageKey(owner: owner, dataset: dataset.code, principal: name)
         let seesEveryField = dataset.schema.mask.isSubset(of: visible)
         schema = Schema(version: seesEveryField ? dataset.schema.version : 0, fields: dataset.schema.fields.filter { visible.contains($0.id) })
         // At the first level one grant must have all of the actions, the reserved ones too.
@@ -191,6 +199,13 @@ package final class AccessPlan: Sendable {
         }
         let none: [UInt8] = []
         return UInt64(truncatingIfNeeded: XXH3.hash(out.bytes.span.bytes, none.span.bytes))
+    }
+
+    /// One GET was answered.
+    @inline(__always)
+    package func countGet(isFound: Bool) {
+        counts.requests &+= 1
+        if isFound { counts.records &+= 1 } else { counts.notFound &+= 1 }
     }
 
     /// Whether the plan still holds at this policy index and this time of the log.

@@ -13,8 +13,8 @@ package struct PlanCache {
     private var last: AccessPlan?
     /// Plans kept; when there are more, all are dropped, which a next use makes good.
     private let limit: Int
-    /// What was read by plans that were dropped since `takeCounts`.
-    private var dropped: [ReadTally] = []
+    /// Plans that were dropped since `takeCounts`, and have counted reads.
+    private var dropped: [AccessPlan] = []
 
     package init(limit: Int = 10_000) { self.limit = limit }
 
@@ -54,14 +54,14 @@ package struct PlanCache {
     }
 
     private mutating func drop(_ plan: AccessPlan?) {
-        if let tally = plan?.tally, !tally.counts.isZero { dropped.append(tally) }
+        if let plan, !plan.counts.isZero { dropped.append(plan) }
     }
 
     /// What was read by the plans since the last call, in no order. A key may come more than once.
     package mutating func takeCounts() -> [(key: UsageKey, counts: ReadCounts)] {
-        let tallies = dropped + plans.values.lazy.map(\.tally).filter { !$0.counts.isZero }
+        let used = dropped + plans.values.filter { !$0.counts.isZero }
         dropped = []
-        defer { for tally in tallies { tally.counts = ReadCounts() } }
-        return tallies.filter(\.isKept).map { ($0.key, $0.counts) }
+        defer { for plan in used { plan.counts = ReadCounts() } }
+        return used.filter(\.keepsCounts).map { ($0.usageKey, $0.counts) }
     }
 }

@@ -95,7 +95,7 @@ extension Answering {
             lookup = try writeRecord(key, at: place, fields: fields, through: plan, end: end, &read, view)
         } catch { return damaged(error, frame: start) }
         guard lookup == .found || lookup == .notFound else { return refuse(lookup, frame: start, receipt(of: read)) }
-        plan.tally.addGet(isFound: lookup == .found)
+        plan.countGet(isFound: lookup == .found)
         end(frame: start, receipt(of: read))
     }
 

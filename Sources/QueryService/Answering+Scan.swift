@@ -107,7 +107,7 @@ extension Answering {
                 token = self.token(state.position, .count, message.selection, nil, plan, view)
             }
             let info = info(view, plan.schema.version, with: state.basis)
-            if message.token.isEmpty { plan.tally.counts.requests += 1 }
+            if message.token.isEmpty { plan.counts.requests += 1 }
             let start = connection.out.beginFrame(.counted, stream: stream)
             Counted(info: info, records: state.total, token: token).encode(into: &connection.out)
             self.end(frame: start, state.receipt)
@@ -207,7 +207,7 @@ extension Answering {
         scan.remaining = scan.remaining.map { $0 - writer.rows }
         scan.credit -= 1
         scan.isStepping = false
-        plan.tally.counts += scan.count(rows: writer.rows)
+        plan.counts += scan.count(rows: writer.rows)
         finish(scan, writer, frame: start, isComplete: end.isComplete, plan, view)
     }
 

@@ -201,7 +201,7 @@ struct Answering {
     func answer(_ get: GetBatch.Get, _ key: RawSpan, at place: RecordPlace, _ view: borrowing ReadView, _ plans: inout PlanCache) {
         guard !connection.isCancelled(stream) else { return fail(.cancelled) }
         guard let plan = plan(get.dataset, for: .get, view, &plans) else { return }
-        if let personal = plan.personal, personal.isShown(by: get.fields) {
+        if plan.showsPersonalData, let personal = plan.personal, personal.isShown(by: get.fields) {
             return answerLogged(key, at: place, fields: get.fields, plan, personal, view)
         }
         do throws(StoreError) {
@@ -241,7 +241,7 @@ struct Answering {
             }
         } catch { return damaged(error, frame: start) }
         connection.out.overwrite(UInt16(counts.records + counts.notFound), at: countPlace)
-        plan.tally.counts += counts
+        plan.counts += counts
         end(frame: start, receipt(of: read))
     }
 

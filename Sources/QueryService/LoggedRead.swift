@@ -51,9 +51,9 @@ struct LoggedRead {
     ///
     /// - Parameter rights: places of the plan's grants.
     func line(_ event: DisclosureLine.Event, id: UInt64, fields: FieldMask, rights: [Int]) -> DisclosureLine {
-        var line = DisclosureLine(event, principal: plan.tally.key.principal)
+        var line = DisclosureLine(event, principal: plan.usageKey.principal)
         (line.id, line.index, line.gateway) = (id, index.rawValue, origin.gateway)
-        (line.dataset, line.operation) = (plan.tally.key.dataset, origin.operation.rawValue)
+        (line.dataset, line.operation) = (plan.usageKey.dataset, origin.operation.rawValue)
         line.right = rights.map {
             personal.rights[$0].agreement.map(DisclosureLine.right(ofAgreement:)) ?? DisclosureLine.ownerRight
         }

@@ -21,7 +21,7 @@ extension ByteWriter {
             throw error
         }
         do throws(FrameError) { try endFrame(at: start, max: max) } catch { return false }
-        plan.tally.addGet(isFound: isFound)
+        plan.countGet(isFound: isFound)
         return true
     }
 
