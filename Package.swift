@@ -105,7 +105,7 @@ let package = Package(
         .target(name: "Tokens", dependencies: ["Catalogue", "Records", "Cryptography", "Core"], swiftSettings: common),
         .target(name: "Reads", dependencies: ["Wire", "Store", "Access", "Records", "Core"], swiftSettings: common),
         // Who was shown what: the files of the disclosure log.
-        .target(name: "Disclosures", dependencies: ["Records", "Cryptography", "JSON", "Core", "CZlib"], swiftSettings: common),
+        .target(name: "Disclosures", dependencies: ["Records", "Cryptography", "JSON", "Core", "CKhoPlatform", "CZlib"], swiftSettings: common),
         .target(name: "Wire", dependencies: ["Records", "Core", "CKhoPlatform"], swiftSettings: strict),
 
         // Nodes talk to each other.

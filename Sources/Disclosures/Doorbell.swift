@@ -1,3 +1,4 @@
+import CKhoPlatform
 import Core
 import Glibc
 
@@ -57,6 +58,7 @@ enum DetachedThread {
         let code = pthread_create(
             &thread, nil,
             { argument in
+                kho_name_thread("kho-disclosures")
                 if let argument { Unmanaged<Body>.fromOpaque(argument).takeRetainedValue().run() }
                 return nil
             }, Unmanaged.passRetained(Body(run)).toOpaque())

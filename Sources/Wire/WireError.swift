@@ -77,7 +77,7 @@ public enum RetryAdvice: UInt8, Sendable, CaseIterable {
 ///     English string16 | Vietnamese string16 | path string16 | detail string16
 ///
 /// On stream 0 it concerns the connection, which then ends. The texts are the table's (`ErrorCode`), never made from values. `path`
-/// and `detail` are for administrators; on the client port `detail` only says why a certificate or a filter is refused.
+/// and `detail` are for administrators; on the client port `detail` only says why a certificate, a filter or a logged read is refused.
 public struct WireError: Error, Equatable, Sendable, CustomStringConvertible {
     /// Stable.
     public var number: UInt16
