@@ -101,6 +101,8 @@ package struct Dataset: Equatable, Sendable {
     package var keySensitivity = Sensitivity.public
     /// Where a record has the number of the person whom it is about.
     package var person: Person?
+    /// Its changes are kept, so that consumers can follow it by WATCH.
+    package var keepsChanges = false
     package var schema: Schema
     /// The number that the next new field gets.
     package var nextField: UInt16

@@ -32,6 +32,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - Issuers can require more forms of claims (`knowsClaimForms`).
     /// - A dataset's key has a title (`knowsKeyTitles`).
     /// - Reads are logged and counted; datasets name their person, and agreements have a daily limit (`logsDisclosures`).
+    /// - Datasets can keep their changes for WATCH (`keepsChanges`).
     package static let withdrawals = Level(rawValue: 3)
 
     /// The newest level that this build knows.
@@ -85,6 +86,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether nodes keep a disclosure log, and the state takes its marks.
     package var logsDisclosures: Bool { self >= .withdrawals }
+
+    /// Whether a dataset can say `changes: true`, and the state notes since when rights have held.
+    package var keepsChanges: Bool { self >= .withdrawals }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }

@@ -92,7 +92,7 @@ final class ConnectionHandler: ChannelInboundHandler {
             return close(DialError("the certificate \(peer.name) does not belong to a node of cluster \(dialling.cluster)"))
         }
         let settings = dialling.settings
-        write(Hello(client: settings.program, clientVersion: settings.programVersion), on: 0)
+        write(Hello(features: Feature.all, client: settings.program, clientVersion: settings.programVersion), on: 0)
         flush()
     }
 

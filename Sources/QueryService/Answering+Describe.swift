@@ -86,6 +86,7 @@ extension Answering {
 
     private func summary(of dataset: Dataset, _ plan: AccessPlan, _ view: borrowing ReadView) -> DatasetSummary {
         var summary = DatasetSummary(ownerName: view.catalogue.agency(dataset.owner)?.name ?? "", about: dataset.about)
+        summary.keepsChanges = dataset.keepsChanges
         // Figures that cannot be read are not worth a refusal: the records will say what is wrong.
         if plan.hidesNothing, let figures = try? view.figures(of: dataset.id) {
             summary.figures = .init(

@@ -60,14 +60,14 @@ extension Answering {
     ///   - read: nil if the request can show no personal data.
     func writeRecord(
         _ key: RawSpan, at place: RecordPlace = .unknown, fields: FieldMask?, through plan: AccessPlan, end: Int,
-        _ read: inout LoggedRead?, _ view: borrowing ReadView
+        _ read: LoggedRead?, _ view: borrowing ReadView
     ) throws(StoreError) -> Lookup {
         let (connection, lines) = (connection, worker.turnLines)
         let start = connection.out.count
         let found: Lookup? = try view.get(key, at: place, through: plan) { record in
             connection.out.write(found: record, fields: fields)
             // Also for one that does not fit: that tells that it is there, and how large.
-            guard read?.show(record, key: key, in: lines) != false else { return .limitReached }
+            if let read, !lines.show(record, key: key, in: read) { return .limitReached }
             return connection.out.count <= end ? .found : .tooLarge
         }
         if let found {
@@ -75,7 +75,7 @@ extension Answering {
             return found
         }
         guard start < end else { return .tooLarge }
-        guard read?.miss(key, in: lines) != false else { return .limitReached }
+        if let read, !lines.miss(key, in: read) { return .limitReached }
         connection.out.write(false)
         return .notFound
     }
@@ -86,17 +86,34 @@ extension Answering {
         _ key: RawSpan, at place: RecordPlace, fields: FieldMask?, _ plan: AccessPlan, _ personal: PersonalData,
         _ view: borrowing ReadView
     ) {
-        var read = beginLogged(.get, plan, personal, asked: fields, view)
-        guard read != nil else { return }
+        guard let read = loggedGet(plan, personal, fields: fields, view) else { return }
         let start = connection.out.beginFrame(.record, stream: stream, info(view, plan.schema.version))
         let lookup: Lookup
         do throws(StoreError) {
             let end = start + connection.frameBytesMax
-            lookup = try writeRecord(key, at: place, fields: fields, through: plan, end: end, &read, view)
+            lookup = try writeRecord(key, at: place, fields: fields, through: plan, end: end, read, view)
         } catch { return damaged(error, frame: start) }
         guard lookup == .found || lookup == .notFound else { return refuse(lookup, frame: start, receipt(of: read)) }
         plan.countGet(isFound: lookup == .found)
         end(frame: start, receipt(of: read))
+    }
+
+    /// `beginLogged` for a GET, which mostly has everything in common with the one before.
+    private func loggedGet(
+        _ plan: AccessPlan, _ personal: PersonalData, fields: FieldMask?, _ view: borrowing ReadView
+    ) -> LoggedRead? {
+        let lines = worker.turnLines
+        let saysContext = !connection.requestContexts.isEmpty && connection.requestContexts[stream] != nil
+        let (gateway, handle) = party == nil ? (nil, 0) : (Optional(connection), handle)
+        if !saysContext, let last = lines.lastGet, last.read.plan === plan, last.read.asked == fields ?? .all,
+            last.connection === gateway, last.handle == handle, !worker.hasBacklog
+        {
+            (last.read.id, last.read.hasLines) = (0, false)
+            return last.read
+        }
+        let read = beginLogged(.get, plan, personal, asked: fields, view)
+        if let read, !saysContext { lines.lastGet = (read, gateway, handle) }
+        return read
     }
 
     /// The error depends on a record, so it waits for the request's lines as an answer does.
@@ -118,13 +135,4 @@ struct Receipt {
     var id: UInt64 = 0
     /// Of its last line; 0 without one.
     var ticket: UInt64 = 0
-}
-
-extension LoggedRead {
-    /// `TurnLines.show`, for a read that is optional.
-    mutating func show(_ record: borrowing MaskedRecord, key: RawSpan, in lines: TurnLines) -> Bool {
-        lines.show(record, key: key, in: &self)
-    }
-
-    fileprivate mutating func miss(_ key: RawSpan, in lines: TurnLines) -> Bool { lines.miss(key, in: &self) }
 }

@@ -58,9 +58,9 @@ extension Answering {
     }
 
     /// Writes the `asked` line of a request that selects by personal data, once. False if a limit refuses the request.
-    private func ask(_ selection: Selection, _ filter: Condition?, in read: inout LoggedRead) -> Bool {
+    private func ask(_ selection: Selection, _ filter: Condition?, in read: LoggedRead) -> Bool {
         let fields = (filter?.fields ?? .none).intersection(read.personal.fields)
-        if worker.turnLines.ask(selection, about: fields, in: &read) { return true }
+        if worker.turnLines.ask(selection, about: fields, in: read) { return true }
         connection.fail(stream, limitReached)
         return false
     }
@@ -84,7 +84,7 @@ extension Answering {
         guard state.policyIndex == view.state.policyIndex else { return count(message, receipt: state.receipt, view, &plans) }
         guard let plan = plan(message.preamble.dataset, for: .count, view, &plans), let filter = filter(message.selection.filter, plan) else { return }
         if state.receipt.id == 0, let personal = plan.personal, personal.isAsked(by: message.selection, filter) {
-            guard var read = beginLogged(.count, plan, personal, asked: filter?.fields, view), ask(message.selection, filter, in: &read)
+            guard let read = beginLogged(.count, plan, personal, asked: filter?.fields, view), ask(message.selection, filter, in: read)
             else { return }
             state.receipt = receipt(of: read)
         }
@@ -142,9 +142,9 @@ extension Answering {
         var read: LoggedRead?
         let fields = message.preamble.fields?.union(filter?.fields ?? .none)
         if let personal = plan.personal, personal.isShown(by: fields) {
-            guard var logged = beginLogged(.scan, plan, personal, asked: fields, id: scan.receipt.id, view) else { return }
+            guard let logged = beginLogged(.scan, plan, personal, asked: fields, id: scan.receipt.id, view) else { return }
             if !scan.isAsked, personal.isAsked(by: message.selection, filter) {
-                guard ask(message.selection, filter, in: &logged) else { return }
+                guard ask(message.selection, filter, in: logged) else { return }
                 scan.isAsked = true
             }
             read = logged
@@ -176,7 +176,8 @@ extension Answering {
                 writer.append(key: key, into: &connection.out) { record.write(into: &$0, requested: message.preamble.fields) }
                 let isTooLarge = connection.out.count - start > hard
                 // One that is too large gets its line with the next batch, or here if it ends the scan.
-                let isAllowed = isTooLarge && writer.rows > 1 || read?.show(record, key: key, in: lines) != false
+                var isAllowed = true
+                if let read, !isTooLarge || writer.rows == 1 { isAllowed = lines.show(record, key: key, in: read) }
                 if isTooLarge || !isAllowed {
                     cause = isAllowed ? .tooLarge : .limitReached
                     connection.out.bytes.removeSubrange(place...)

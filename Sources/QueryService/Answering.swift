@@ -65,6 +65,7 @@ struct Answering {
         case let .countStep(state): stepCount(state, view, &plans)
         case let .scan(message): beginScan(message, view, &plans)
         case .scanStep: stepScan(view, &plans)
+        case let .watch(watch, isBrief): step(watch, isBrief: isBrief, view, &plans)
         case let .write(message): write(message, view, &plans)
         }
     }
@@ -229,7 +230,7 @@ struct Answering {
             var keys = message.keys
             answering: while let key = keys.next() {
                 let lookup = try writeRecord(
-                    bytes.span.bytes.extracting(key), fields: fields, through: plan, end: start + connection.frameBytesMax, &read, view)
+                    bytes.span.bytes.extracting(key), fields: fields, through: plan, end: start + connection.frameBytesMax, read, view)
                 switch lookup {
                 case .found: counts.records += 1
                 case .notFound: counts.notFound += 1

@@ -67,7 +67,7 @@ extension ClientConnection {
         if shortLane.isEmpty { shortLane = FairLane() }
         if longLane.isEmpty { longLane = FairLane() }
         guard state.requestsInFlight == 0 else { return }
-        (requestBytes, requestContexts, scans, cancelled) = (RequestBytes(), [:], [:], [])
+        (requestBytes, requestContexts, scans, watches, cancelled) = (RequestBytes(), [:], [:], [:], [])
     }
 
     /// The connection has ended, and occupies nothing.

@@ -32,6 +32,9 @@ extension ClientConnection {
                 scans[stream] = ScanState(message: message, caller: caller, isDownload: flags & FrameHeader.download != 0)
             }
             submit(message.preamble.handle, stream, .scan(message))
+        case .watch:
+            let watch = WatchState(try Watch(from: &body), now: worker.settings.clock())
+            submit(watch.message.preamble.handle, stream, .watch(watch, isBrief: true))
         case .put, .update, .delete, .batch:
             if body.remaining > Limits.lightRequestBytes, worker.mustHoldLargeWrite(of: body.remaining) {
                 worker.hold(opcode, stream: stream, body: try body.readSpan(body.remaining), from: self)
@@ -82,9 +85,10 @@ extension ClientConnection {
 
     // MARK: Scans
 
-    /// A scan that waits for credit ends here; anything else when its turn comes, or with its answer if it cannot be stopped any more.
+    /// A scan that waits for credit and a WATCH that waits end here; anything else when its turn comes, or with its answer if it cannot be stopped any more.
     private func cancel(_ stream: UInt32) {
         if let scan = scans[stream], !scan.isStepping { return fail(stream, WireError(.cancelled)) }
+        if watches[stream]?.watch.waitsBy != nil { return fail(stream, WireError(.cancelled)) }
         cancelled.insert(stream)
     }
 

@@ -42,6 +42,8 @@ final class ClientConnection: ChannelInboundHandler {
     @exclusivity(unchecked) var requestContexts: [UInt32: RequestContext] = [:]
     /// Scans under way by their streams.
     @exclusivity(unchecked) var scans: [UInt32: ScanState] = [:]
+    /// WATCH requests that wait or have waited, by their streams, each with its next step.
+    var watches: [UInt32: (watch: WatchState, request: Request)] = [:]
     /// GETs that were decoded and not passed on yet.
     @exclusivity(unchecked) var gathered = GetBatch.Gathered()
     /// Requests that the worker does not have yet.
@@ -109,6 +111,7 @@ final class ClientConnection: ChannelInboundHandler {
         guard isOpen else { return }
         isOpen = false
         scans = [:]
+        for stream in Array(watches.keys) { watchEnded(on: stream) }
         gathered = GetBatch.Gathered()
         queue.removeAll()
         inbound = []
@@ -235,8 +238,8 @@ final class ClientConnection: ChannelInboundHandler {
         let settings = worker.settings
         write(
             Welcome(
-                handles: UInt32(handlesMax), node: settings.node, nodeVersion: settings.version, clusterName: settings.clusterName, clusterID: settings.clusterID,
-                time: WallClock.now(), queryNodes: worker.queryNodes),
+                features: state.features, handles: UInt32(handlesMax), node: settings.node, nodeVersion: settings.version,
+                clusterName: settings.clusterName, clusterID: settings.clusterID, time: WallClock.now(), queryNodes: worker.queryNodes),
             on: 0)
     }
 
@@ -265,6 +268,7 @@ final class ClientConnection: ChannelInboundHandler {
     /// Another request than a GET.
     private func ended(_ request: RequestBytes.Charge, on stream: UInt32) {
         if request.isLargeWrite { worker.occupancy.largeWritesWent(1) }
+        if request.operation == .watch { watchEnded(on: stream) }
         worker.requests.answered(request.operation)
         worker.requests.took(nanoseconds: requestBytes.nanoseconds(since: stream), request.operation)
     }
@@ -350,6 +354,7 @@ final class ClientConnection: ChannelInboundHandler {
         guard state.drain(reason) else { return }
         write(GoAway(reason: reason), on: 0)
         for (stream, scan) in scans where !scan.isStepping && scan.credit == 0 { fail(stream, WireError(reason)) }
+        endWaits()
         flushOutgoing()
         if state.isDrained { finish() }
     }

@@ -5,18 +5,20 @@ import Disclosures
 import Records
 import Wire
 
-/// A request that can show personal data, while one turn answers it: what all of its lines have in common.
-struct LoggedRead {
+/// A request that can show personal data, while one turn answers it: what all of its lines have in common. The GETs
+/// of a turn that have all this in common share one.
+final class LoggedRead {
     enum Operation: String {
         case get = "GET"
         case multiGet = "MULTIGET"
         case scan = "SCAN"
         case count = "COUNT"
+        case watch = "WATCH"
 
         var action: Actions {
             switch self {
             case .get, .multiGet: .get
-            case .scan: .scan
+            case .scan, .watch: .scan
             case .count: .count
             }
         }
@@ -35,6 +37,8 @@ struct LoggedRead {
     }
 
     let origin: Origin
+    /// `origin.operation.action`, which each record asks for.
+    let action: Actions
     let plan: AccessPlan
     let personal: PersonalData
     /// The fields that are requested or that the filter names.
@@ -43,9 +47,19 @@ struct LoggedRead {
     /// By grant: the agreement's `recordsADay`, less what other nodes have marked. Empty if the plan has no limit.
     let allowances: [UInt64?]
     /// `disclosure` in the answer; 0 before the first line.
-    var id: UInt64
+    @exclusivity(unchecked) var id: UInt64
     /// A line was added in this turn.
-    var hasLines = false
+    @exclusivity(unchecked) var hasLines = false
+    /// The line of the record before, which most records go into too.
+    @exclusivity(unchecked) var last: TurnLines.Line?
+
+    init(
+        origin: Origin, plan: AccessPlan, personal: PersonalData, asked: FieldMask, index: LogIndex,
+        allowances: [UInt64?], id: UInt64
+    ) {
+        (self.origin, action, self.plan, self.personal) = (origin, origin.operation.action, plan, personal)
+        (self.asked, self.index, self.allowances, self.id) = (asked, index, allowances, id)
+    }
 
     /// A line without keys.
     ///

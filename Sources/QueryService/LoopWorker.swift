@@ -29,7 +29,8 @@ final class LoopWorker: @unchecked Sendable {
     @exclusivity(unchecked) var plans = PlanCache()
     let disclosures: DisclosureLog
     let turnLines: TurnLines
-    var unsynced: UnsyncedLines
+    @exclusivity(unchecked) var unsynced: UnsyncedLines
+    var watches = WaitingWatches()
     /// Checks what gateways present.
     var tokens = TokenVerifier(entriesMax: Limits.checkedTokens)
     let tokenHash = SHA256()

@@ -57,6 +57,30 @@ final class Occupancy: Sendable {
         }
     }
 
+    // MARK: Waiting requests
+
+    private let waits = Mutex<(all: Int, of: [PrincipalID: Int])>((0, [:]))
+
+    /// WATCH requests that wait on this node.
+    var waitingWatches: Int { waits.withLock { $0.all } }
+
+    /// Whether one more WATCH of the principal may wait; then it is counted.
+    func beginWait(of principal: PrincipalID) -> Bool {
+        waits.withLock { waits in
+            let own = waits.of[principal] ?? 0
+            guard waits.all < Limits.waitingWatches, own < Limits.waitingWatchesPerPrincipal else { return false }
+            (waits.all, waits.of[principal]) = (waits.all + 1, own + 1)
+            return true
+        }
+    }
+
+    func endWait(of principal: PrincipalID) {
+        waits.withLock { waits in
+            let own = (waits.of[principal] ?? 1) - 1
+            (waits.all, waits.of[principal]) = (waits.all - 1, own > 0 ? own : nil)
+        }
+    }
+
     // MARK: Handles
 
     /// Handles by token of all connections.

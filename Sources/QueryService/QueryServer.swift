@@ -127,6 +127,9 @@ package final class QueryServer: Sendable {
         return sum
     }
 
+    /// WATCH requests that wait for a change.
+    package var waitingWatches: Int { workers.first?.occupancy.waitingWatches ?? 0 }
+
     /// Hands the disclosure log what was read until now, as otherwise once a second.
     package func flushCounts() async {
         for worker in workers { try? await worker.eventLoop.submit { worker.sweepDisclosures() }.get() }

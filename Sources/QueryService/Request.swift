@@ -17,6 +17,8 @@ final class Request {
         case scan(Scan)
         /// A next step of the scan that runs on the stream; of a batch that has begun, or of a new one.
         case scanStep(isPartial: Bool, Consistency)
+        /// A step of a WATCH. A brief one does little, and leaves the rest to a long one.
+        case watch(WatchState, isBrief: Bool)
         /// A write that the snapshot at hand did not allow: looked at again behind a barrier, since the right may be new.
         case write(WaitingWrite)
         case openSession
@@ -75,6 +77,7 @@ final class Request {
         switch body {
         case .countStep: true
         case let .scanStep(isPartial, _): isPartial
+        case let .watch(watch, _): watch.hasTakenLongStep
         default: false
         }
     }
@@ -82,7 +85,7 @@ final class Request {
     /// Records are read for it, or counted.
     var readsRecords: Bool {
         switch body {
-        case .gets, .multiGet, .count, .countStep, .scan, .scanStep: true
+        case .gets, .multiGet, .count, .countStep, .scan, .scanStep, .watch: true
         case .bind, .describe, .write, .openSession: false
         }
     }
@@ -96,6 +99,7 @@ final class Request {
         case .multiGet: "multiget"
         case .count, .countStep: "count"
         case .scan, .scanStep: "scan"
+        case .watch: "watch"
         case let .write(write): "\(write.opcode)"
         case .openSession: "openSession"
         }
@@ -111,6 +115,7 @@ extension Request.Body {
         case .count, .countStep, .scan, .scanStep: true
         case let .describe(message): message.preamble.dataset == DatasetID(0) && message.code.isEmpty
         case let .multiGet(message): message.count > 64
+        case let .watch(_, isBrief): !isBrief
         case .bind, .gets, .write, .openSession: false
         }
     }
@@ -125,7 +130,7 @@ extension Request.Body {
         case let .scan(message): consistency = message.preamble.consistency
         case let .countStep(state): consistency = state.message.preamble.consistency
         case let .scanStep(_, asked): consistency = asked
-        case .bind, .write, .openSession: return nil
+        case .bind, .write, .openSession, .watch: return nil
         }
         if case let .stale(age) = consistency { return age }
         return nil

@@ -20,16 +20,29 @@ final class TurnLines {
         let isNotFound: Bool
     }
 
-    private var lines: [DisclosureLine] = []
-    /// For each line the agreements that were not charged record by record, since they have no limit.
-    private var unlimited: [[String]] = []
-    private var places: [Key: Int] = [:]
-    /// Most records go into the line of the record before.
-    private var last: (key: Key, place: Int)?
+    /// A line that takes keys.
+    final class Line {
+        @exclusivity(unchecked) var text: DisclosureLine
+        let fields: FieldMask
+        let rights: [Int]
+        /// The agreements that were not charged record by record, since they have no limit.
+        let unlimited: [String]
+
+        init(_ text: DisclosureLine, fields: FieldMask, rights: [Int], of read: LoggedRead) {
+            (self.text, self.fields, self.rights) = (text, fields, rights)
+            unlimited = rights.map { read.personal.rights[$0] }.compactMap { $0.recordsADay == nil ? $0.agreement : nil }
+        }
+    }
+
+    private var lines: [Line] = []
+    private var places: [Key: Line] = [:]
+    /// That of the last GET of this turn, if the request said no context, and whose it was: a handle of a connection, or
+    /// nil for a certificate's own principal.
+    @exclusivity(unchecked) var lastGet: (read: LoggedRead, connection: ClientConnection?, handle: UInt32)?
     /// Roughly those that the lines will have in the file.
-    private(set) var bytes = 0
+    @exclusivity(unchecked) private(set) var bytes = 0
     /// The grants of the record at hand; kept for its memory.
-    private var rights: [Int] = []
+    @exclusivity(unchecked) private var rights: [Int] = []
     private var randomBytes: [UInt8] = []
 
     private let log: DisclosureLog
@@ -49,52 +62,52 @@ final class TurnLines {
     /// Ends the turn.
     func take() -> [DisclosureLine] {
         if !chargedElsewhere.isEmpty { chargedElsewhere = [:] }
+        lastGet = nil
         guard !lines.isEmpty else { return [] }
         _ = charges.update(on: today) { records in
-            for (line, codes) in zip(lines, unlimited) {
-                for code in codes { records[code, default: 0] &+= line.charge }
+            for line in lines {
+                for code in line.unlimited { records[code, default: 0] &+= line.text.charge }
             }
             return true
         }
         defer {
-            (lines, last, bytes) = ([], nil, 0)
-            unlimited.removeAll(keepingCapacity: true)
+            bytes = 0
+            lines.removeAll(keepingCapacity: true)
             places.removeAll(keepingCapacity: true)
         }
-        return lines
+        return lines.map(\.text)
     }
 
     // MARK: Lines
 
     /// A record is in the answer. It gets a line if it shows personal data.
-    func show(_ record: borrowing MaskedRecord, key: RawSpan, in read: inout LoggedRead) -> Bool {
-        let action = read.origin.operation.action
-        guard let fields = record.personalFields(among: read.asked, for: action, rights: &rights) else { return true }
-        let plan = read.plan
-        guard charge(read, isEnough: { others, _ in plan.shows(fields, by: others) }) else { return false }
-        let place = line(of: &read, fields: fields, isNotFound: false)
-        key.withUnsafeBytes { lines[place].keys.append($0) }
+    func show(_ record: borrowing MaskedRecord, key: RawSpan, in read: LoggedRead) -> Bool {
+        guard let fields = record.personalFields(among: read.asked, for: read.action, rights: &rights) else { return true }
+        guard read.allowances.isEmpty || charge(read, isEnough: { others, _ in read.plan.shows(fields, by: others) })
+        else { return false }
+        let line = line(of: read, fields: fields, isNotFound: false)
+        key.withUnsafeBytes { line.text.keys.append($0) }
         bytes += 3 + key.byteCount
         guard read.personal.person != nil else { return true }
         record.withPersonForLog { number in
-            if let number { lines[place].persons.append(number) } else { lines[place].persons.appendNull() }
+            if let number { line.text.persons.append(number) } else { line.text.persons.appendNull() }
             bytes += 5 + (number?.count ?? 0)
         }
         return true
     }
 
     /// A key is absent or hidden. It gets a line if keys are personal and a record could have it.
-    func miss(_ key: RawSpan, in read: inout LoggedRead) -> Bool {
+    func miss(_ key: RawSpan, in read: LoggedRead) -> Bool {
         guard read.personal.hasKeys, key.byteCount > 0,
             TextRules.isPlain(key) || key.withUnsafeBytes({ String(validating: $0, as: UTF8.self) != nil })
         else { return true }
         // Refused whenever a record with this key could be, or a refusal would tell that there is one.
         let fields = read.asked.intersection(read.personal.fields)
         guard chargeWholePlan(read, about: fields, andKeys: true) else { return false }
-        let place = line(of: &read, fields: .none, isNotFound: true)
+        let line = line(of: read, fields: .none, isNotFound: true)
         key.withUnsafeBytes { text in
-            lines[place].keys.append(text)
-            if read.personal.person == .key { lines[place].persons.append(text) }
+            line.text.keys.append(text)
+            if read.personal.person == .key { line.text.persons.append(text) }
         }
         bytes += 2 * (3 + key.byteCount)
         return true
@@ -103,7 +116,7 @@ final class TurnLines {
     /// Records are selected by personal data.
     ///
     /// - Parameter fields: the personal fields that the filter names.
-    func ask(_ selection: Selection, about fields: FieldMask, in read: inout LoggedRead) -> Bool {
+    func ask(_ selection: Selection, about fields: FieldMask, in read: LoggedRead) -> Bool {
         guard chargeWholePlan(read, about: fields, andKeys: read.personal.hasKeys && selection.hasKeys) else {
             return false
         }
@@ -118,36 +131,44 @@ final class TurnLines {
             line.selection.append(.init(name, String(decoding: text, as: UTF8.self)))
             bytes += text.count
         }
-        add(line, of: read)
+        add(line, fields: fields, of: read)
         return true
     }
 
-    /// The place of the `read` line for `rights`.
-    private func line(of read: inout LoggedRead, fields: FieldMask, isNotFound: Bool) -> Int {
+    /// Whether a question about personal keys could be charged. Charges nothing.
+    func mayAsk(_ read: LoggedRead) -> Bool {
+        chargeWholePlan(read, about: read.asked.intersection(read.personal.fields), andKeys: true, records: 0)
+    }
+
+    /// The `read` line for `rights`.
+    private func line(of read: LoggedRead, fields: FieldMask, isNotFound: Bool) -> Line {
+        if let last = read.last, last.fields == fields, last.text.isNotFound == isNotFound, last.rights == rights {
+            (read.id, read.hasLines) = (last.text.id, true)
+            return last
+        }
         let isShared = read.origin.operation == .get
         if !isShared, read.id == 0 { read.id = newID() }
         let key = Key(
             origin: read.origin, id: isShared ? 0 : read.id, fields: fields, rights: rights, isNotFound: isNotFound)
-        if last?.key != key {
-            let place = places[key] ?? lines.count
-            if place == lines.count {
-                var line = read.line(.read, id: isShared ? newID() : read.id, fields: fields, rights: rights)
-                line.isNotFound = isNotFound
-                add(line, of: read)
-                places[key] = place
-            }
-            last = (key, place)
+        let line: Line
+        if let known = places[key] {
+            line = known
+        } else {
+            var text = read.line(.read, id: isShared ? newID() : read.id, fields: fields, rights: rights)
+            text.isNotFound = isNotFound
+            line = add(text, fields: fields, of: read)
+            places[key] = line
         }
-        let place = last?.place ?? 0
-        (read.id, read.hasLines) = (lines[place].id, true)
-        return place
+        (read.id, read.hasLines, read.last) = (line.text.id, true, line)
+        return line
     }
 
-    private func add(_ line: DisclosureLine, of read: LoggedRead) {
+    @discardableResult
+    private func add(_ text: DisclosureLine, fields: FieldMask, of read: LoggedRead) -> Line {
+        let line = Line(text, fields: fields, rights: rights, of: read)
         lines.append(line)
-        unlimited.append(
-            rights.map { read.personal.rights[$0] }.compactMap { $0.recordsADay == nil ? $0.agreement : nil })
         bytes += Self.headBytes
+        return line
     }
 
     /// From the kernel: with a generator whose state a client can work out, ids would tell how much others read.
@@ -180,13 +201,13 @@ final class TurnLines {
     }
 
     /// Sets `rights` to all of the plan, for an answer that does not come from one record.
-    private func chargeWholePlan(_ read: LoggedRead, about fields: FieldMask, andKeys: Bool) -> Bool {
-        rights = read.plan.rightPlaces(for: read.origin.operation.action)
-        return charge(read) { read.plan.answers(about: fields, andKeys: andKeys, by: $0, without: $1) }
+    private func chargeWholePlan(_ read: LoggedRead, about fields: FieldMask, andKeys: Bool, records: UInt64 = 1) -> Bool {
+        rights = read.plan.rightPlaces(for: read.action)
+        return charge(read, records) { read.plan.answers(about: fields, andKeys: andKeys, by: $0, without: $1) }
     }
 
-    /// Takes the agreements out of `rights` whose limit is reached, and charges one record to the other limited ones.
-    private func charge(_ read: LoggedRead, isEnough: (_ others: [Int], _ spent: [Int]) -> Bool) -> Bool {
+    /// Takes the agreements out of `rights` whose limit is reached, and charges the other limited ones.
+    private func charge(_ read: LoggedRead, _ count: UInt64 = 1, isEnough: (_ others: [Int], _ spent: [Int]) -> Bool) -> Bool {
         guard !read.allowances.isEmpty else { return true }
         func code(_ place: Int) -> String { read.personal.rights[place].agreement ?? "" }
         return charges.update(on: today) { records in
@@ -196,7 +217,7 @@ final class TurnLines {
                 rights.removeAll(where: spent.contains)
                 guard isEnough(rights, spent) else { return false }
             }
-            for place in rights where read.allowances[place] != nil { records[code(place), default: 0] += 1 }
+            for place in rights where read.allowances[place] != nil { records[code(place), default: 0] += count }
             return true
         }
     }

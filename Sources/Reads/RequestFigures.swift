@@ -5,7 +5,7 @@ import Wire
 package struct RequestFigures: Sendable {
     /// What was asked.
     package enum Operation: UInt8, Sendable, CaseIterable {
-        case get, multiGet, scan, count, describe, bind, openSession, put, update, delete, batch
+        case get, multiGet, scan, count, describe, bind, openSession, put, update, delete, batch, watch
 
         /// Nil for what is no request of a client.
         package init?(_ opcode: Opcode) {
@@ -21,6 +21,7 @@ package struct RequestFigures: Sendable {
             case .update: self = .update
             case .delete: self = .delete
             case .batch: self = .batch
+            case .watch: self = .watch
             default: return nil
             }
         }
@@ -53,13 +54,13 @@ package struct RequestFigures: Sendable {
     }
 
     /// By operation: all that were answered, also with an error.
-    private var answers = InlineArray<11, Int>(repeating: 0)
+    private var answers = InlineArray<12, Int>(repeating: 0)
     /// By operation and failure.
     private var failures = [Int](repeating: 0, count: Operation.allCases.count * Failure.allCases.count)
 
     /// Of GETs and MULTIGETs, and of writes.
     package private(set) var reads = TimeHistogram(), writes = TimeHistogram()
-    /// Of counts, and of each batch of a scan.
+    /// Of counts, and of each batch of a scan, and of each WATCH without its wait.
     package var scans = TimeHistogram()
     /// GETs that came together, and were answered since the time was looked at.
     private struct Together {
@@ -134,8 +135,8 @@ package struct RequestFigures: Sendable {
         case .multiGet: reads.add(nanoseconds: nanoseconds)
         case .count: scans.add(nanoseconds: nanoseconds)
         case .put, .update, .delete, .batch: writes.add(nanoseconds: nanoseconds)
-        // Each batch of a scan is timed by itself.
-        case .get, .scan, .describe, .bind, .openSession: break
+        // Each batch of a scan is timed by itself, and a WATCH without its wait.
+        case .get, .scan, .watch, .describe, .bind, .openSession: break
         }
     }
 

@@ -78,6 +78,8 @@ public struct DatasetSummary: Equatable, Sendable {
     public var figures: Figures?
     /// Nil if its owner says nothing.
     public var about: AboutDataset?
+    /// The dataset keeps its changes, so that WATCH can follow it.
+    public var keepsChanges = false
 
     /// A summary without what is not known.
     public init(ownerName: String, figures: Figures? = nil, about: AboutDataset? = nil) {
@@ -85,7 +87,8 @@ public struct DatasetSummary: Equatable, Sendable {
     }
 
     // Layout: owner's name string16 · records u64, digest 16, last change i64, all 0 where they are not told · whether they
-    // are u8 · whether the owner says more u8, and then what `AboutDataset` writes.
+    // are u8 · whether the owner says more u8, and then what `AboutDataset` writes ·
+    // changes bool, left out if it is false.
 
     package func encode(into out: inout ByteWriter) {
         out.write16(ownerName)
@@ -96,6 +99,7 @@ public struct DatasetSummary: Equatable, Sendable {
         out.write(figures != nil)
         out.write(about != nil)
         about?.encode(into: &out)
+        if keepsChanges { out.write(true) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
@@ -107,5 +111,6 @@ public struct DatasetSummary: Equatable, Sendable {
         figures =
             hasFigures ? Figures(records: records, digest: digest, changedAt: changedAt == 0 ? nil : changedAt) : nil
         about = try reader.readBool() ? try AboutDataset(from: &reader) : nil
+        if !reader.isAtEnd { keepsChanges = try reader.readBool() }
     }
 }

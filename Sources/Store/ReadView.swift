@@ -57,7 +57,7 @@ package struct ReadView: ~Copyable {
     }
 
     /// Where a scan begins: at a key or after it.
-    package enum Start: Sendable {
+    package enum Start: Equatable, Sendable {
         case at([UInt8])
         case after([UInt8])
     }

@@ -6,7 +6,7 @@ import Core
 package struct Hello: WireMessage {
     /// Versions of the protocol that the client speaks, the preferred one first.
     package var versions: [UInt8]
-    /// Bits for what the client can do beyond the version. None is defined yet.
+    /// Bits for what the client can do beyond the version: `Feature`.
     package var features: UInt64
     /// Bytes of the largest frame that the client takes, header included.
     package var frameBytes: UInt32

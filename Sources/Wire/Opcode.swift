@@ -21,7 +21,7 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
     case delete = 0x22
     case batch = 0x23
 
-    /// Reserved: following a dataset's changes. Answered with UNSUPPORTED.
+    /// Following a dataset's changes. Answered with UNSUPPORTED on a connection without `Feature.watch`.
     case watch = 0x30
 
     /// Administration, on its own port.
@@ -39,6 +39,7 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
     case counted = 0x94
     /// Answers PUT, UPDATE, DELETE and BATCH.
     case written = 0xA0
+    case changes = 0xB0
     case adminReply = 0xC0
     /// The node takes no new requests on this connection.
     case goAway = 0xE0
@@ -53,8 +54,8 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
         case .hello, .ping: .connection
         case .cancel, .scanCredit: .control
         case .bind, .openSession, .describe, .get, .multiGet, .scan, .count, .put, .update, .delete, .batch, .watch, .adminRequest: .request
-        case .welcome, .bound, .pong, .session, .description, .record, .records, .scanBatch, .counted, .written, .adminReply, .goAway,
-            .error:
+        case .welcome, .bound, .pong, .session, .description, .record, .records, .scanBatch, .counted, .written, .changes, .adminReply,
+            .goAway, .error:
             .answer
         }
     }

@@ -23,6 +23,8 @@ import Core
     @usableFromInline package internal(set) var phase = Phase.awaitingHello
     /// The version agreed; 0 before.
     package private(set) var version: UInt8 = 0
+    /// The features that both sides know.
+    package private(set) var features: UInt64 = 0
     /// Handles given out: the numbers 1 to this one.
     @usableFromInline package internal(set) var handles: UInt32 = 0
     /// Why it drains; what new requests are told.
@@ -67,14 +69,16 @@ import Core
     }
 
     private mutating func admit(_ opcode: Opcode, on stream: UInt32) -> Verdict {
-        if phase == .open, opcode != .watch, streams.insert(stream) { return .accept(opcode) }
+        if phase == .open, isSupported(opcode), streams.insert(stream) { return .accept(opcode) }
         // Why not.
         guard stream != 0 else { return fail(.outOfOrder) }
         guard !streams.contains(stream) else { return fail(.streamInUse) }
         guard phase == .open else { return .refuse(WireError(drainReason)) }
-        if opcode == .watch { return .refuse(WireError(.unsupported)) }
+        if !isSupported(opcode) { return .refuse(WireError(.unsupported)) }
         return .refuse(WireError(.throttled))
     }
+
+    private func isSupported(_ opcode: Opcode) -> Bool { opcode != .watch || features & Feature.watch != 0 }
 
     /// An error for the stream, or for the connection where an answer could be taken for that of a request under way.
     private mutating func refuse(_ code: ErrorCode, _ stream: UInt32) -> Verdict {
@@ -92,6 +96,7 @@ import Core
         guard phase == .awaitingHello else { return fail(.outOfOrder) }
         guard let version = hello.versions.first(where: { $0 == FrameHeader.version }) else { return fail(.unsupportedVersion) }
         self.version = version
+        features = port == .client ? hello.features & Feature.all : 0
         phase = .open
         return .accept(.welcome)
     }

@@ -77,7 +77,7 @@ public enum RetryAdvice: UInt8, Sendable, CaseIterable {
 ///     English string16 | Vietnamese string16 | path string16 | detail string16
 ///
 /// On stream 0 it concerns the connection, which then ends. The texts are the table's (`ErrorCode`), never made from values. `path`
-/// and `detail` are for administrators; on the client port `detail` only says why a certificate, a filter or a logged read is refused.
+/// and `detail` are for administrators; on the client port `detail` only says why a certificate, a filter, a position or a logged read is refused.
 public struct WireError: Error, Equatable, Sendable, CustomStringConvertible {
     /// Stable.
     public var number: UInt16
@@ -142,6 +142,15 @@ extension WireError {
         error.number = 3011
         error.english = "the catalogue has changed since the dataset was described"
         error.vietnamese = "danh mục dữ liệu đã thay đổi kể từ khi tập dữ liệu được mô tả"
+        return error
+    }()
+
+    /// `NO_CHANGES`, 3008: the dataset does not keep its changes, so it cannot be followed. Its `code` is `invalidRequest`.
+    public static let noChanges: WireError = {
+        var error = WireError(.invalidRequest)
+        error.number = 3008
+        error.english = "the dataset does not keep its changes"
+        error.vietnamese = "tập dữ liệu không lưu các thay đổi"
         return error
     }()
 

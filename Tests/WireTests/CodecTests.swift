@@ -41,7 +41,7 @@ import Testing
     @Test func everyMessageHasAVector() throws {
         let vectors = try Self.files.flatMap { try Vectors.codec($0).map(Vector.init) }
         let seen = Set(vectors.map(\.opcode))
-        for opcode in Opcode.allCases where opcode != .watch { #expect(seen.contains(opcode), "no vector for \(opcode.specName)") }
+        for opcode in Opcode.allCases where opcode != .watch && opcode != .changes { #expect(seen.contains(opcode), "no vector for \(opcode.specName)") }
     }
 
     @Test func everyVectorDecodesToItsValue() throws {

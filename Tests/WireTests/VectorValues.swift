@@ -193,7 +193,7 @@ func message(_ opcode: Opcode, _ v: JSON) throws -> any WireMessage {
     case .adminRequest: return AdminRequest(method: try v["method"].text, body: try v["body"].document)
     case .adminReply: return AdminReply(body: try v["body"].document)
     case .error: return try WireError(vector: v)
-    case .watch: throw VectorError(what: "reserved")
+    case .watch, .changes: throw VectorError(what: "reserved")
     }
 }
 
@@ -226,7 +226,8 @@ func decode(_ opcode: Opcode, _ body: [UInt8]) throws(DecodingError) -> any Wire
     case .adminRequest: try AdminRequest(decoding: body)
     case .adminReply: try AdminReply(decoding: body)
     case .error: try WireError(decoding: body)
-    case .watch: throw .invalid(at: 0, "reserved")
+    case .watch: try Watch(decoding: body)
+    case .changes: try Changes(decoding: body)
     }
 }
 

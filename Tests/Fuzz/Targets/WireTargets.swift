@@ -63,7 +63,7 @@ private func fuzzMessages(_ bytes: [UInt8]) throws {
         try expectStable(
             "\(opcode)", body, decode: { try $0.reading { reader throws(DecodingError) in try Write(opcode: opcode, from: &reader) } },
             encode: { write in written { write.encode(into: &$0) } })
-    case .watch: break
+    case .watch: try stable(Watch.self, body)
     case .adminRequest: try stable(AdminRequest.self, body)
     case .welcome: try stable(Welcome.self, body)
     case .bound: try stable(Bound.self, body)
@@ -74,6 +74,7 @@ private func fuzzMessages(_ bytes: [UInt8]) throws {
     case .records: try stable(RecordsReply.self, body)
     case .scanBatch: try stable(ScanBatch.self, body)
     case .counted: try stable(Counted.self, body)
+    case .changes: try stable(Changes.self, body)
     case .written: try stable(Written.self, body)
     case .adminReply: try stable(AdminReply.self, body)
     case .goAway: try stable(GoAway.self, body)

@@ -1,0 +1,91 @@
+import Core
+import Cryptography
+import Reads
+import Records
+import Store
+import Wire
+
+/// Seals positions under the cluster's key. A position holds a key and a place in the log that its bearer may not see, and
+/// is good for one principal, dataset, prefix and choice of fields.
+///
+///     salt, 16 bytes | AES-GCM under a key of the cluster's and the salt, of:
+///     cluster id, 16 bytes | rights u64 | index u64 | part u16 | change u16 | time i64 | records u8 | key bytes16 | zeros
+///
+/// `records`: 0 the copy has been through them, 1 it goes on at the key, 2 after the key.
+struct PositionSeal {
+    private let key: [UInt8]
+    private let cluster: ClusterID
+    private let bound: [UInt8]
+
+    private static let saltBytes = 16
+    private static let plainBytes = Limits.positionBytes - saltBytes - AESGCM.nonceBytes - AESGCM.tagBytes
+
+    /// - Parameter dataset: its code, so that a copy of one that was deleted and made again begins anew.
+    init(key: [UInt8], cluster: ClusterID, principal: PrincipalID, dataset: String, _ message: Watch) {
+        (self.key, self.cluster) = (key, cluster)
+        var out = ByteWriter()
+        out.write(principal.rawValue)
+        out.write16(dataset)
+        out.write16(message.prefix)
+        // All fields and none are not the same.
+        out.write(message.preamble.fields != nil)
+        for field in message.preamble.fields?.fields ?? [] { out.write(field.rawValue) }
+        bound = out.bytes
+    }
+
+    private func key(with salt: [UInt8]) -> [UInt8] {
+        HMACSHA256.authenticate(Array("kho position".utf8) + salt, key: key)
+    }
+
+    func seal(_ position: FeedPosition) -> [UInt8] {
+        var out = ByteWriter(capacity: Self.plainBytes)
+        out.write(cluster.high)
+        out.write(cluster.low)
+        out.write(position.rights)
+        out.write(position.cursor.index.rawValue)
+        out.write(position.cursor.part)
+        out.write(position.cursor.change)
+        out.write(position.cursor.time.milliseconds)
+        let (records, next): (UInt8, [UInt8]) =
+            switch position.records {
+            case nil: (0, [])
+            case let .at(key): (1, key)
+            case let .after(key): (2, key)
+            }
+        out.write(records)
+        out.write16(next)
+        out.write(raw: [UInt8](repeating: 0, count: Self.plainBytes - out.count))
+        let random = SystemRandom.bytes(Self.saltBytes + AESGCM.nonceBytes)
+        let (salt, nonce) = (Array(random[..<Self.saltBytes]), Array(random[Self.saltBytes...]))
+        return salt + AESGCM.seal(out.bytes, key: key(with: salt), nonce: nonce, associated: bound)
+    }
+
+    /// What came with a request.
+    enum Opened {
+        case position(FeedPosition)
+        /// None, or one of the cluster that this one was restored or recovered from.
+        case nothing
+        case invalid
+    }
+
+    func open(_ sealed: [UInt8]) -> Opened {
+        if sealed.isEmpty { return .nothing }
+        guard sealed.count == Limits.positionBytes,
+            let plain = AESGCM.open(
+                Array(sealed[Self.saltBytes...]), key: key(with: Array(sealed[..<Self.saltBytes])), associated: bound)
+        else { return .invalid }
+        let opened: Opened? = try? plain.reading { reader throws(DecodingError) in
+            guard ClusterID(high: try reader.readUInt64(), low: try reader.readUInt64()) == cluster else {
+                return .nothing
+            }
+            let rights = try reader.readUInt64()
+            let cursor = ChangeCursor(
+                index: LogIndex(try reader.readUInt64()), part: try reader.readUInt16(),
+                change: try reader.readUInt16(), time: LogTime(milliseconds: try reader.readInt64()))
+            let (records, key) = (try reader.readUInt8(), try reader.copiedBytes16())
+            let start: ReadView.Start? = records == 0 ? nil : records == 1 ? .at(key) : .after(key)
+            return .position(FeedPosition(rights: rights, cursor: cursor, records: start))
+        }
+        return opened ?? .invalid
+    }
+}
