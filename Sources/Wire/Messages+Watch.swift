@@ -49,7 +49,7 @@ package struct Watch: WireMessage {
         fromNow = try reader.readBool()
         waitMilliseconds = try reader.readUInt16()
         guard waitMilliseconds <= Limits.watchWaitMilliseconds else {
-            throw .invalid(at: reader.position - 2, "a wait of more than \(Limits.watchWaitMilliseconds) ms")
+            throw .invalid(at: reader.position - 2, "the wait is too long")
         }
         rows = try reader.readUInt16()
         position = try reader.copiedBytes16(max: Limits.pageTokenBytes)

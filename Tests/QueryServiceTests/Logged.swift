@@ -86,7 +86,8 @@ final class Asker {
         client = try await RawClient(
             port: port ?? world.port, identity: try Certificates.shared.get().identity(name), group: world.group)
         preamble = RequestPreamble(
-            handle: try await client.greet(frameBytes: frameBytes), dataset: try world.dataset(dataset))
+            handle: try await client.greet(frameBytes: frameBytes, features: Feature.all),
+            dataset: try world.dataset(dataset))
     }
 
     deinit { client.close() }

@@ -99,8 +99,8 @@ package final class RawClient: Sendable {
     }
 
     /// Greets and binds; the handle.
-    package func greet(frameBytes: Int = Limits.frameBytes) async throws -> UInt32 {
-        try send(Hello(frameBytes: UInt32(frameBytes), client: "test", clientVersion: "0"), 0)
+    package func greet(frameBytes: Int = Limits.frameBytes, features: UInt64 = 0) async throws -> UInt32 {
+        try send(Hello(features: features, frameBytes: UInt32(frameBytes), client: "test", clientVersion: "0"), 0)
         try send(Bind(), 4_000)
         let bound = try await answer(4_000)
         if let error = bound.error { throw error }
