@@ -61,7 +61,7 @@ struct PositionSeal {
     }
 
     /// What came with a request.
-    enum Opened {
+    enum Opened: Equatable {
         case position(FeedPosition)
         /// None, or one of the cluster that this one was restored or recovered from.
         case nothing
