@@ -3,6 +3,7 @@ import Cryptography
 import Records
 
 /// Compares the logs of a folder with their marks. Gives a row for each log, with its first stretch that does not fit.
+/// A log of which no mark could be checked is not `ok` either, and its row names no file.
 package final class LogVerification: LogWalk {
     private let folder: LogFolder
     private let keptFrom: LocalDay
@@ -183,13 +184,16 @@ package final class LogVerification: LogWalk {
         func text(_ value: String?) -> Document { value.map(Document.string) ?? .null }
         let firstDay = course.expired > 0 ? CalendarDate(day: keptFrom.rawValue).text : nil
         let end = course.later > 0 ? course.time.map { TimestampText.write($0, alwaysInMilliseconds: true) } : nil
+        // A node's log may be empty, or have expired wholly. A copy of such a log proves nothing.
+        let isUnchecked = course.fitting == 0 && (isCopy || course.unmarkedBytes > 0)
+        let problem = fault?.problem ?? (isUnchecked ? "no mark covers its lines, so nothing was checked" : nil)
         return .object([
             .init("log", text(Hex.encode(course.log))), .init("node", text(course.node)),
-            .init("ok", .bool(fault == nil)), .init("marks", .int(course.fitting)),
+            .init("ok", .bool(problem == nil)), .init("marks", .int(course.fitting)),
             .init("expiredMarks", .int(course.expired)), .init("markedBytes", number(course.markedBytes)),
             .init("unmarkedBytes", number(fault == nil ? course.unmarkedBytes : nil)),
             .init("file", text(fault?.file.name)), .init("from", number(fault?.from)), .init("to", number(fault?.to)),
-            .init("problem", text(fault?.problem)), .init("keptFrom", text(firstDay)),
+            .init("problem", text(problem)), .init("keptFrom", text(firstDay)),
             .init("laterMarks", .int(course.later)), .init("copyEnds", text(end)),
         ])
     }

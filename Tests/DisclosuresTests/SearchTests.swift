@@ -234,6 +234,23 @@ final class WrittenLog {
         #expect(try log.verify(isCopy: true)["problem"] == "the file is missing")
     }
 
+    @Test(arguments: [false, true])
+    func aLogWithoutMarksIsNotOK(isCopy: Bool) throws {
+        let other = try WrittenLog()
+        try other.write([], 1)
+        #expect(try other.verify(isCopy: isCopy)["ok"] == .bool(!isCopy), "a node's first file begins empty")
+        try other.add([WrittenLog.read(["a"])], isMarked: false)
+        let row = try other.verify(isCopy: isCopy)
+        #expect(row["ok"] == false && row["file"] == .null && row["problem"]?.string?.hasPrefix("no mark") == true)
+    }
+
+    @Test func aCopyThatEndsBeforeItsFirstMarkIsNotOK() throws {
+        for file: UInt32 in 2...3 { try log.remove(file) }
+        try log.write(Array(first[..<line]), 1)
+        let row = try log.verify(isCopy: true)
+        #expect(row["ok"] == false && row["laterMarks"] == 6 && row["file"] == .null, "\(row)")
+    }
+
     @Test func aTornLineInACopyYieldsToTheCompressedForm() throws {
         try log.write(first + first[..<9], 1)
         try Data([0x1F, 0x8B]).write(to: URL(filePath: log.name(1) + ".gz"))

@@ -1,4 +1,5 @@
 import Console
+import Core
 import KhoClient
 import Testing
 
@@ -21,6 +22,14 @@ import Testing
         let check = try #require(look(level: 3) { ($0.diskFreeBytes, $0.unmarkedSeconds) = (20, 3_600) }.disclosures)
         #expect(check.holds && check.warns)
         #expect(check.finding.hasPrefix("s1 has filled 80 % of the log's disk; lines of s1 have had no mark for 1h"))
+    }
+
+    @Test func anOlderNodeIsSaidToKeepNoLogAndAnotherRefusalKeepsItsWords() {
+        let old = ClusterLogs.explain(.node(WireError(.unsupported, detail: "no such method: disclosure.search")))
+        #expect(old.reason == "its release keeps no disclosure log")
+        #expect(old.failure.description.contains("too old to keep a disclosure log\n  try: kho cluster status"))
+        let other = ClusterLogs.explain(.node(WireError(.refused, detail: "why")))
+        #expect(other.reason == "why" && other.failure.number == ErrorCode.refused.rawValue)
     }
 
     @Test func aLogThatCannotBeWrittenStopsTheUpgradeAndFailsHealthAfterIt() throws {

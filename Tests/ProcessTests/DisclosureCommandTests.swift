@@ -7,7 +7,8 @@ import Testing
 
 /// `kho disclosure` on a cluster of its own, whose every read is known.
 extension ProcessTests {
-    private static let citizens = """
+    /// A catalogue that every level takes: the system `so/app` owns a dataset with a personal field.
+    static let citizens = """
         kind: agency
         code: so
         name: Sở
@@ -21,7 +22,6 @@ extension ProcessTests {
         name: Dân
         owner: so
         class: sharedOnRequest
-        person: number
         fields: [{name: number, kind: string, sensitivity: personal}]
         """
 
@@ -67,7 +67,7 @@ extension ProcessTests {
         try cluster.startAll()
         let voters = cluster.storageNodes.map(\.adminAddress).joined(separator: ",")
         _ = try await succeed("init", "--nodes", voters, "--query", query.adminAddress)
-        try Files.write(Self.citizens, to: folder.path + "/citizens.yaml")
+        try Files.write(Self.citizens + "\nperson: number", to: folder.path + "/citizens.yaml")
         _ = try await succeed("apply", "-f", folder.path + "/citizens.yaml")
         for place in 1...2 { _ = try await succeed("put", "dan", "KEY-\(place)", "number=NO-\(place)", as: "app") }
         _ = try await succeed("get", "dan", "KEY-1", as: "app")
@@ -90,6 +90,13 @@ extension ProcessTests {
         #expect(mistyped.errors.contains(#"dann now; did you mean "dan"?"#) && mistyped.errors.contains("code ap now"))
         #expect(try await succeed("disclosure", "search", "--person", " NO-2 ").contains("read"))
         #expect(try cluster.run(["disclosure", "search", "--since", "2026-12-01T08:30:00Z"]).status == 64)
+        for words in [
+            ["search", "--person", "NO-1", "--person", "NO-9"], ["search", "--consumer=so", "--consumer", "x"],
+            ["verify", "--files", "a", "--files", "b"], ["report", year, "--by", "owner", "--by", "dataset"],
+        ] {
+            let twice = try cluster.run(["disclosure"] + words)
+            #expect(twice.status == 64 && twice.errors.contains("is given more than once"), "\(twice.errors)")
+        }
         for node in cluster.nodes { #expect(try !Files.text(node.dataFolder + "/audit.jsonl").contains(/KEY-|NO-/)) }
 
         // The inspector's check, and a copy with a changed line.
@@ -107,6 +114,11 @@ extension ProcessTests {
         let behind = try cluster.run(["disclosure", "verify", "--files", copy])
         #expect(behind.status == 0 && behind.errors.contains("later marks not in it"), "\(behind.errors)")
         #expect(try await succeed("disclosure", "search", "--files", copy).contains("KEY-2"))
+        let foreign = folder.path + "/foreign"
+        _ = try shell("mkdir \(foreign) && cp \(copy)/\(name) \(foreign)/0000000000000001-000001.jsonl")
+        let unmarked = try cluster.run(["disclosure", "verify", "--files", foreign])
+        #expect(unmarked.status == 2 && unmarked.errors.contains("not every log was checked"), "\(unmarked.errors)")
+        #expect(unmarked.errors.contains("0000000000000001: no mark covers its lines"), "\(unmarked.errors)")
         _ = try shell("sed -i s/KEY-2/KEY-3/ \(copy)/\(name)")
         let tampered = try cluster.run(["disclosure", "verify", "--files", copy])
         #expect(tampered.status == 2 && tampered.errors.contains("\(name), from byte 0"), "\(tampered.errors)")

@@ -5,23 +5,6 @@ import Testing
 
 /// A node's disclosure log, from the upgrade that begins it.
 extension ProcessTests {
-    private static let register = """
-        kind: agency
-        code: so
-        name: Sở
-        ---
-        kind: principal
-        agency: so
-        code: app
-        ---
-        kind: dataset
-        code: dan
-        name: Dân
-        owner: so
-        class: sharedOnRequest
-        fields: [{name: number, kind: string, sensitivity: personal}]
-        """
-
     @Test func theDisclosureLogBeginsWithTheUpgradeAndOutlivesKillsAndChangedFiles() async throws {
         let small = try SmallCluster(
             configuration: "[storage]\nsegment_size = \"16MiB\"\nlow_space = \"1MiB\"\n", hasMetrics: true)
@@ -51,10 +34,16 @@ extension ProcessTests {
         try cluster.makeConsumer(agency: "so", system: "app", name: "app")
         for node in cluster.nodes { try cluster.start(node.name, arguments: ["--known-level", "2"]) }
         try await small.form()
-        try Files.write(Self.register, to: small.folder + "/register.yaml")
+        try Files.write(Self.citizens, to: small.folder + "/register.yaml")
         try await small.succeed(["apply", "-f", small.folder + "/register.yaml"])
         try await small.succeed(["put", "dan", "KEY-1", "number=NO-1"], as: "app")
         try await read()
+        for words in [["search"], ["verify"], ["report", "2026"], ["marks", "2026"]] {
+            let early = try cluster.run(["disclosure"] + words)
+            #expect(early.status == 1 && early.output.isEmpty, "\(early.output)")
+            #expect(
+                early.errors.contains("kho cluster upgrade") && !early.errors.contains("warning"), "\(early.errors)")
+        }
         try restart(query) {
             #expect(!Files.exists(folder))
             try Files.write("", to: folder)

@@ -26,8 +26,6 @@ struct ClusterLogs {
     private let administration: Administration
     private let nodes: [ClusterLook.Node]
 
-    private static let tooOld = "its release keeps no disclosure log"
-
     init(_ administration: Administration) async throws(CommandError) {
         self.administration = administration
         nodes = try await ClusterLook.take(administration).warningOfOtherClusters().nodes.sorted { $0.name < $1.name }
@@ -44,6 +42,14 @@ struct ClusterLogs {
         CommandError(
             ErrorCode.unsupported.rawValue, "the node that answered is too old to keep a disclosure log",
             remedy: "kho cluster status for the nodes' versions")
+    }
+
+    /// A node's failure as the command's error, and as the reason of a gap.
+    static func explain(_ error: KhoError) -> (failure: CommandError, reason: String) {
+        let failure = CommandError(error)
+        guard case .node(let wire) = error else { return (failure, failure.headline.description) }
+        guard wire.code != .unsupported else { return (noLog, "its release keeps no disclosure log") }
+        return (failure, wire.detail.isEmpty ? failure.headline.description : wire.detail)
     }
 
     /// Has the nodes mark what they have logged and counted, and warns of query nodes that do not.
@@ -118,11 +124,7 @@ struct ClusterLogs {
                     gaps += piece.gaps.map { LogGap(node: node.name, reason: $0) }
                 } while place != nil
             } catch {
-                var (failure, reason) = (CommandError(error), CommandError(error).headline.description)
-                if case .node(let wire) = error, !wire.detail.isEmpty { reason = wire.detail }
-                if case .node(let wire) = error, wire.code == .unsupported {
-                    (failure, reason) = (Self.noLog, Self.tooOld)
-                }
+                let (failure, reason) = Self.explain(error)
                 refusal = refusal ?? failure
                 gaps.append(LogGap(node: node.name, reason: reason))
             }

@@ -37,6 +37,13 @@ struct DisclosureCommand: ParsableCommand {
         }
     }
 
+    /// The parser would keep the last value alone, and the answer would look as if nobody had read the others.
+    static func refuseRepeats(of options: [String]) throws(CommandError) {
+        for option in options where Kho.words.count(where: { $0 == option || $0.hasPrefix(option + "=") }) > 1 {
+            throw .usage("\(option) is given more than once", remedy: "run the command once for each value")
+        }
+    }
+
     /// `kho disclosure search`
     struct Search: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
@@ -67,6 +74,9 @@ struct DisclosureCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
+            try DisclosureCommand.refuseRepeats(of: [
+                "--person", "--dataset", "--key", "--consumer", "--agreement", "--id", "--since", "--until", "--files",
+            ])
             var request = LogSearchRequest()
             // A pasted number often has a blank at an end.
             request.person = person.map {
@@ -145,6 +155,7 @@ struct DisclosureCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
+            try DisclosureCommand.refuseRepeats(of: ["--files"])
             let copy = try files.map(DisclosureCommand.folder)
             let logs = try await nodes.logs()
             await logs.markNow()
@@ -157,11 +168,16 @@ struct DisclosureCommand: ParsableCommand {
             }
             output.print(Self.report(rows, gaps))
             for row in rows { Self.warnOfEnd(row) }
-            let faults = rows.filter { $0["ok"] != true }.map(Self.fault)
+            let faults = rows.filter { $0["ok"] != true }
             guard !faults.isEmpty || !gaps.isEmpty else { return }
+            let details = faults.map(Self.fault) + gaps.map(\.message)
+            guard faults.contains(where: { $0["file"]?.string != nil }) else {
+                throw CommandError.checkFailed(
+                    "not every log was checked", details: details,
+                    remedy: "repeat the command when all nodes answer, or give --files a newer copy from this cluster")
+            }
             throw CommandError.checkFailed(
-                faults.isEmpty ? "not every log was checked" : "the files do not fit their marks",
-                details: faults + gaps.map(\.message),
+                "the files do not fit their marks", details: details,
                 remedy: "keep the files as they are, and check a copy with kho disclosure verify --files FOLDER")
         }
 
@@ -173,9 +189,6 @@ struct DisclosureCommand: ParsableCommand {
             for log in byLog.keys.sorted() where !copy.logs.contains(log) {
                 let node = byLog[log]?.last?.mark.node ?? ""
                 StandardStreams.warn("the copy has no file of the log \(Hex.encode(log)) of \(node)")
-            }
-            for log in copy.logs.sorted() where byLog[log] == nil {
-                StandardStreams.warn("the cluster has no mark of the log \(Hex.encode(log)): nothing of it was checked")
             }
             let keptFrom = LocalDay(rawValue: Int32(clamping: page.keptFrom))
             return .of(copy, keptFrom: keptFrom, isCopy: true) { log, place in
@@ -193,7 +206,8 @@ struct DisclosureCommand: ParsableCommand {
         }
 
         private static func fault(_ row: Document) -> Message {
-            let (file, problem) = (row["file"]?.string ?? "", Message.relayed(row["problem"]?.string ?? ""))
+            let file = row["file"]?.string ?? row["log"]?.string ?? ""
+            let problem = Message.relayed(row["problem"]?.string ?? "")
             guard let from = row["from"]?.int, let to = row["to"]?.int else { return "\(file): \(problem)" }
             return "\(file), from byte \(from) to \(to): \(problem)"
         }

@@ -19,6 +19,7 @@ extension DisclosureCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
+            try DisclosureCommand.refuseRepeats(of: ["--by"])
             let period = try Period(period)
             let groups = by.split(separator: ",").map(String.init)
             guard Set(groups).isSubset(of: ["owner", "consumer", "dataset"]), Set(groups).count == groups.count else {
