@@ -27,20 +27,27 @@ final class DisclosureJob: Sendable {
         var isDone = true
         var asked = MonotonicTime(nanoseconds: 0)
 
-        var idleMilliseconds: Double { isTaken ? 0 : MonotonicTime.now().milliseconds(since: asked) }
+        func idleMilliseconds(at now: MonotonicTime) -> Double { isTaken ? 0 : now.milliseconds(since: asked) }
     }
 
     private let state = Mutex(State())
+    private let now: @Sendable () -> MonotonicTime
+    private let lookPause: Duration
     /// Without a request for so long, a job yields to a new one.
     private static let yieldMilliseconds = 3_000.0
     /// Without a request for so long, it is dropped. Its caller may be paging through the output.
     private static let patienceMilliseconds = 600_000.0
 
+    /// - Parameter lookPause: between two looks at whether a job is to be dropped.
+    init(now: @escaping @Sendable () -> MonotonicTime = { .now() }, lookPause: Duration = .seconds(5)) {
+        (self.now, self.lookPause) = (now, lookPause)
+    }
+
     /// Begins a job, and returns its first piece.
     func begin(for owner: String, _ make: () async throws(Failure) -> Course) async throws(Failure) -> LogPiece {
         let number = Int64(max(1, SystemRandom.uint64() >> 1))
         let isFree = state.withLock { state in
-            guard state.isDone || state.idleMilliseconds > Self.yieldMilliseconds else { return false }
+            guard state.isDone || state.idleMilliseconds(at: now()) > Self.yieldMilliseconds else { return false }
             state = State(number: number, owner: owner, isTaken: true, isDone: false)
             return true
         }
@@ -53,8 +60,8 @@ final class DisclosureJob: Sendable {
             state.withLock { $0 = State() }
             throw error
         }
-        Task { [weak self] in
-            while self?.keeps(number) == true { try? await Task.sleep(for: .seconds(5)) }
+        Task { [weak self, lookPause] in
+            while self?.keeps(number) == true { try? await Task.sleep(for: lookPause) }
         }
         return await step(course, of: number)
     }
@@ -92,13 +99,14 @@ final class DisclosureJob: Sendable {
         state.withLock { state in
             // A finished job yields at once, even while its last piece is repeated.
             guard state.number == number else { return }
-            (state.course, state.isTaken, state.isDone, state.asked) = (course, false, course.last?.next == nil, .now())
+            (state.course, state.isTaken, state.isDone, state.asked) = (course, false, course.last?.next == nil, now())
         }
     }
 
     private func keeps(_ number: Int64) -> Bool {
         state.withLock { state in
-            if state.number == number, state.idleMilliseconds > Self.patienceMilliseconds { state = State() }
+            let isOver = state.idleMilliseconds(at: now()) > Self.patienceMilliseconds
+            if state.number == number, isOver { state = State() }
             return state.number == number
         }
     }

@@ -1,0 +1,103 @@
+import Core
+import Disclosures
+import Glibc
+import Harness
+import TestSupport
+import Testing
+import Wire
+
+@testable import Node
+
+/// What a running node does with its disclosure log.
+@Suite(.serialized) struct DisclosureServiceTests {
+    /// The methods that write a line, with a request of each and the line's event.
+    private static let logged: [String: (body: Document, event: String)] = [
+        "disclosure.search": (["dataset": "dan", "key": "KEY-1"], "searched"),
+        "access.explain": (["as": "ops/admin", "dataset": "dan", "key": "KEY-1"], "explained"),
+    ]
+    private static let withoutKey: Document = ["as": "ops/admin", "dataset": "dan"]
+    private static let unwritable = WireError(
+        .unavailable, detail: "this node cannot write its disclosure log; `kho cluster health` says why")
+
+    private func lines(_ event: String, of node: LoggingNode) throws -> Int {
+        let last = try #require(Files.names(in: node.folder).last)
+        return try Files.text(node.folder + "/" + last).ranges(of: #""event":"\#(event)""#).count
+    }
+
+    @Test(arguments: logged.keys.sorted())
+    func aSearchOrExplanationIsRefusedUntilTheFolderCanBeWritten(_ method: String) async throws {
+        let (node, request) = (try LoggingNode(), try #require(Self.logged[method]))
+        try Files.write("", to: node.folder)
+        try await node.run {
+            #expect(try await node.answer(method, request.body) == .failure(Self.unwritable))
+            _ = try await node.answer("access.explain", Self.withoutKey).get()
+            FileAccess.removeTree(node.folder)
+            try await node.succeed(method, request.body)
+            #expect(try lines(request.event, of: node) == 1)
+        }
+    }
+
+    @Test(arguments: logged.keys.sorted())
+    func aSearchOrExplanationIsRefusedWhenTheWritingOfItsOwnLineFails(_ method: String) async throws {
+        let (node, request) = (try LoggingNode(), try #require(Self.logged[method]))
+        try await node.addFile(keys: ["KEY-1"], daysAgo: 0, markedDaysAgo: 0)
+        let next = node.folder + "/" + Files.names(in: node.folder)[0].prefix(16) + "-000002.jsonl"
+        try await node.run {
+            // The log is ready until it makes its next file.
+            try #require(mkdir(next, 0o700) == 0)
+            #expect(try await node.answer("node.status").get()["alarms"]?.array?.contains("DISCLOSURES") == false)
+            #expect(try await node.answer(method, request.body) == .failure(Self.unwritable))
+            #expect(try await node.answer("node.status").get()["alarms"]?.array?.contains("DISCLOSURES") == true)
+        }
+    }
+
+    @Test func atLevel2EveryMethodNamesTheUpgradeAndAnExplanationLeavesNoFile() async throws {
+        let node = try LoggingNode(level: Level(rawValue: 2))
+        let refusal = WireError(
+            .refused, detail: "the cluster keeps no disclosure log below level 3; `kho cluster upgrade` begins it")
+        try await node.run {
+            for method in ["search", "verify", "usage", "marks", "mark"] {
+                let body: Document = method == "usage" ? ["year": 2026] : .null
+                #expect(try await node.answer("disclosure." + method, body) == .failure(refusal), "\(method)")
+            }
+            _ = try await node.answer("access.explain", try #require(Self.logged["access.explain"]).body).get()
+        }
+        #expect(!Files.exists(node.folder))
+    }
+
+    @Test func aLongSearchComesInPiecesAndIsLoggedAndAuditedOnce() async throws {
+        let (node, keys) = (try LoggingNode(), (0..<450).map(String.init))
+        try await node.addFile(keys: keys, daysAgo: 1, markedDaysAgo: 1)
+        try await node.run {
+            let pieces = try await node.pieces("disclosure.search", ["consumer": "so"])
+            #expect(pieces.count >= 3 && pieces.flatMap(\.gaps) == [])
+            #expect(pieces.flatMap(\.rows).map { $0["purpose"]?.string } == keys)
+            #expect(pieces.flatMap(\.logs).map(\.isHere) == [true])
+            #expect(try lines("searched", of: node) == 1)
+        }
+        #expect(try Files.text(node.auditFile).ranges(of: "disclosure.search").count == 1)
+    }
+
+    /// With the 400 days of the default. All lines are older than that.
+    @Test func aFileIsRemovedWhenItsMarkHasExpiredAndNoOtherIs() async throws {
+        let node = try LoggingNode()
+        try await node.addFile(keys: ["expired"], daysAgo: 500, markedDaysAgo: 402)
+        try await node.addFile(keys: ["marked late"], daysAgo: 450, markedDaysAgo: 398)
+        try await node.addFile(keys: ["not marked"], daysAgo: 420, markedDaysAgo: nil)
+        func files() -> [Substring] { Files.names(in: node.folder).map { $0.dropFirst(17) } }
+        let kept: [Substring] = ["000002.jsonl.gz", "000003.jsonl.gz"]
+        try await node.run {
+            try await until("the first file is removed", saying: { "\(files())" }) { files() == kept }
+            #expect(try await node.succeed("disclosure.mark")["marked"] == true)
+            let row = try #require(try await node.pieces("disclosure.verify").flatMap(\.rows).first)
+            #expect(row["ok"] == true && row["expiredMarks"] == 1 && row["marks"] == 2, "\(row)")
+
+            let all = try await node.pieces("disclosure.search", ["consumer": "so"])
+            #expect(all.flatMap(\.rows).map { $0["purpose"]?.string } == ["marked late", "not marked"])
+            #expect(all.flatMap(\.gaps).map { $0.hasPrefix("the log is kept from") } == [true])
+            let since = try #require(row["keptFrom"])
+            #expect(try await node.pieces("disclosure.search", ["since": since]).flatMap(\.gaps) == [])
+        }
+        #expect(files().starts(with: kept))
+    }
+}
