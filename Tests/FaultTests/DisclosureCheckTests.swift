@@ -31,4 +31,20 @@ import Testing
     func aChangedLineIsNoticed(right: String, wrong: String) {
         #expect(violations(Self.line.replacing(right, with: wrong)) != [])
     }
+
+    @Test(arguments: [("a1", "a1"), ("asked", "read"), ("holder 1", "holder 0"), ("prefix", "to")])
+    func aScanByAPersonalFieldNeedsItsAskedLine(right: String, wrong: String) {
+        let start = #""id":"a1","principal":"consumer/co-quan-doc/thue","dataset":"ho-kinh-doanh","operation":"SCAN""#
+        let text = """
+            {"event":"asked",\(start),"selection":{"prefix":"h100","filter":"\(PersonalRead.personalFilter)"}}
+            {"event":"read",\(start),"right":["thue-ho-kinh-doanh"],"fields":["holder"],"keys":["h1001"],\
+            "persons":["024000001001"]}
+            """
+        var read = PersonalRead(way: "java", caller: "thue", dataset: "ho-kinh-doanh", operation: .scan)
+        (read.prefix, read.filter) = ("h100", PersonalRead.personalFilter)
+        read.records = [.init(key: "h1001", fields: [], id: 0xA1)]
+        var check = DisclosureCheck()
+        check.add(Array(text.replacing(right, with: wrong).utf8), of: "n1")
+        #expect(check.violations(read).count == (right == wrong ? 0 : 1))
+    }
 }

@@ -20,6 +20,8 @@ struct DisclosurePhase {
     var node: String?
     /// Whether the fault hit a log that was being written.
     var hasStruck = false
+    /// Whether the log's disk failed and the node raised no alarm.
+    var lacksAlarm = false
     var unsyncedBytes = 0
     var reads: [PersonalRead] = []
     /// For each client, the most records that it had asked for at one time.

@@ -46,7 +46,7 @@ extension DisclosureRun {
                 phase.reads.flatMap(check.violations).map { "\(phase.fault?.rawValue ?? "no fault"): \($0)" }
             })
         let restarted = stage.queryNames.filter { name in
-            Set(logFiles(of: name).compactMap { $0.split(separator: "/").last?.prefix(16) }).count != 1
+            Set(logFiles(of: name).compactMap { $0.split(separator: "/").last?.prefix(16) }).count > 1
         }
         add(
             "all \(HumanText.grouped(check.lineCount)) lines are whole, and each node has continued its log",
@@ -78,10 +78,13 @@ extension DisclosureRun {
         let struck = phases.filter(\.hasStruck)
         let planned = LogFault.allCases.filter(stage.scenario.logFaults.contains)
         let tally = planned.map { fault in (name: fault.rawValue, count: struck.count { $0.fault == fault }) }
+        let silent = phases.filter(\.lacksAlarm).map {
+            "\($0.fault?.rawValue ?? "") raised no alarm on \($0.node ?? "")"
+        }
         verdict.checks.append(
             .init(
                 claim: "the faults came about: " + tally.map { "\($0.name) \($0.count)" }.joined(separator: ", "),
-                violations: tally.filter { $0.count == 0 }.map { "\($0.name) never struck, or raised no alarm" }))
+                violations: tally.filter { $0.count == 0 }.map { "\($0.name) never struck" } + silent))
         verdict.faults = phases.compactMap { phase in
             phase.fault.map {
                 "\($0.rawValue) of \(phase.node ?? ""): \(phase.hasStruck ? "struck" : "missed"), "
@@ -94,7 +97,8 @@ extension DisclosureRun {
     /// Leaves a copy of each log in the run's folder, since the disks go with the run.
     private func readLogs() throws -> DisclosureCheck {
         var check = DisclosureCheck()
-        for name in stage.queryNames {
+        // A node that no client has chosen has no file.
+        for name in stage.queryNames where !logFiles(of: name).isEmpty {
             let copy = "\(stage.folder)/\(name)/disclosures.jsonl"
             let zcat = try ChildProcess("/usr/bin/env", ["zcat", "-f"] + logFiles(of: name), output: copy)
             guard zcat.wait() == 0 else { throw ScenarioFailure("\(zcat.command) failed") }

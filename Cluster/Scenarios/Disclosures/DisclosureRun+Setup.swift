@@ -83,7 +83,7 @@ extension DisclosureRun {
             try cluster.makeConsumer(agency: PersonalRegisters.agency(of: caller), system: caller, name: caller)
             let token = try cluster.command([
                 "token", "make", "--key", issuerKey, "--issuer", "bus", "--aud", "kho", "--subject", caller,
-                "--expires", "1h",
+                "--expires", "\(PersonalRegisters.tokenSeconds)s",
             ])
             let files = cluster.certificates + "/" + caller
             let identity: Document = [

@@ -47,14 +47,17 @@ import KhoClient
 
     private func runPhase(_ fault: LogFault?) async throws {
         phase = DisclosurePhase(fault: fault)
-        let sizes = stage.queryNames.map(logBytes)
+        let sizes = stage.queryNames.map(lastFile)
         isLoading = true
         let load = clients.map { client in Task { @Director in try await self.load(client) } }
         let outcome = await Task { @Director in
             try await answers()
             if let fault {
                 // Clients stay with a node until it fails.
-                let growth = zip(stage.queryNames, sizes).map { (name: $0, bytes: logBytes(of: $0) - $1) }
+                let growth = zip(stage.queryNames, sizes).map { name, before in
+                    let now = lastFile(of: name)
+                    return (name: name, bytes: now.bytes - (now.path == before.path ? before.bytes : 0))
+                }
                 try await strike(growth.max { $0.bytes < $1.bytes }?.name ?? "", with: fault)
             }
             try await answers()
@@ -100,7 +103,8 @@ import KhoClient
             phase.hasStruck = process.isRunning
         } else if fault == .full {
             try disk.fill()
-            phase.hasStruck = await raisesAlarm(name)
+            phase.hasStruck = true
+            phase.lacksAlarm = await !raisesAlarm(name)
             try await answers()
         } else {
             let failure: FailingFile.Failure =
@@ -113,7 +117,7 @@ import KhoClient
                 // Time for an answer that does not wait for the sync.
                 try await Task.sleep(nanoseconds: 200_000_000)
             } else if phase.hasStruck {
-                phase.hasStruck = await raisesAlarm(name)
+                phase.lacksAlarm = await !raisesAlarm(name)
                 try await answers()
             }
             phase.unsyncedBytes = try failing.cutPower(of: process)
@@ -159,8 +163,10 @@ import KhoClient
         .map { logFolder(of: name) + "/" + $0 }
     }
 
-    private func logBytes(of name: String) -> Int {
+    /// Its path is without `.gz`.
+    private func lastFile(of name: String) -> (path: String, bytes: Int) {
         var status = stat()
-        return logFiles(of: name).last.map { stat($0, &status) == 0 ? status.st_size : 0 } ?? 0
+        guard let path = logFiles(of: name).last, stat(path, &status) == 0 else { return ("", 0) }
+        return (path.hasSuffix(".gz") ? String(path.dropLast(3)) : path, status.st_size)
     }
 }

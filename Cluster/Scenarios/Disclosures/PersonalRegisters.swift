@@ -15,6 +15,8 @@ enum PersonalRegisters {
     static let callers = [owner, "thue", "xa"]
     /// The system of `kho-http`.
     static let gateway = "http"
+    /// How long its callers' tokens last: longer than any run.
+    static let tokenSeconds = 30 * 86_400
 
     private struct Agreement {
         let code: String
@@ -69,6 +71,7 @@ enum PersonalRegisters {
         objects.append(
             """
             {kind: issuer, code: bus, issuer: bus, gateways: [\(Register.agency)/\(gateway)], consumer: sub,
+             maxLifetime: \(tokenSeconds),
              require: {aud: kho}, keys: [{until: 2099-12-31, pem: "\(issuerKey.replacing("\n", with: "\\n"))"}]}
             """)
         for dataset in datasets {
