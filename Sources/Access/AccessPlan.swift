@@ -68,6 +68,8 @@ package final class AccessPlan: Sendable {
     @exclusivity(unchecked) package nonisolated(unsafe) var counts = ReadCounts()
     /// False below `Level.logsDisclosures`.
     let keepsCounts: Bool
+    /// The agreements among the grants, each with the beginning of its term.
+    package let terms: [(agreement: AgreementID, from: LogTime?)]
 
     /// Compiles a plan. Costs by the number of agreements between the two.
     ///
@@ -76,6 +78,7 @@ package final class AccessPlan: Sendable {
         for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, level: Level = .newest
     ) -> AccessPlan {
         var grants: [Grant] = []
+        var terms: [(agreement: AgreementID, from: LogTime?)] = []
         var validUntil: LogTime?
         func bound(_ limit: LogTime?) {
             guard let limit, limit > time else { return }
@@ -101,13 +104,16 @@ package final class AccessPlan: Sendable {
                 bound(agreement.until)
                 if let from = agreement.from, time < from { continue }
                 if let until = agreement.until, time >= until { continue }
+                terms.append((agreement.id, agreement.from))
                 grants.append(
                     Grant(
                         actions: agreement.actions, fields: agreement.fields.intersection(all),
                         condition: agreement.condition?.substituting(attributes), source: .agreement(code: agreement.code)))
             }
         }
-        return AccessPlan(principal: principal, dataset: dataset, in: catalogue, grants: grants, validUntil: validUntil, level: level)
+        return AccessPlan(
+            principal: principal, dataset: dataset, in: catalogue, grants: grants, terms: terms, validUntil: validUntil,
+            level: level)
     }
 
     /// Whether every registered system sees the dataset's records, at the least their keys. A class that shows no field
@@ -132,13 +138,14 @@ package final class AccessPlan: Sendable {
     }
 
     private init(
-        principal: Principal, dataset: Dataset, in catalogue: Catalogue, grants: [Grant], validUntil: LogTime?,
-        level: Level
+        principal: Principal, dataset: Dataset, in catalogue: Catalogue, grants: [Grant],
+        terms: [(agreement: AgreementID, from: LogTime?)], validUntil: LogTime?, level: Level
     ) {
         self.principal = principal.id
         self.dataset = dataset.id
         policyIndex = catalogue.policyIndex
         self.grants = grants
+        self.terms = terms
         self.validUntil = validUntil
         actions = grants.reduce(into: Actions()) { $0.formUnion($1.actions) }
         let readable = grants.filter { !$0.actions.isDisjoint(with: .read) }

@@ -143,14 +143,17 @@ package struct CatalogueDifference: Equatable, Sendable {
 
     private mutating func compareDataset(_ old: Catalogue, _ new: Catalogue) {
         guard let after = new.dataset(code: code) else { return }
-        guard let before = old.dataset(code: code) else { return lines.append(Line("+ dataset")) }
+        guard let before = old.dataset(code: code) else {
+            lines.append(Line("+ dataset"))
+            return compareChanges(from: false, to: after.keepsChanges)
+        }
         fields = after.schema.fields
         let shown = AccessPlan.fields(ofClassOf: before), showing = AccessPlan.fields(ofClassOf: after)
         func isOpened(_ field: FieldID) -> Bool { showing.contains(field) && !shown.contains(field) }
         // To show a field is to show the keys of all records; those of a code list are shown without any.
         let opensKeys = AccessPlan.showsEverybody(after) && !AccessPlan.showsEverybody(before)
         let opens = opensKeys || before.schema.fields.contains { isOpened($0.id) }
-        compare(old, new, besides: ["fields", "person"]) { member in
+        compare(old, new, besides: ["fields", "person", "changes"]) { member in
             switch member {
             case "owner": .showsMore
             case "class": opens ? .showsMore : .none
@@ -185,6 +188,14 @@ package struct CatalogueDifference: Equatable, Sendable {
             for (member, differs) in others where differs { lines.append(Line("~ \(field.name).\(member)")) }
         }
         if new.level.logsDisclosures { compareLogging(before, after) }
+        compareChanges(from: before.keepsChanges, to: after.keepsChanges)
+    }
+
+    private mutating func compareChanges(from before: Bool, to after: Bool) {
+        guard before != after else { return }
+        let kept = "keys of deleted records, and their values that agreements' conditions name, stay for 35 days"
+        let ended = "consumers can no longer follow the dataset; stored changes go when they are 35 days old"
+        lines.append(after ? Line("+ changes", detail: kept) : Line("- changes", detail: ended))
     }
 
     private mutating func compareAgreement(_ old: Catalogue, _ new: Catalogue, _ time: LogTime) {

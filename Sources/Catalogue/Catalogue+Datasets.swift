@@ -13,9 +13,11 @@ extension Catalogue {
         if level.keepsWithdrawals { members.append("removed") }
         if level.knowsKeyTitles { members.append("keyTitle") }
         if level.logsDisclosures { members.append("person") }
+        if level.keepsChanges { members.append("changes") }
         if document["about"] != nil, !level.knowsAbout { throw Self.tooEarly("about", for: .completedDocuments) }
         if document["keyTitle"] != nil, !level.knowsKeyTitles { throw Self.tooEarly("keyTitle", for: .withdrawals) }
         if document["person"] != nil, !level.logsDisclosures { throw Self.tooEarly("person", for: .withdrawals) }
+        if document["changes"] != nil, !level.keepsChanges { throw Self.tooEarly("changes", for: .withdrawals) }
         let reader = try DocumentReader(
             document, level: level, allowed: level.correctsRights ? members + ["keySensitivity", "about"] : members)
         let code = try reader.code("code")
@@ -73,6 +75,7 @@ extension Catalogue {
             keyName: keyName, keyTitle: keyTitle, keySensitivity: keySensitivity, schema: Schema(version: version, fields: sorted),
             nextField: nextField, told: try about(reader).map { .about($0) })
         dataset.person = try dataset.person(describedBy: reader, replacing: old)
+        dataset.keepsChanges = try reader.bool("changes", default: false)
         let result = try result(dataset, replacing: old, code: code)
         put(dataset)
         return result

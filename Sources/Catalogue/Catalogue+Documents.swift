@@ -31,6 +31,7 @@ extension Catalogue {
             members.append(.init("keySensitivity", .string(dataset.keySensitivity.name)))
         }
         if let person = dataset.personName { members.append(.init("person", .string(person))) }
+        if dataset.keepsChanges { members.append(.init("changes", true)) }
         if let about = dataset.about { members.append(.init("about", document(of: about))) }
         members.append(.init("fields", .array(dataset.schema.fields.map(document(of:)))))
         return .object(members)

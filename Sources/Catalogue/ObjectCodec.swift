@@ -130,7 +130,7 @@ extension Dataset: CatalogueObject {
     }
 
     /// The tagged members in which format 4 ends.
-    private enum Tag: UInt8 { case keyTitle = 1, person }
+    private enum Tag: UInt8 { case keyTitle = 1, person, changes }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
         var members: [(tag: Tag, value: [UInt8])] = []
@@ -140,6 +140,7 @@ extension Dataset: CatalogueObject {
         case .key: members.append((.person, [0, 0]))
         case let .field(field): members.append((.person, field.rawValue.bigEndianBytes))
         }
+        if keepsChanges { members.append((.changes, [])) }
         return members
     }
 
@@ -156,6 +157,9 @@ extension Dataset: CatalogueObject {
                     throw .invalid(at: reader.position, "the person is the key or a field")
                 }
                 person = number == 0 ? .key : .field(FieldID(number))
+            case .changes:
+                guard value.isEmpty else { throw .invalid(at: reader.position, "the member changes has no value") }
+                keepsChanges = true
             }
         }
     }

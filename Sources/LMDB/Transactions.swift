@@ -70,6 +70,12 @@ extension ReadableTransaction where Self: ~Copyable {
     /// How many leaves its tree has.
     package borrowing func leaves(_ database: Database) throws(LMDBError) -> Int { try Int(figures(database).ms_leaf_pages) }
 
+    /// Bytes of all its pages.
+    package borrowing func bytes(_ database: Database) throws(LMDBError) -> Int {
+        let stat = try figures(database)
+        return Int(stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages) * Int(stat.ms_psize)
+    }
+
     private borrowing func figures(_ database: Database) throws(LMDBError) -> MDB_stat {
         var stat = MDB_stat()
         try unsafe check(mdb_stat(pointer, database.handle, &stat), "count")

@@ -52,7 +52,7 @@ package struct ReadView: ~Copyable {
         } catch let error as LMDBError { throw .environment(error) } catch { throw .corruptRecord(dataset: plan.dataset) }
     }
 
-    private static func check(_ plan: AccessPlan, _ policyIndex: LogIndex) {
+    static func check(_ plan: AccessPlan, _ policyIndex: LogIndex) {
         invariant(plan.policyIndex == policyIndex, "a plan of policy \(plan.policyIndex) meets data of \(policyIndex)")
     }
 

@@ -14,7 +14,8 @@ extension Applier {
         case violates(SchemaViolation)
     }
 
-    /// Writes nothing to the state. The record of a put or an update is appended to `records`.
+    /// Writes nothing to the state. The record of a put or an update is appended to `records`, and what
+    /// the operation changes to `pending`.
     @inline(__always)
     func judge(
         _ operation: EncodedOperation, in bytes: RawSpan, on target: WriteTarget, at entry: LogEntry,
@@ -44,6 +45,9 @@ extension Applier {
         if operation.kind == .delete {
             guard isShown else { return .nothing }
             guard !isBounded || target.plan.allows(kind, from: old, to: nil) else { return .refused(.denied) }
+            if target.keepsChanges {
+                noteChange(of: bytes.extracting(operation.key), from: old, to: RawSpan(), target, at: entry.index)
+            }
             return .change(Change(dataset: target.dataset, key: operation.key, old: digest, new: nil))
         }
 
@@ -68,6 +72,10 @@ extension Applier {
                 // One that the writer is not shown is not replaced, whatever it holds.
                 guard isShown, target.plan.allows(kind, from: old, to: new) else { return .refused(.denied) }
             }
+        }
+        if target.keepsChanges {
+            let new = records.span.bytes.extracting(place)
+            noteChange(of: bytes.extracting(operation.key), from: old, to: new, target, at: entry.index)
         }
         return .change(Change(dataset: target.dataset, key: operation.key, old: digest, new: place))
     }

@@ -1,18 +1,21 @@
 import Core
 import LMDB
 
-/// The only way to write a `SummedDatabase`, so that its figures follow its rows.
+/// Whatever writes a `SummedDatabase` keeps its figures in `summed`, so that they follow its rows.
 extension Applier {
+    /// As of the entries applied.
+    func figures(
+        of database: SummedDatabase, _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) -> DatasetFigures {
+        if let known = summed[database.rawValue] { return known }
+        return try database.figures(transaction, databases)
+    }
+
     /// Puts a row, or deletes it if the value is nil.
     func set(
         _ key: [UInt8], to value: [UInt8]?, in database: SummedDatabase, _ transaction: inout WriteTransaction
     ) throws(StoreError) {
-        var figures: DatasetFigures
-        if let known = summed[database.rawValue] {
-            figures = known
-        } else {
-            figures = try database.figures(transaction, databases)
-        }
+        var figures = try figures(of: database, transaction)
         do throws(LMDBError) {
             if let old = try transaction.copied(databases[database], key) {
                 figures.remove(key: key.span.bytes, value: old.span.bytes)

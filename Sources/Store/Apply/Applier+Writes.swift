@@ -13,8 +13,12 @@ extension Applier {
         let dataset: DatasetID
         let schema: Schema
         let level: Level
+        let keepsChanges: Bool
+        /// The fields whose values a stored change keeps.
+        let deciding: FieldMask
 
-        init(_ plan: AccessPlan, _ dataset: Dataset, _ level: Level) {
+        init(_ plan: AccessPlan, _ dataset: Dataset, _ level: Level, deciding: FieldMask) {
+            (keepsChanges, self.deciding) = (dataset.keepsChanges, deciding)
             (self.plan, self.dataset, schema, self.level) = (plan, dataset.id, dataset.schema, level)
         }
     }
@@ -68,6 +72,7 @@ extension Applier {
             }
         }
         try carryOut(changes, keys: bytes, records: records.span.bytes, &transaction)
+        if pending.index == entry.index { try storeChanges(at: entry.time, &transaction) }
         return .written(entry.index)
     }
 
@@ -75,7 +80,7 @@ extension Applier {
     private func newTarget(_ id: DatasetID, of principal: PrincipalID, at time: LogTime) -> WriteTarget? {
         guard let dataset = catalogue.dataset(id), let plan = plans.plan(principal: principal, dataset: id, in: catalogue, at: time, level: catalogue.level)
         else { return nil }
-        target = WriteTarget(plan, dataset, catalogue.level)
+        target = WriteTarget(plan, dataset, catalogue.level, deciding: dataset.keepsChanges ? decidingFields(of: dataset) : FieldMask())
         return target
     }
 

@@ -29,6 +29,12 @@ final class Applier {
     var sessions = KeptSessions()
     /// A key of the sessions' database and an answer that are about to be written: kept for their memory.
     var sessionKey = ByteWriter(capacity: 16), answer = ByteWriter(capacity: 64)
+    /// Unchecked because every write looks at it, and no access goes on while another begins.
+    @exclusivity(unchecked) var pending = PendingChanges()
+    /// The deciding fields of datasets that were written since the catalogue last changed.
+    var deciding: [DatasetID: FieldMask] = [:]
+    /// No stored change is older; nil if that is not known. It only saves looking.
+    var oldestChange: LogTime?
 
     init(catalogue: Catalogue, state: AppliedState, databases: Databases, knownLevel: Level) {
         self.knownLevel = knownLevel
@@ -51,6 +57,7 @@ final class Applier {
         // Compiled from a catalogue that is not.
         plans = PlanCache()
         target = nil
+        (pending, deciding, oldestChange) = (PendingChanges(), [:], nil)
         begin()
     }
 
@@ -67,7 +74,9 @@ final class Applier {
         outcomes.reserveCapacity(entries.count)
         for entry in entries {
             invariant(entry.index == state.position.index.next, "entry \(entry.index) applied after \(state.position.index)")
-            invariant(entry.time >= state.time, "the log's time ran backwards at \(entry.index)")
+            let before = state.time
+            invariant(entry.time >= before, "the log's time ran backwards at \(entry.index)")
+            if entry.time != before { try expireChanges(from: before, to: entry.time, &transaction) }
             time = entry.time
             outcomes.append(try apply(entry, &transaction))
             state.position = LogPosition(index: entry.index, term: entry.term)
@@ -186,7 +195,8 @@ final class Applier {
             }
         }
         try put(&transaction, databases.catalogue, Catalogue.metaKey, changed.metaBytes)
-        catalogue = changed
+        try noteBreaks(results, from: catalogue, to: changed, at: entry, &transaction)
+        (catalogue, deciding) = (changed, [:])
         try noteChangedDatasets(results, transaction)
         return .catalogueChanged(answer(results.map(\.summary)))
     }

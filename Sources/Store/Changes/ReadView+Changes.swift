@@ -1,5 +1,6 @@
 import Access
 import Core
+import LMDB
 import Records
 
 extension ReadView {
@@ -13,25 +14,91 @@ extension ReadView {
     /// - Returns: whether nothing is left. False whenever `body` has ended the call, even at the last change: otherwise it
     ///   would tell whether hidden ones follow.
     package func changes(
-        after cursor: inout ChangeCursor, prefix: [UInt8], fields: FieldMask?, through plan: AccessPlan, examinedMax: Int,
+        after cursor: inout ChangeCursor, prefix: [UInt8], fields: FieldMask?, through plan: AccessPlan,
+        examinedMax: Int,
         _ body: (_ key: RawSpan, _ index: LogIndex) throws(StoreError) -> RowIntake
     ) throws(StoreError) -> Bool {
-        cursor = ChangeCursor(endOf: state)  // PLACEHOLDER
-        return true
+        Self.check(plan, state.policyIndex)
+        let (filter, dataset, start) = (ChangeFilter(plan, fields: fields), plan.dataset, cursor)
+        let begun = ChangeRow.Place(index: start.index.rawValue, part: start.part)
+        var (left, scratch) = (max(1, examinedMax), [UInt8]())
+        let isWhole = try ChangeRow.forEach(
+            from: start.change == .max ? begun.next : begun, reader.transaction, databases[.changes]
+        ) { row, value throws(StoreError) in
+            guard row.dataset == dataset else {
+                guard left > 0 else { return false }
+                left -= 1
+                cursor = ChangeCursor(row.place, change: .max, row.time)
+                return true
+            }
+            var changes = ByteReader(value)
+            var count: UInt16 = 0
+            do throws(DecodingError) { _ = try changes.readSpan(ChangeRow.headBytes) } catch { throw ChangeRow.damage }
+            while !changes.isAtEnd {
+                let number = count
+                let change: StoredChange
+                do throws(DecodingError) { change = try StoredChange(from: &changes) } catch { throw ChangeRow.damage }
+                count += 1
+                if row.place == begun, number <= start.change { continue }
+                guard left > 0 else { return false }
+                left -= 1
+                let key = value.extracting(change.key)
+                var (isTold, intake) = (false, RowIntake.more)
+                if prefix.isEmpty || key.starts(with: prefix) {
+                    do throws(RecordError) { isTold = try change.isTold(in: value, by: filter, &scratch) } catch {
+                        throw ChangeRow.damage
+                    }
+                }
+                if isTold { intake = try body(key, LogIndex(row.place.index)) }
+                guard intake != .refused else {
+                    // With this row's time: that of a hidden change would show in when the cursor is too old.
+                    cursor = ChangeCursor(number == 0 ? row.place.previous : row.place, change: number &- 1, row.time)
+                    return false
+                }
+                cursor = ChangeCursor(row.place, change: number, row.time)
+                if intake == .last { return false }
+            }
+            return true
+        }
+        if isWhole { cursor = ChangeCursor(endOf: state) }
+        return isWhole
     }
 
     /// Whether all changes after the cursor are stored, and each grant of the plan has held without a break since then.
     package func canContinue(after cursor: ChangeCursor, through plan: AccessPlan) throws(StoreError) -> Bool {
-        true  // PLACEHOLDER
+        Self.check(plan, state.policyIndex)
+        guard cursor.time.isKept(at: state.time), catalogue.dataset(plan.dataset)?.keepsChanges == true,
+            plan.terms.allSatisfy({ $0.from ?? cursor.time <= cursor.time })
+        else { return false }
+        for object in [plan.dataset.rawValue, plan.principal.rawValue] + plan.terms.map(\.agreement.rawValue) {
+            guard try Since.read(object, reader.transaction, databases) <= cursor.index else { return false }
+        }
+        return true
     }
 
     /// The datasets that have changes of later entries, ascending. Nil if that takes more than `rowsMax` rows to find out.
     package func changedDatasets(after index: LogIndex, rowsMax: Int) throws(StoreError) -> [DatasetID]? {
-        nil  // PLACEHOLDER
+        var (datasets, left) = ([DatasetID](), rowsMax)
+        let first = ChangeRow.Place(index: index.rawValue + 1, part: 0)
+        let isWhole = try ChangeRow.forEach(from: first, reader.transaction, databases[.changes]) {
+            row, _ throws(StoreError) in
+            if !datasets.contains(row.dataset) { datasets.append(row.dataset) }
+            left -= 1
+            return left >= 0
+        }
+        return isWhole ? datasets.sorted() : nil
     }
 
     /// Bytes that the stored changes take in the state's file.
     package func changeBytes() throws(StoreError) -> Int {
-        0  // PLACEHOLDER
+        try lmdbBorrowing(reader.transaction) { [databases] transaction throws(LMDBError) in
+            try transaction.bytes(databases[.changes])
+        }
+    }
+}
+
+extension ChangeCursor {
+    fileprivate init(_ place: ChangeRow.Place, change: UInt16, _ time: LogTime) {
+        self.init(index: LogIndex(place.index), part: place.part, change: change, time: time)
     }
 }

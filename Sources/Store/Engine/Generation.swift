@@ -5,6 +5,7 @@ import Synchronization
 /// The databases of an environment.
 struct Databases: Sendable {
     static let recordsName: StaticString = "records"
+    static let changesName: StaticString = "changes"
 
     /// Applied state, membership, figures of each dataset.
     var meta: Database
@@ -15,7 +16,7 @@ struct Databases: Sendable {
     /// dataset u32, then the record's key → record.
     var records: Database
     /// One for each `SummedDatabase`. Inline, since every read copies this value.
-    private var summed: InlineArray<1, Database>
+    private var summed: InlineArray<2, Database>
 
     subscript(database: SummedDatabase) -> Database { summed[database.rawValue] }
 

@@ -7,12 +7,13 @@ import LMDB
 /// never written has no entry in `meta`: it adds nothing to a state's digest or snapshot, whatever the level.
 /// A further one needs a case at the end, and a place in `Databases.summed`.
 enum SummedDatabase: Int, CaseIterable {
-    case usage
+    case usage, changes
 
     /// In LMDB and in `meta`.
     var name: String {
         switch self {
         case .usage: "usage"
+        case .changes: "\(Databases.changesName)"
         }
     }
 

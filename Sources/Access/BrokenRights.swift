@@ -1,0 +1,72 @@
+import Catalogue
+import Core
+import Records
+
+/// Finds the objects whose rights have a break at an entry: a copy that depends on one of them begins anew.
+///
+/// Only the catalogues before and after the whole entry count, since nobody reads between its changes. Nothing is found
+/// for a dataset without changes: `changes: true` is itself a break, and covers all before it.
+package enum BrokenRights {
+    /// The objects' numbers; one may come twice.
+    ///
+    /// - Parameters:
+    ///   - results: of the entry's changes, which made `new` of `old`.
+    ///   - time: the entry's.
+    package static func objects(
+        _ results: [CatalogueResult], from old: Catalogue, to new: Catalogue, at time: LogTime
+    ) -> [UInt32] {
+        guard new.datasets.contains(where: \.keepsChanges) else { return [] }
+        var numbers: [UInt32] = []
+        for result in results where result.stored != nil {
+            // A later change of the entry may have deleted the object.
+            switch result.kind {
+            case .principal:
+                guard let after = new.principal(path: result.code) else { continue }
+                if !continues(old.principal(after.id), as: after) { numbers.append(after.id.rawValue) }
+            case .agreement:
+                guard let after = new.agreement(code: result.code), let dataset = new.dataset(after.dataset),
+                    dataset.keepsChanges
+                else { continue }
+                let before = old.agreements.first { $0.id == after.id }
+                if !continues(before, as: after, dataset.schema.mask, at: time) { numbers.append(after.id.rawValue) }
+            case .dataset:
+                guard let after = new.dataset(code: result.code), after.keepsChanges else { continue }
+                let before = old.dataset(after.id)
+                if !continues(before, as: after) { numbers.append(after.id.rawValue) }
+                guard let deleted = before?.schema.mask.subtracting(after.schema.mask), !deleted.isEmpty else {
+                    continue
+                }
+                for agreement in new.agreements where agreement.dataset == after.id {
+                    guard let named = agreement.condition?.fields else { continue }
+                    if !named.intersection(deleted).isEmpty { numbers.append(agreement.id.rawValue) }
+                }
+            case .agency, .issuer, .revocation: break
+            }
+        }
+        return numbers
+    }
+
+    /// Its agency and its role never change.
+    private static func continues(_ before: Principal?, as after: Principal) -> Bool {
+        guard let before else { return false }
+        return before.active == after.active && before.attributes.count == after.attributes.count
+            && before.attributes.allSatisfy(after.attributes.contains)
+    }
+
+    private static func continues(_ before: Dataset?, as after: Dataset) -> Bool {
+        guard let before else { return false }
+        return before.keepsChanges && before.owner == after.owner && before.sharing == after.sharing
+            && before.kind == after.kind && AccessPlan.fields(ofClassOf: before) == AccessPlan.fields(ofClassOf: after)
+    }
+
+    /// By what may differ, so that a new member of agreements is a break until it is named here.
+    private static func continues(
+        _ before: Agreement?, as after: Agreement, _ existing: FieldMask, at time: LogTime
+    ) -> Bool {
+        guard var same = before else { return false }
+        (same.purpose, same.recordsADay, same.starBound) = (after.purpose, after.recordsADay, after.starBound)
+        if same.fields.intersection(existing) == after.fields.intersection(existing) { same.fields = after.fields }
+        if same.until.map({ time < $0 }) ?? true { same.until = after.until }
+        return same == after
+    }
+}

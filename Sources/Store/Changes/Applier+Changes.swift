@@ -1,0 +1,145 @@
+import Access
+import Catalogue
+import Core
+import LMDB
+import Records
+
+/// Writes and removes the rows of `changes`, and notes since when rights have held.
+extension Applier {
+    /// Old rows go whenever the log's time passes a multiple of this, so also where nobody writes any more.
+    private static var expiryMilliseconds: Int64 { 10_000 }
+    /// Rows that go then at the most, and that an entry with changes may remove at the least.
+    private static let expiryRowsByTime = 1_000, expiryRowsByWrite = 8
+
+    func decidingFields(of dataset: Dataset) -> FieldMask {
+        if let known = deciding[dataset.id] { return known }
+        let fields = ChangeFilter.decidingFields(of: dataset, in: catalogue)
+        deciding[dataset.id] = fields
+        return fields
+    }
+
+    /// - Parameter new: empty for a deletion.
+    @inline(never)
+    func noteChange(of key: RawSpan, from old: RecordView?, to new: RawSpan, _ target: WriteTarget, at index: LogIndex)
+    {
+        if let old {
+            pending.add(key: key, from: old.bytes, to: new, target, at: index)
+        } else {
+            pending.add(key: key, from: RawSpan(), to: new, target, at: index)
+        }
+    }
+
+    /// Stores the changes of a batch that was carried out. Up to twice as many old rows go, so removal keeps up.
+    @inline(never)
+    func storeChanges(at time: LogTime, _ transaction: inout WriteTransaction) throws(StoreError) {
+        var figures = try figures(of: .changes, transaction)
+        let rows: Int
+        do throws(LMDBError) {
+            rows = try pending.store(at: time, in: databases[.changes], &figures, &transaction)
+        } catch {
+            // Only a damaged key can be above that of a new row.
+            throw error.isImpossibleKey ? ChangeRow.damage : .environment(error)
+        }
+        summed[SummedDatabase.changes.rawValue] = figures
+        try removeChanges(oldAt: time, rowsMax: max(Self.expiryRowsByWrite, 2 * rows), &transaction)
+    }
+
+    /// The log's time moves on.
+    @inline(__always)
+    func expireChanges(from before: LogTime, to time: LogTime, _ transaction: inout WriteTransaction) throws(StoreError)
+    {
+        guard time.milliseconds / Self.expiryMilliseconds != before.milliseconds / Self.expiryMilliseconds else {
+            return
+        }
+        try removeChanges(oldAt: time, rowsMax: Self.expiryRowsByTime, &transaction)
+    }
+
+    @inline(never)
+    private func removeChanges(oldAt time: LogTime, rowsMax: Int, _ transaction: inout WriteTransaction)
+        throws(StoreError)
+    {
+        if let oldestChange, oldestChange.isKept(at: time) { return }
+        var figures = try figures(of: .changes, transaction)
+        let places = try oldChanges(at: time, rowsMax: rowsMax, &figures, transaction)
+        guard !places.isEmpty else { return }
+        var key = ByteWriter(capacity: 10)
+        for place in places {
+            place.write(over: &key)
+            let wasThere: Bool
+            do throws(LMDBError) { wasThere = try transaction.delete(databases[.changes], key.bytes) } catch {
+                throw .environment(error)
+            }
+            guard wasThere else { throw ChangeRow.damage }
+        }
+        summed[SummedDatabase.changes.rawValue] = figures
+    }
+
+    /// The first rows that are no longer kept. Takes them out of the figures.
+    private func oldChanges(
+        at time: LogTime, rowsMax: Int, _ figures: inout DatasetFigures, _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) -> [ChangeRow.Place] {
+        var places: [ChangeRow.Place] = []
+        oldestChange = time
+        do {
+            let cursor = try transaction.cursor(databases[.changes])
+            var more = try cursor.first()
+            while more {
+                let row = try ChangeRow(key: cursor.key, value: cursor.value)
+                guard places.count < rowsMax, !row.time.isKept(at: time) else {
+                    oldestChange = row.time
+                    break
+                }
+                places.append(row.place)
+                figures.remove(key: cursor.key, value: cursor.value)
+                more = try cursor.next()
+            }
+        } catch let error as LMDBError { throw .environment(error) } catch { throw ChangeRow.damage }
+        return places
+    }
+
+    /// Writes `since` of the objects whose rights the entry breaks, and deletes that of those which it deletes.
+    func noteBreaks(
+        _ results: [CatalogueResult], from old: Catalogue, to new: Catalogue, at entry: LogEntry,
+        _ transaction: inout WriteTransaction
+    ) throws(StoreError) {
+        guard new.level.keepsChanges else { return }
+        for result in results where result.effect == .deleted {
+            // The catalogue's key is the object's kind and its number.
+            for key in result.removed { try delete(&transaction, databases.meta, Since.prefix + key.dropFirst()) }
+        }
+        var index = ByteWriter(capacity: 8)
+        index.write(entry.index.rawValue)
+        for object in BrokenRights.objects(results, from: old, to: new, at: entry.time) {
+            try put(&transaction, databases.meta, Since.key(object), index.bytes)
+        }
+    }
+}
+
+/// In `meta`: `since | object u32 → index u64`, the last entry that broke the object's rights (`BrokenRights`).
+enum Since {
+    static let prefix = Array("since".utf8)
+
+    static func key(_ object: UInt32) -> [UInt8] {
+        var out = ByteWriter(capacity: 9)
+        out.write(raw: prefix)
+        out.write(object)
+        return out.bytes
+    }
+
+    /// 0 for an object without one.
+    static func read(
+        _ object: UInt32, _ transaction: borrowing ReadTransaction, _ databases: Databases
+    ) throws(StoreError) -> LogIndex {
+        let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in
+            try transaction.copied(databases.meta, key(object))
+        }
+        guard let bytes else { return LogIndex(0) }
+        guard bytes.count == 8 else { throw .corrupt(path: "meta/since", what: "\(bytes.count) bytes") }
+        return LogIndex(bytes.reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
+    }
+}
+
+extension LogTime {
+    /// Whether changes of this time are still stored. One rule for removing and for reading, or a deletion could be lost.
+    func isKept(at now: LogTime) -> Bool { milliseconds >= now.milliseconds - Limits.changeMilliseconds }
+}

@@ -1,0 +1,131 @@
+import Core
+import LMDB
+
+/// The head of a row of the database `changes`, which holds changes of one entry and one dataset.
+///
+///     key     index u64 | part u16
+///     value   CRC-32C u32 | time i64 | dataset u32 | `StoredChange`…
+///
+/// The checksum is of the key and the value, its own four bytes taken as zeros.
+struct ChangeRow {
+    /// A row's key. An entry has no more rows than operations, so no part is `.max`.
+    struct Place: Comparable {
+        var index: UInt64
+        var part: UInt16
+
+        var next: Place { part == .max ? Place(index: index + 1, part: 0) : Place(index: index, part: part + 1) }
+        var previous: Place { part == 0 ? Place(index: index - 1, part: .max) : Place(index: index, part: part - 1) }
+
+        var bytes: [UInt8] {
+            var out = ByteWriter(capacity: 10)
+            write(over: &out)
+            return out.bytes
+        }
+
+        func write(over out: inout ByteWriter) {
+            out.bytes.removeAll(keepingCapacity: true)
+            out.write(index)
+            out.write(part)
+        }
+
+        static func < (a: Place, b: Place) -> Bool { (a.index, a.part) < (b.index, b.part) }
+    }
+
+    static let headBytes = 16
+    /// Bytes of a value with more than one change: eight such rows fill a page.
+    static let bytesMax = 480
+    static let damage = StoreError.corrupt(path: "changes", what: "a row is not the one that was written")
+
+    let place: Place
+    let time: LogTime
+    let dataset: DatasetID
+
+    /// Throws damage unless the row fits its checksum.
+    @inline(__always)
+    init(key: RawSpan, value: RawSpan) throws(StoreError) {
+        guard key.byteCount == 10, value.byteCount > Self.headBytes,
+            value.number(at: 0) == CRC32C.of(value, after: key, around: 0)
+        else { throw Self.damage }
+        place = Place(index: key.number(at: 0), part: key.number(at: 8))
+        time = LogTime(milliseconds: value.number(at: 4))
+        dataset = DatasetID(rawValue: value.number(at: 12))
+    }
+
+    /// Makes the value of a row in `out`.
+    static func write(
+        _ changes: RawSpan, key: RawSpan, _ time: LogTime, _ dataset: DatasetID, over out: inout ByteWriter
+    ) {
+        out.bytes.removeAll(keepingCapacity: true)
+        out.write(inMemory: (UInt64(0), UInt64(0)))
+        out.write(raw: changes)
+        out.overwrite(time.milliseconds, at: 4)
+        out.overwrite(dataset.rawValue, at: 12)
+        let checksum = CRC32C.of(out.bytes.span.bytes, after: key, around: 0)
+        out.overwrite(checksum, at: 0)
+    }
+
+    /// Calls with each row from a place on, and its value, until `body` says false.
+    ///
+    /// A damaged key can mislead a search past sound rows. So the walk begins at the row before the place, and every
+    /// row must be sound and in order.
+    ///
+    /// - Returns: whether `body` took all rows.
+    @inline(__always)
+    static func forEach(
+        from first: Place, _ transaction: borrowing ReadTransaction, _ database: Database,
+        _ body: (ChangeRow, _ value: RawSpan) throws(StoreError) -> Bool
+    ) throws(StoreError) -> Bool {
+        var before = try place(before: first, transaction, database)
+        let start = (before ?? Place(index: 0, part: 0)).bytes
+        var least = first
+        func take(_ key: RawSpan, _ value: RawSpan) throws(StoreError) -> Bool {
+            let row = try ChangeRow(key: key, value: value)
+            if let expected = before.take() {
+                guard row.place == expected, expected < first else { throw damage }
+                return true
+            }
+            guard row.place >= least else { throw damage }
+            least = row.place.next
+            return try body(row, value)
+        }
+        do {
+            if transaction.readsPages {
+                var cursor = try transaction.forwardCursor(Databases.changesName)
+                var more = try cursor.seek(start.span.bytes)
+                while more {
+                    guard try take(cursor.key, cursor.value) else { return false }
+                    more = try cursor.next()
+                }
+            } else {
+                let cursor = try transaction.cursor(database)
+                var more = try cursor.seek(start.span.bytes)
+                while more {
+                    guard try take(cursor.key, cursor.value) else { return false }
+                    more = try cursor.next()
+                }
+            }
+        } catch let error as LMDBError { throw .environment(error) } catch { throw (error as? StoreError) ?? damage }
+        guard before == nil else { throw damage }
+        return true
+    }
+
+    private static func place(
+        before place: Place, _ transaction: borrowing ReadTransaction, _ database: Database
+    ) throws(StoreError) -> Place? {
+        let key = place.bytes
+        do {
+            let cursor = try transaction.cursor(database)
+            let hasLater = try cursor.seek(key.span.bytes)
+            guard try hasLater ? cursor.previous() : cursor.last() else { return nil }
+            return try ChangeRow(key: cursor.key, value: cursor.value).place
+        } catch let error as LMDBError { throw .environment(error) } catch { throw damage }
+    }
+}
+
+extension RawSpan {
+    /// The big-endian number at an offset, which must be inside.
+    @inline(__always)
+    func number<T: FixedWidthInteger & BitwiseCopyable>(at offset: Int) -> T {
+        T(bigEndian: unsafeLoadUnaligned(fromByteOffset: offset, as: T.self))
+    }
+}
