@@ -4,7 +4,7 @@ import Core
 import Records
 import Testing
 
-/// What `kho diff` and `kho apply` say of `person`, `recordsADay` and sensitivities that end logging.
+/// What `kho diff` and `kho apply` say of `person`, `changes`, `recordsADay` and sensitivities that end logging.
 @Suite struct LoggingDifferenceTests {
     private struct Changes {
         var catalogue = Catalogue()
@@ -36,6 +36,16 @@ import Testing
             return difference.lines.filter { !$0.change.hasPrefix("= keySensitivity") }
                 .map { $0.effect == .none ? $0.change : "\($0.change) \($0.effect.rawValue)" }
         }
+    }
+
+    @Test func changesHaveALineWhenTheyBeginStayAndEnd() throws {
+        var changes = try Changes()
+        #expect(try changes.lines(.dataset, ["code": "d", "changes": true]) == ["+ changes"])
+        #expect(try changes.lines(.dataset, ["code": "d"]) == ["= changes true"])
+        #expect(try changes.lines(.dataset, ["code": "d", "changes": false]) == ["- changes"])
+        let new: Document = ["code": "e", "owner": "a", "class": "open", "changes": true]
+        let field: Document = ["name": "x", "kind": "string", "sensitivity": "public"]
+        #expect(try changes.lines(.dataset, new, fields: [field]) == ["+ dataset", "+ changes"])
     }
 
     @Test func raisingOrRemovingALimitShowsMore() throws {

@@ -15,14 +15,17 @@ final class StoreHistory {
     private let folder = TemporaryFolder()
     private let store: StateStore
 
-    /// `count` writes behind those that make a dataset.
+    /// `count` writes behind those that make a dataset. With an even seed it keeps changes, and a day passes with each
+    /// entry, so that they expire.
     init(seed: UInt64, count: Int) throws {
         store = try StateStore(directory: folder.path + "/state", cluster: Self.cluster, options: Self.options, disk: RecordingDisk.unrecorded(folder.path))
         digests[0] = try Self.digest(store)
         var random = SeededRandom(seed: seed)
+        let keepsChanges = seed % 2 == 0
+        let step = keepsChanges ? 86_400_000 : 1
         func apply(_ command: Command) throws {
             entries.append(LogEntry(
-                index: LogIndex(UInt64(entries.count + 1)), term: Term(1), kind: .command, time: LogTime(milliseconds: Int64(1_000 + entries.count)),
+                index: LogIndex(UInt64(entries.count + 1)), term: Term(1), kind: .command, time: LogTime(milliseconds: Int64(1_000 + entries.count * step)),
                 payload: command.encoded()))
             _ = try store.apply([entries[entries.count - 1]])
             digests[UInt64(entries.count)] = try Self.digest(store)
@@ -36,6 +39,10 @@ final class StoreHistory {
         try change(
             .dataset,
             ["code": "units", "owner": "a", "class": "open", "kind": "codeList", "fields": [["name": "name", "kind": "string", "sensitivity": "public"]]])
+        if keepsChanges {
+            try apply(.level(.withdrawals, actor: PrincipalID(2)))
+            try change(.dataset, ["code": "units", "changes": true])
+        }
         var principal: PrincipalID?, dataset: DatasetID?
         try store.withReadView { view throws(StoreError) in
             principal = view.catalogue.principal(path: "a/sys")?.id
