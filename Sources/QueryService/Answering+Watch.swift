@@ -46,7 +46,8 @@ extension Answering {
 
         let isLong = end == .examined || isBrief && refusal == .tooLarge
         if isLong, isBrief || MonotonicTime.now().milliseconds(since: watch.began) <= settings.stepMilliseconds {
-            return connection.submit(Request(stream: stream, caller: request.caller, body: .watch(watch, isBrief: false)))
+            return connection.submit(
+                Request(stream: stream, caller: request.caller, body: .watch(watch, isBrief: false)))
         }
         if watch.rowCount == 0 {
             if let refusal { return refuse(refusal, frame: connection.out.count, watch.receipt) }
@@ -68,7 +69,8 @@ extension Answering {
             connection.fail(stream, .invalidPosition)
             return nil
         }
-        return Feed(position: position, prefix: message.prefix, fields: message.preamble.fields, fromNow: message.fromNow)
+        return Feed(
+            position: position, prefix: message.prefix, fields: message.preamble.fields, fromNow: message.fromNow)
     }
 
     /// A prefix of personal keys tells of a person even if no row comes. A new copy gets an `asked` line for it. Later

@@ -130,7 +130,8 @@ extension LoopWorker {
         var members: [(item: Item, watch: WatchState)] = []
         for (item, watch) in group.members {
             let caller = item.request.caller
-            if now < watch.waitEnd, watch.waitsBy?.holds(policyIndex: view.state.policyIndex, at: view.state.time) == true,
+            if now < watch.waitEnd,
+                watch.waitsBy?.holds(policyIndex: view.state.policyIndex, at: view.state.time) == true,
                 caller.principal ?? item.connection.party(of: caller.handle, view).principal != nil
             {
                 members.append((item, watch))

@@ -30,7 +30,9 @@ final class TurnLines {
 
         init(_ text: DisclosureLine, fields: FieldMask, rights: [Int], of read: LoggedRead) {
             (self.text, self.fields, self.rights) = (text, fields, rights)
-            unlimited = rights.map { read.personal.rights[$0] }.compactMap { $0.recordsADay == nil ? $0.agreement : nil }
+            unlimited = rights.map { read.personal.rights[$0] }.compactMap {
+                $0.recordsADay == nil ? $0.agreement : nil
+            }
         }
     }
 
@@ -82,7 +84,9 @@ final class TurnLines {
 
     /// A record is in the answer. It gets a line if it shows personal data.
     func show(_ record: borrowing MaskedRecord, key: RawSpan, in read: LoggedRead) -> Bool {
-        guard let fields = record.personalFields(among: read.asked, for: read.action, rights: &rights) else { return true }
+        guard let fields = record.personalFields(among: read.asked, for: read.action, rights: &rights) else {
+            return true
+        }
         guard read.allowances.isEmpty || charge(read, isEnough: { others, _ in read.plan.shows(fields, by: others) })
         else { return false }
         let line = line(of: read, fields: fields, isNotFound: false)
@@ -201,13 +205,17 @@ final class TurnLines {
     }
 
     /// Sets `rights` to all of the plan, for an answer that does not come from one record.
-    private func chargeWholePlan(_ read: LoggedRead, about fields: FieldMask, andKeys: Bool, records: UInt64 = 1) -> Bool {
+    private func chargeWholePlan(_ read: LoggedRead, about fields: FieldMask, andKeys: Bool, records: UInt64 = 1)
+        -> Bool
+    {
         rights = read.plan.rightPlaces(for: read.action)
         return charge(read, records) { read.plan.answers(about: fields, andKeys: andKeys, by: $0, without: $1) }
     }
 
     /// Takes the agreements out of `rights` whose limit is reached, and charges the other limited ones.
-    private func charge(_ read: LoggedRead, _ count: UInt64 = 1, isEnough: (_ others: [Int], _ spent: [Int]) -> Bool) -> Bool {
+    private func charge(_ read: LoggedRead, _ count: UInt64 = 1, isEnough: (_ others: [Int], _ spent: [Int]) -> Bool)
+        -> Bool
+    {
         guard !read.allowances.isEmpty else { return true }
         func code(_ place: Int) -> String { read.personal.rights[place].agreement ?? "" }
         return charges.update(on: today) { records in

@@ -78,7 +78,8 @@ package struct Feed: Sendable {
         defer { self.position = position }
         var intake = RowIntake.more
         if let start = position.records {
-            let end = try view.scan(from: start, prefix: prefix, through: plan, examinedMax: examinedMax) { key, found in
+            let end = try view.scan(from: start, prefix: prefix, through: plan, examinedMax: examinedMax) {
+                key, found in
                 intake = record(key, found)
                 return intake == .more
             }
