@@ -1,6 +1,6 @@
 import Catalogue
 import Core
-import KhoClient
+import QueryService
 import Records
 import Store
 import TestSupport
