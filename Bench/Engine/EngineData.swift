@@ -101,6 +101,12 @@ package final class EngineData {
         }
     }
 
+    /// Raises the state, which begins at the first level, to the newest.
+    func raiseLevel() throws { try feed.apply(.level(.newest, actor: Self.administrator)) }
+
+    /// From now on the dataset keeps its changes. Needs `raiseLevel`.
+    func keepChanges() throws { try feed.change(.dataset, ["code": "things", "changes": true]) }
+
     /// Sessions of the owner, in whose turn `sessionEntries` puts.
     static let sessions = 4
 
@@ -146,7 +152,7 @@ package final class EngineData {
             return LogEntry(index: index, term: Term(1), kind: .command, time: LogTime(milliseconds: 1_000), payload: command.encoded())
         }
 
-        private mutating func apply(_ command: Command) throws {
+        mutating func apply(_ command: Command) throws {
             if case let .rejected(why)? = try store.apply([entry(command)]).first ?? nil { throw EngineError("refused: \(why)") }
         }
 

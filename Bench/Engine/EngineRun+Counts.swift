@@ -33,10 +33,12 @@ extension EngineRun {
         var put64: Double
         var put1: Double
         var sessionPut: Double
+        var changePut64: Double
+        var changePut1: Double
 
-        package static let allocations = Bounds(get: 0.06, maskedGet: 0.06, filteredGet: 0.06, scanned: 0.01, put64: 0.2, put1: 2, sessionPut: 3.5)
+        package static let allocations = Bounds(get: 0.06, maskedGet: 0.06, filteredGet: 0.06, scanned: 0.01, put64: 0.2, put1: 2, sessionPut: 3.5, changePut64: 0.5, changePut1: 4)
         /// By callgrind, whose processor is the same on every machine.
-        package static let instructions = Bounds(get: 4_600, maskedGet: 5_300, filteredGet: 4_350, scanned: 1_370, put64: 7_550, put1: 12_650, sessionPut: 18_750)
+        package static let instructions = Bounds(get: 4_600, maskedGet: 5_300, filteredGet: 4_350, scanned: 1_370, put64: 7_550, put1: 12_650, sessionPut: 18_750, changePut64: 10_000, changePut1: 17_000)
     }
 
     /// A figure that does not depend on the machine, and its bound.
@@ -57,7 +59,7 @@ extension EngineRun {
         let frames = try requests()
         let meter = Meter.count(counter, warmUp: 32, batches: 256)
         func count(_ name: String, _ bound: Double, _ value: Double) -> Count { Count(name: name, noun: counter.noun, value: value, bound: bound) }
-        return [
+        var counts = [
             count("GET, every field", bounds.get, try gets(data.owner, frames, meter)),
             count("GET, 8 of 10 fields", bounds.maskedGet, try gets(data.masked, frames, meter)),
             count("GET, 8 of 10 fields where f1 = 1", bounds.filteredGet, try gets(data.filtered, frames, meter)),
@@ -65,6 +67,16 @@ extension EngineRun {
             count("put applied, 64 to an entry", bounds.put64, try applied(putsPerEntry: 64, counter)),
             count("put applied, one to an entry", bounds.put1, try applied(putsPerEntry: 1, counter)),
             count("put applied, one to an entry, in a session with all its answers", bounds.sessionPut, try appliedInSessions(counter)),
+        ]
+        try data.raiseLevel()
+        counts += [
+            count("put applied at the newest level, 64 to an entry", bounds.put64, try applied(putsPerEntry: 64, counter)),
+            count("put applied at the newest level, one to an entry", bounds.put1, try applied(putsPerEntry: 1, counter)),
+        ]
+        try data.keepChanges()
+        return counts + [
+            count("put applied with its change, 64 to an entry", bounds.changePut64, try applied(putsPerEntry: 64, counter)),
+            count("put applied with its change, one to an entry", bounds.changePut1, try applied(putsPerEntry: 1, counter)),
         ]
     }
 

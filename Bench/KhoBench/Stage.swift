@@ -38,11 +38,17 @@ enum Stage {
                     remedy: "compare them apart")
             }
         }
-        let session = TargetSession(target, records: records, valueBytes: workloads.first?.valueBytes ?? 400)
+        return try await session(target, of: programs, records: records, valueBytes: workloads.first?.valueBytes ?? 400)
+    }
+
+    /// The same with a target that is made already.
+    @Conductor static func session(_ target: any Target, of programs: String? = nil, records: Int, valueBytes: Int) async throws -> TargetSession {
+        takeSignals
+        let session = TargetSession(target, records: records, valueBytes: valueBytes)
         running.withLock { $0.append(session) }
         try await session.start()
         let (seconds, rate) = (Int(session.loadSeconds.rounded()), Output.grouped(session.loadedPerSecond))
-        Output.say("\(name)\(programs.map { " of \($0)" } ?? ""): \(Output.grouped(Double(records))) records loaded in \(seconds) s (\(rate)/s) and verified")
+        Output.say("\(target.name)\(programs.map { " of \($0)" } ?? ""): \(Output.grouped(Double(records))) records loaded in \(seconds) s (\(rate)/s) and verified")
         return session
     }
 

@@ -117,6 +117,8 @@ import Glibc
         var ceilings: [String: Double] = [:]
         /// Looks where the processors' time goes, which costs some of it.
         var isProfiled = false
+        /// Called when the first request goes out, with the time from which answers are counted.
+        var began: @Sendable (MonotonicTime) -> Void = { _ in }
     }
 
     /// Seconds of a measurement in which no profile is taken.
@@ -151,7 +153,12 @@ import Glibc
         async let background = importBeside(workload, request)
         let disturbance = Task { try await course.disturb() }
         let outcome: LoadOutcome
-        do { outcome = try await target.run(job, workload) { course.begins(at: $0) } } catch {
+        do {
+            outcome = try await target.run(job, workload) {
+                course.begins(at: $0)
+                request.began($0)
+            }
+        } catch {
             disturbance.cancel()
             _ = try? await background
             throw error

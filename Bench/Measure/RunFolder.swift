@@ -24,6 +24,12 @@ package enum RunFolder {
         try json(result).write(to: URL(fileURLWithPath: folder + "/engine.json"))
     }
 
+    /// `changes.json`.
+    package static func write(_ result: ChangesResult, to folder: String) throws {
+        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
+        try json(result).write(to: URL(fileURLWithPath: folder + "/changes.json"))
+    }
+
     private static func json(_ value: some Encodable) throws -> Data {
         let encoder = JSONEncoder()
         encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]

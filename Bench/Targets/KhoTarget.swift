@@ -11,14 +11,14 @@ final class KhoTarget: Target {
     let name = "kho"
     let loading = Loading(connections: 4, depth: 4, batch: 256)
     private let folder: TemporaryFolder
-    private let cluster: LocalCluster
+    let cluster: LocalCluster
     private let queryNodes: Int
     private var shape = DataShape()
     private var dataset = DatasetID(0), secrets = DatasetID(0)
     private var reads = Workload.Reads.readIndex
     private var isLogged = false
     private var disclosed = DisclosedKeys()
-    private var administrator: AdminClient?
+    private(set) var administrator: AdminClient?
     /// Of the query nodes, to ask how they answer.
     private var nodes: [AdminClient] = []
     private var halted: [String] = []
@@ -114,7 +114,7 @@ final class KhoTarget: Target {
     /// LMDB's.
     var filesInMemory: [String] { FileMemory.files(below: folder.path) { $0.hasSuffix("/data.mdb") } }
 
-    private func tls(_ identity: String) -> KhoTLS {
+    func tls(_ identity: String) -> KhoTLS {
         KhoTLS(
             certificate: "\(cluster.certificates)/\(identity).crt", key: "\(cluster.certificates)/\(identity).key", authority: "\(cluster.certificates)/ca.crt")
     }

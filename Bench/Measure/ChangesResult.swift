@@ -1,0 +1,11 @@
+/// What `kho-bench changes` found: `changes.json`.
+package struct ChangesResult: Codable, Sendable {
+    package var environment: RunEnvironment
+    /// Every figure, with its rounds. The names say the sizes.
+    package var aims: [Aim] = []
+    /// If one has failed, no figure counts.
+    package var checks: [CheckResult] = []
+    package var warnings: [String] = []
+
+    package init(environment: RunEnvironment) { self.environment = environment }
+}
