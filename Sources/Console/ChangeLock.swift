@@ -1,3 +1,4 @@
+import Core
 import Glibc
 
 /// Makes commands that read, change and replace one file take turns.
@@ -6,7 +7,7 @@ import Glibc
 /// a killed command has left holds nobody up.
 package enum ChangeLock {
     /// A lock that its owner releases once.
-    package struct Held {
+    package struct Held: Sendable {
         fileprivate let path: String
         fileprivate let descriptor: Int32
 
@@ -21,20 +22,30 @@ package enum ChangeLock {
     /// Waits for the lock of this file, which need not exist. All symbolic links to a file share its lock.
     ///
     /// - Returns: nil if the folder is missing or read-only, or has no locks. A write reports what is wrong there.
-    package static func take(of file: String) -> Held? {
+    package static func take(of file: String) -> Held? { try? take(of: file, LOCK_EX) }
+
+    /// The same without waiting: nil if another command holds it. Throws if the lock cannot be made.
+    package static func takeIfFree(of file: String) throws(FileError) -> Held? { try take(of: file, LOCK_EX | LOCK_NB) }
+
+    private static func take(of file: String, _ operation: Int32) throws(FileError) -> Held? {
         let path = SymbolicLinks.file(at: file) + ".kho-lock"
         while true {
             // NFS locks only a file that is open for writing. Another user's file can be opened only for reading.
             var descriptor = open(path, O_RDWR | O_CREAT | O_NOFOLLOW | O_CLOEXEC, 0o644)
             if descriptor < 0, errno == EACCES { descriptor = open(path, O_RDONLY | O_NOFOLLOW | O_CLOEXEC) }
-            guard descriptor >= 0 else { return nil }
+            guard descriptor >= 0 else { throw FileError(operation: "create", path: path, code: errno) }
             // Other users may share the file, whatever the umask.
             fchmod(descriptor, 0o644)
             let held = Held(path: path, descriptor: descriptor)
-            while flock(descriptor, LOCK_EX) != 0 {
-                guard errno != EINTR else { continue }
+            while flock(descriptor, operation) != 0 {
+                let code = errno
+                guard code != EINTR else { continue }
+                guard code != EWOULDBLOCK else {
+                    close(descriptor)
+                    return nil
+                }
                 held.release()
-                return nil
+                throw FileError(operation: "lock", path: path, code: code)
             }
             // The previous holder has removed the file that this command waited for.
             var locked = stat(), named = stat()

@@ -41,7 +41,7 @@ struct Kho: ParsableCommand {
         ]),
         ("Record", [
             ("get", GetCommand.self), ("scan", ScanCommand.self), ("count", CountCommand.self), ("put", PutCommand.self), ("update", UpdateCommand.self),
-            ("delete", DeleteCommand.self), ("import", ImportCommand.self), ("export", ExportCommand.self),
+            ("delete", DeleteCommand.self), ("import", ImportCommand.self), ("export", ExportCommand.self), ("watch", WatchCommand.self),
         ]),
         ("Tool", [("context", ContextCommand.self), ("demo", DemoCommand.self), ("version", VersionCommand.self)]),
     ]

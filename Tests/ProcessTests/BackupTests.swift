@@ -59,6 +59,11 @@ extension ProcessTests {
         let operation = DemoFailover.operation(household, dataset)
         try await client.put(Array("kept-1".utf8), in: dataset.id, operation.fields)
 
+        let followed = try await FollowedDataset(world)
+        try await followed.put("1", "An")
+        let copy = try await followed.run().output
+        #expect(copy.hasPrefix(FollowedDataset.begins))
+
         // While writes go on: records and digests belong together all the same.
         let isEnough = Atomic(false)
         let writing = Task { @Processes in
@@ -111,6 +116,8 @@ extension ProcessTests {
             let old = try await world.succeed(["get", DemoCatalogue.households, "kept-1", "-o", "csv"], as: identity)
             #expect(try await ruins.succeed(["get", DemoCatalogue.households, "kept-1", "-o", "csv"], as: identity) == old)
         }
+        // A copy that followed the old cluster begins anew.
+        #expect(try await ruins.succeed(followed.watch, as: FollowedDataset.reader) == copy)
         // It goes on: writes get places behind those of the old cluster, and survive a restart.
         let other = try KhoClient(
             endpoints: ruins.cluster.queryNodes.map(\.clientAddress),

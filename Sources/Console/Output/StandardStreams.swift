@@ -39,7 +39,8 @@ package enum StandardStreams {
         }
     }
 
-    private static func end(_ descriptor: Int32, _ code: Int32) -> Never {
+    /// Ends the process as after a write to this descriptor that failed with this `errno`.
+    package static func end(_ descriptor: Int32, _ code: Int32) -> Never {
         if code == EPIPE { exit(ExitStatus.success.rawValue) }
         // Nothing can be said where errors go nowhere either.
         if descriptor != STDERR_FILENO {

@@ -31,13 +31,14 @@ enum CatalogueReports {
         }
         func text(_ name: String) -> String { document[name]?.string ?? "" }
         let title = document["keyTitle"] == nil ? "" : "\ntitle of the key: \(text("keyTitle"))"
+        let changes = document["changes"] == true ? "\nchanges are kept for kho watch" : ""
         return Report(
             schema: "kho.dataset/1", body: document, rows: "fields",
             columns: [
                 .init("FIELD", "name"), .init("KIND", "kind"), .init("REQUIRED", "required"), .init("SENSITIVITY", "sensitivity"),
                 .init("CODE LIST", "codeList"), .init("TITLE", "title"),
             ],
-            heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))\(title)")
+            heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))\(title)\(changes)")
     }
 
     /// What changes did: `{kind, code, effect, index}` each, with `place` where it came from a file.

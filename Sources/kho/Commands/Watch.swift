@@ -1,0 +1,57 @@
+import ArgumentParser
+import Console
+import Core
+import Glibc
+import Messages
+
+/// `kho watch`
+struct WatchCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "watch", abstract: "Print what has changed in a dataset since the last run.",
+        discussion: """
+            Prints JSON lines. {"begins":true} starts a new copy, and every record that you may see follows. A line \
+            with "fields" is a record as it is now, and one with "removed" a key to remove. At {"whole":true} the \
+            copy equals what you may see.
+
+            The position file is replaced only after the lines were written. After a failure some lines may come \
+            again; the last one of a key counts.
+
+            The dataset must say changes: true, and you need the actions watch and scan.
+            """)
+
+    @Argument(help: "Dataset code.") var dataset: String
+    @Option(
+        help: ArgumentHelp("File that keeps how far the command has come; the first run makes it.", valueName: "file"),
+        completion: .file())
+    var position: String
+    @Flag(help: "Keep printing changes until Ctrl-C, also through outages of the cluster.")
+    var follow = false
+    @Flag(help: "Where a new copy begins, leave out the records that are there already.")
+    var fromNow = false
+    @Option(help: ArgumentHelp("Only keys with this prefix.", valueName: "text"))
+    var prefix: String?
+    @Option(help: ArgumentHelp("Fields to show, comma-separated (default: all visible).", valueName: "names"))
+    var fields: String?
+    @OptionGroup var disclosure: DisclosureOptions
+    @OptionGroup var cluster: ClusterOptions
+
+    func validate() throws {
+        guard !position.isEmpty, position != "-" else { throw ValidationError("--position needs the name of a file") }
+    }
+
+    func run() async throws {
+        let output: ConfirmedOutput
+        do throws(FileError) { output = try ConfirmedOutput() } catch { StandardStreams.end(STDOUT_FILENO, error.code) }
+        let file = try PositionFile(position, anew: anew)
+        var follower = Follower(command: self, output: output, file: file)
+        try await follower.run()
+    }
+
+    /// The same command with a file that is not there.
+    var anew: Message {
+        let arguments = RepeatedArguments().without(options: ["--position"], flags: [])
+        let name = ProtectedFiles.unusedName(dataset, ".position")
+        let command = Message("kho watch \(arguments) --position \(shell: name)").description
+        return "for a new copy: \(command)"
+    }
+}
