@@ -58,7 +58,7 @@ import Testing
             expiries: Expiries(
                 authorities: (1...9).map { .init(fingerprint: "0000000\($0)ff", start: 0, end: $0 * 1_000) },
                 clients: [("consumer", 11), ("gateway", 12), ("administrator", 13)], issuers: 14),
-            disclosures: DisclosureMetrics(figures: log, markSeconds: 17))
+            disclosures: DisclosureMetrics(figures: log, markSeconds: 17), waitingWatches: 18, changeBytes: 19)
     }
 
     @Test func theTextIsWhatPrometheusReads() throws {
@@ -91,6 +91,8 @@ import Testing
             "kho_backup_timestamp_seconds": 1_900_000_000,
             "kho_disclosed_records_total": 15, "kho_disclosure_free_bytes": 16,
             "kho_disclosure_mark_timestamp_seconds": 17, "kho_disclosure_sync_seconds_count": 5,
+            "kho_watches_waiting": 18, "kho_changes_bytes": 19,
+            "kho_requests_total{operation=\"watch\",outcome=\"ok\"}": 0,
         ]
         for (series, value) in expected { #expect(metrics[series] == value, "\(series) \(metrics[series] ?? .nan)") }
         #expect(metrics["process_cpu_seconds_total"] ?? 0 > 0 && metrics["process_resident_memory_bytes"] ?? 0 > 1e6)

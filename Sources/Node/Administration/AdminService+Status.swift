@@ -132,7 +132,8 @@ extension NodeStatus.Replica {
         }
         func sum(_ figure: (TurnFigures) -> Int64) -> Int64 { turns.reduce(0) { $0 + figure($1) } }
         requests = .init(
-            reads: successes([.get, .multiGet, .scan, .count]), writes: successes([.put, .update, .delete, .batch]))
+            reads: successes([.get, .multiGet, .scan, .count, .watch]),
+            writes: successes([.put, .update, .delete, .batch]))
         reads = .init(leased: sum { Int64($0.leased) }, behindBarrier: sum { Int64($0.behindBarrier) })
         largeWritesHeld = sum { Int64($0.largeWritesHeld) }
     }

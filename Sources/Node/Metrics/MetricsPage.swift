@@ -22,6 +22,10 @@ struct MetricsPage {
     var expiries = Expiries()
     /// Nil before the node belongs to a cluster.
     var disclosures: DisclosureMetrics?
+    /// WATCH requests that wait for a change.
+    var waitingWatches = 0
+    /// Bytes of the state that stored changes take. Nil if the node has no state to read.
+    var changeBytes: Int?
 
     var text: String {
         var page = MetricsText()
@@ -81,6 +85,9 @@ struct MetricsPage {
         page.add(
             "kho_state_limit_bytes", .gauge, "Bytes that the state may have: [storage] map_size.",
             configuration.bounds.mapBytes)
+        if let changeBytes {
+            page.add("kho_changes_bytes", .gauge, "Bytes of the state that the changes of datasets take.", changeBytes)
+        }
     }
 
     private func addClients(_ requests: RequestFigures, to page: inout MetricsText) {
@@ -99,12 +106,13 @@ struct MetricsPage {
             "kho_request_seconds",
             """
             From a request to its answer, without the network: reads by key, counts and each batch of a scan, and writes. \
-            GETs that came together are timed together.
+            A WATCH counts as a scan, without its wait. GETs that came together are timed together.
             """,
             [
                 ([("kind", "read")], requests.reads), ([("kind", "scan")], requests.scans),
                 ([("kind", "write")], requests.writes),
             ])
+        page.add("kho_watches_waiting", .gauge, "WATCH requests that wait for a change.", waitingWatches)
         page.add("kho_connections", .gauge, "Connections of clients.", figures?.connections ?? 0)
         page.add(
             "kho_connections_limit", .gauge, "Connections of clients that the node takes.",

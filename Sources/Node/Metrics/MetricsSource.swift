@@ -1,6 +1,7 @@
 import Core
 import NIOCore
 import Prometheus
+import Store
 
 /// What the port for metrics and probes has to say.
 struct MetricsSource: Sendable {
@@ -34,7 +35,8 @@ struct MetricsSource: Sendable {
             certificateEnds: [("certificate", tls.notAfter), ("ca", tls.authorityEnd)],
             newestBackup: stack?.backups.newest().map { $0 / 1_000 }, process: .now(),
             freeBytes: DiskSpace(at: runtime.configuration.data)?.freeBytes, expiries: .take(runtime),
-            disclosures: stack.map(DisclosureMetrics.take))
+            disclosures: stack.map(DisclosureMetrics.take), waitingWatches: stack?.query?.waitingWatches ?? 0,
+            changeBytes: try? stack?.store.withReadView { view throws(StoreError) in try view.changeBytes() })
     }
 }
 
