@@ -14,7 +14,7 @@ struct DemoCommand: AsyncParsableCommand {
         commandName: "demo", abstract: "Run a demonstration cluster on this machine.",
         discussion: """
             Starts three storage nodes and a query node with TLS, loads a code list and generated business households, queries them for several agencies over \
-            one connection, and kills the leader. The cluster then runs until Ctrl-C; its files are deleted at the end. Exit status 1 if a check fails.
+            one connection, kills the leader, and lets a copy follow a change. The cluster then runs until Ctrl-C; its files are deleted at the end. Exit status 1 if a check fails.
             """)
 
     @Flag(help: "Exit after the checks instead of waiting for Ctrl-C.")
@@ -39,7 +39,7 @@ struct DemoCommand: AsyncParsableCommand {
                 stage.mayBeInterrupted()
                 try DemoPrompt(
                     cluster: cluster, report: report, key: script.own.taxCode, otherKey: script.other.taxCode, district: script.catalogue.district.code,
-                    web: web
+                    moved: script.moving, web: web
                 ).show()
                 while true { try await Task.sleep(nanoseconds: 3_600_000_000_000) }
             }
@@ -65,6 +65,8 @@ struct DemoScript {
     /// A record of the tax agency's district without a telephone number, and one of another district.
     let own: BusinessHouseholds.Household
     let other: BusinessHouseholds.Household
+    /// Another record of the tax agency's district, which moves to that of `other`.
+    let moving: BusinessHouseholds.Household
 
     /// Written while the leader is killed.
     private static let more = 5_000
@@ -78,10 +80,12 @@ struct DemoScript {
         all = Array(BusinessHouseholds(count: count + Self.more))
         let district = catalogue.district.code
         guard let own = all[..<count].first(where: { $0.district == district && $0.telephone == nil }),
-            let other = all[..<count].first(where: { $0.district != district })
+            let other = all[..<count].first(where: { $0.district != district }),
+            let moving = all[..<count].last(where: { $0.district == district && $0.taxCode != own.taxCode })
         else { throw DemoFailure(text: "there are too few households") }
         self.own = own
         self.other = other
+        self.moving = moving
     }
 
     /// Everything. What serves HTTP, if that program is installed.
@@ -98,6 +102,7 @@ struct DemoScript {
 
         let failover = try await DemoFailover(cluster: cluster, report: report, more: all[count...]).run()
         try await verify(all[..<(count + failover.written)], without: failover.killed)
+        try await followChanges()
         let web = try await serve()
         report.say()
         report.heading("\(report.checks) checks passed in \(DemoReport.seconds(report.seconds * 1_000)).")

@@ -1,4 +1,5 @@
 import Console
+import DemoData
 import Harness
 
 /// What to try while the demonstration's cluster is there: commands that can be pasted into another terminal.
@@ -10,13 +11,15 @@ struct DemoPrompt {
     /// A record of another district.
     let otherKey: String
     let district: String
+    /// As it was before it moved out of that district.
+    let moved: BusinessHouseholds.Household
     /// Nil without `kho-http`.
     let web: DemoWeb?
 
     /// Writes a file for each identity that says where the cluster is and who asks, and shows commands that use them.
     func show() throws {
         let local = cluster.local
-        for identity in ["admin"] + DemoCatalogue.parties.map(\.identity) {
+        for identity in ["admin", DemoCatalogue.taxCopy.identity] + DemoCatalogue.parties.map(\.identity) {
             var variables = local.environment(as: identity)
             variables["NO_COLOR"] = nil
             variables["HOME"] = nil
@@ -35,6 +38,8 @@ struct DemoPrompt {
             ". \(folder)/statistics.env; kho scan \(households) --where \"personal_id = '0'\"",
             ". \(folder)/admin.env; kho access explain --as \(DemoCatalogue.tax.path) --dataset \(households) --key \(key)",
             ". \(folder)/publisher.env; kho count \(households) --where \"district = '\(district)'\"",
+            ". \(folder)/\(DemoCatalogue.taxCopy.identity).env; kho watch \(households) --position \(folder)/copy.position --from-now --follow",
+            ". \(folder)/publisher.env; kho update \(households) \(moved.taxCode) district=\(district) commune=\(moved.commune)",
             "kill -9 \(local.storageNodes.compactMap { local.pid($0.name) }.last ?? 0)   # a storage node; then kho cluster status again",
         ] { report.show("   " + command) }
     }
