@@ -3,13 +3,13 @@ import Foundation
 import Harness
 import Testing
 
-/// The examples of the catalogue and of the clients run as their pages have them, on the cluster of Cluster/README.md.
+/// The examples of the catalogue, the clients and changes run as their pages have them, on the cluster of Cluster/README.md.
 ///
 /// A block whose first line is a comment with a file's name is saved as that file. A `text` or `json` block is the
 /// output of the `sh` block before it, apart from white space.
 @Suite struct ExampleTests {
     /// The pages, in the order in which they run.
-    static let pages = ["docs/catalogue.md", "docs/disclosures.md", "docs/clients.md"]
+    static let pages = ["docs/catalogue.md", "docs/disclosures.md", "docs/clients.md", "docs/changes.md"]
 
     /// The blocks of other pages that start `kho-http` and make a token for it, each by a text that it contains.
     private static let serviceBlocks = ["-keyout bus.key", "cat > bus.yaml", "> cong-bo.jwt", "cat > http.toml"]
@@ -35,7 +35,7 @@ import Testing
                     "\(page.path):\(shown.firstLine): the commands print\n\(output)")
             }
         }
-        let clients = try #require(pages.last)
+        let clients = try #require(manual.page("docs/clients.md"))
         let expected = try Self.visible(#require(clients.blocks.first { $0.language == "text" }).lines.joined())
         let java = try #require(clients.blocks.first { $0.lines.contains { $0.hasPrefix("java ") } })
         #expect(try printed(by: Self.outputName(of: java, on: clients)) == expected)
