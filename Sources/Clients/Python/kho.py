@@ -44,9 +44,12 @@ __version__ = "0.4.0"
 __all__ = [
     "Action",
     "Caller",
+    "Change",
+    "Changes",
     "Client",
     "Conflict",
     "Dataset",
+    "DatasetCalls",
     "Delete",
     "Denied",
     "Field",
@@ -209,6 +212,33 @@ class Dataset:
     actions: Action
     #: Those that the caller may see or write.
     fields: tuple[Field, ...]
+    #: It keeps its changes, so that `changes` can follow it.
+    keeps_changes: bool = False
+
+
+@dataclass(frozen=True, slots=True)
+class Change:
+    """A record that has changed for the caller."""
+
+    key: str
+    #: The record as it is now; None if it was removed, or the caller no longer sees it.
+    record: Record | None
+
+
+@dataclass(frozen=True, slots=True)
+class Changes:
+    """One answer of `changes`."""
+
+    #: A new copy begins with this answer: what was told before does not count.
+    begins: bool
+    #: To be applied in their order. A key may come more than once.
+    rows: list[Change]
+    #: With these rows the copy is what the caller may see at `index`.
+    whole: bool
+    #: For the next call. Store it in one transaction with the rows.
+    position: bytes = field(repr=False)
+    #: How far the node had applied the cluster's log.
+    index: int
 
 
 @dataclass(frozen=True, slots=True)
@@ -407,6 +437,7 @@ _RULES: Final = {
 _BAD_FRAME, _BAD_CHECKSUM, _FRAME_TOO_LARGE, _UNSUPPORTED_VERSION = 1001, 1002, 1003, 1004
 _UNSUPPORTED_FLAG, _UNKNOWN_OPCODE, _OUT_OF_ORDER, _BAD_BODY = 1005, 1006, 1007, 1008
 _UNAUTHENTICATED, _UNKNOWN_HANDLE, _INVALID_TOKEN, _TOO_LARGE, _THROTTLED = 2001, 2002, 3004, 3006, 4001
+_UNSUPPORTED = 1010
 _CATALOGUE_CHANGED, _LOW_SPACE, _SESSION_ENDED, _SEQUENCE_TOO_OLD = 3011, 5006, 6001, 6002
 #: They answer the write itself, whichever attempt they come to.
 _FINAL: Final = frozenset((3001, 2004, 3002, 3005, _CATALOGUE_CHANGED))
@@ -517,6 +548,7 @@ def _fold_maps() -> list[tuple[bytes, ...]]:
 _HELLO, _BIND, _PING, _CANCEL, _OPEN_SESSION, _DESCRIBE = 0x01, 0x02, 0x03, 0x04, 0x05, 0x06
 _GET, _MULTIGET, _SCAN, _SCAN_CREDIT, _COUNT = 0x10, 0x11, 0x12, 0x13, 0x14
 _PUT, _UPDATE, _DELETE, _BATCH = 0x20, 0x21, 0x22, 0x23
+_WATCH, _CHANGES = 0x30, 0xB0
 _WELCOME, _BOUND, _PONG, _SESSION, _DESCRIPTION = 0x81, 0x82, 0x83, 0x85, 0x86
 _RECORD, _RECORDS, _SCAN_BATCH, _COUNTED, _WRITTEN, _GOAWAY, _ERROR = 0x90, 0x91, 0x92, 0x94, 0xA0, 0xE0, 0xFF
 _ANSWERS: Final = frozenset(
@@ -531,11 +563,14 @@ _ANSWERS: Final = frozenset(
         _SCAN_BATCH,
         _COUNTED,
         _WRITTEN,
+        _CHANGES,
         0xC0,
         _GOAWAY,
         _ERROR,
     )
 )
+#: The bit of WATCH in the features of HELLO and WELCOME.
+_FEATURE_WATCH: Final = 1
 _HEADER: Final = struct.Struct(">IBBHII")
 _FRAME_BYTES: Final = 8 << 20
 _GREETING_BYTES: Final = 4096
@@ -720,6 +755,12 @@ def _selection(
     )
 
 
+def _watch(prefix: str, from_now: bool, milliseconds: int, rows: int, position: bytes) -> bytes:
+    """What follows the preamble of WATCH."""
+    head = _bytes16(_utf8(prefix, 507, "a prefix"))
+    return head + struct.pack(">?HH", from_now, milliseconds, rows) + _bytes16(position)
+
+
 def _operation(
     kind: int, dataset: int, key: str, condition: Condition, fields: Iterable[tuple[int, int, bytes | None]]
 ) -> bytes:
@@ -879,12 +920,28 @@ def _description(data: bytes) -> tuple[_Info, list[Dataset], bool]:
     if body.rest >= 2:
         for _ in range(body.number(2)):
             write_only[body.number(4)] = {body.number(2) for _ in range(body.number(2))}
+    keeps_changes = {}
+    # Bytes after what a release knows never make a body malformed.
+    with contextlib.suppress(_Violation):
+        for _ in range(body.number(2)):
+            number = body.number(4)
+            keeps_changes[number] = _keeps_changes(_Body(body.take(body.number(4))))
     datasets = []
     for head, fields in found:
         hidden = write_only.get(head[0], set())
         marked = tuple(_write_only(each) if each.number in hidden else each for each in fields)
-        datasets.append(Dataset(*head, marked))
+        datasets.append(Dataset(*head, marked, keeps_changes.get(head[0], False)))
     return info, datasets, more
+
+
+def _keeps_changes(summary: _Body) -> bool:
+    """The last member of a dataset's summary, which is left out where it is false."""
+    summary.bytes16()
+    summary.take(33)
+    if summary.truth():
+        for _ in range(summary.number(1) + 6):
+            summary.bytes16()
+    return summary.rest > 0 and summary.truth()
 
 
 def _write_only(seen: Field) -> Field:
@@ -913,6 +970,17 @@ def _found(data: bytes, place: int) -> tuple[tuple[int, int] | None, int]:
     if end > len(data):
         raise _Violation(_BAD_BODY)
     return (start, end), end
+
+
+def _changes(data: bytes) -> tuple[_Info, bool, list[tuple[str, tuple[int, int] | None]], bool, bytes]:
+    """CHANGES: info, begins, rows, whole and position. A row is a key and what `_found` gives."""
+    body = _Body(data)
+    info, begins, rows = _Info.decoded(body.take(_Info.SIZE)), body.truth(), []
+    for _ in range(body.number(4)):
+        key = body.text()
+        found, body.place = _found(data, body.place)
+        rows.append((key, found))
+    return info, begins, rows, body.truth(), body.bytes16()
 
 
 @dataclass(slots=True)
@@ -1165,11 +1233,12 @@ class _Connection:
         try:
             self._prepare_socket()
             self._shake_hands(until)
-            self._send(_HELLO, 0, _hello(settings.program, settings.program_version), until)
+            self._send(_HELLO, 0, _hello(settings.program, settings.program_version, features=_FEATURE_WATCH), until)
             while self._state.phase == "greeting":
                 if time.monotonic() >= until:
                     raise _Lost("the node accepted the connection but did not answer in time", False)
-                self._read(until)
+                if self._await_bytes(until):
+                    self._read()
         except BaseException:
             self._socket.close()
             raise
@@ -1235,6 +1304,9 @@ class _Connection:
         """Sends a request."""
         if len(body) + 16 > self.welcome.frame_bytes:
             raise Invalid("the request is larger than a node takes", _TOO_LARGE)
+        if opcode == _WATCH and not self.welcome.features & _FEATURE_WATCH:
+            node = f"node {self.welcome.node} has version {self.welcome.node_version}"
+            raise KhoError(f"{node}, which cannot tell changes: upgrade the cluster, or scan", _UNSUPPORTED)
         with self._lock:
             if self._end is not None:
                 raise _Lost(str(self._end), False, self._end.error)
@@ -1367,13 +1439,18 @@ class _Connection:
         """Reads once while others may use the connection. The lock is held before and behind it."""
         self._is_read = True
         self._lock.release()
+        has_bytes = False
         try:
-            self._read(until)
+            has_bytes = self._await_bytes(until)
+            if has_bytes:
+                self._read()
         except BaseException as error:
-            # Bytes may have been taken and not handed out.
-            with self._lock:
-                self._finish(error if isinstance(error, _Lost) else _Lost(_reason(error), True))
-            if not isinstance(error, (OSError, _Lost, _Violation)):
+            is_failure = isinstance(error, (OSError, _Lost, _Violation))
+            # After an interrupt in `_read`, bytes may have been taken and not handed out.
+            if is_failure or has_bytes:
+                with self._lock:
+                    self._finish(error if isinstance(error, _Lost) else _Lost(_reason(error), True))
+            if not is_failure:
                 raise
         finally:
             self._lock.acquire()
@@ -1387,8 +1464,8 @@ class _Connection:
                     request.turn.notify()
                     return
 
-    def _read(self, until: float) -> None:
-        """Waits for bytes and hands out the frames in them. One thread at a time."""
+    def _await_bytes(self, until: float) -> bool:
+        """Whether bytes have come. Sends PING to a node that is silent. One thread at a time."""
         now = time.monotonic()
         patience = self._heard + self._silence * (2 if self._asked else 1)
         if not self._ready(min(until, patience) - now):
@@ -1400,7 +1477,11 @@ class _Connection:
                 # PING cannot pass a frame that is stuck. That says nothing of the requests that were sent before.
                 with contextlib.suppress(_TimedOut):
                     self._send(_PING, 0, bytes(8), min(until, now + 1))
-            return
+            return False
+        return True
+
+    def _read(self) -> None:
+        """Hands out the frames in the bytes that have come. One thread at a time."""
         data = self._socket.recv(1 << 18)
         self._heard, self._asked = time.monotonic(), False
         if not data:
@@ -1693,6 +1774,10 @@ class Caller:
         context = _utf8(purpose, 200, "a purpose"), _utf8(case, 200, "a case"), _utf8(end_user, 200, "an end user")
         return Caller(self._cluster, self._token, context)
 
+    def dataset(self, code: str) -> DatasetCalls:
+        """This caller's calls for one dataset. Asks no node."""
+        return DatasetCalls(self, code)
+
     def principal(self, *, deadline: float | None = None) -> str:
         """Whom the cluster takes the caller for: `role/agency/system`."""
         return self._bound(self._attempt(deadline))[2]
@@ -1901,6 +1986,58 @@ class Caller:
                 if request is not None:
                     connection.abandon(request)
 
+    def changes(
+        self,
+        dataset: str,
+        position: bytes | None,
+        wait: float = 0,
+        *,
+        prefix: str = "",
+        fields: Iterable[str] | None = None,
+        from_now: bool = False,
+        rows: int | None = None,
+        deadline: float | None = None,
+    ) -> Changes:
+        """What has changed for the caller since `position`, which is that of the last answer. With None, or one that
+        is no longer good, a new copy begins: with every record, or with `from_now` with later changes only.
+
+        While there is nothing to tell, the call waits up to `wait` seconds, at most 25; `deadline` begins after that.
+        An answer has at most `rows` rows, up to 4,096. A position holds for the same `prefix` and `fields` only.
+        """
+        if not 0 <= wait <= 25:
+            raise Invalid("wait is 0 to 25 seconds: call again to wait longer")
+        if rows is not None and not (isinstance(rows, int) and 0 < rows <= 4096):
+            raise Invalid("rows is a number from 1 to 4096")
+        if not isinstance(position, bytes | bytearray | memoryview | None):
+            raise Invalid(f"a position is the bytes of an answer's position, or None, not {type(position).__name__}")
+        since = bytes(position or b"")
+        if len(since) > 1024:
+            raise Invalid("this is not the position of an answer: pass None to begin a new copy", _INVALID_TOKEN)
+        wanted = None if fields is None else _texts(fields, "fields")
+        wait_end = time.monotonic() + wait
+        attempt = _Attempt(wait + self._seconds(deadline))
+
+        def ask(known: _Known) -> tuple[Changes, _Info]:
+            numbers, nothing = known.columns(wanted)
+            head = _preamble(known.dataset.number, None, numbers, self._context)
+
+            def body() -> bytes:
+                left = math.ceil(1000 * min(wait, max(0, wait_end - time.monotonic())))
+                return head + _watch(prefix, from_now, left, rows or 0, since)
+
+            data = self._ask(_WATCH, body, _CHANGES, attempt)
+            info, begins, found, whole, after = _changes(data)
+            told = []
+            for key, place in found:
+                record = None if place is None else _record(key.encode(), data, *place, known.names, nothing)
+                if record is not None:
+                    record.disclosure = info.disclosure
+                told.append(Change(key, record))
+            return Changes(begins, told, whole, after, info[0]), info
+
+        answer: Changes = _decoded(_Reading(self, dataset, None, attempt).ask, ask)
+        return answer
+
     # Writing
 
     def put(
@@ -1994,12 +2131,15 @@ class Caller:
     def _attempt(self, deadline: float | None) -> _Attempt:
         return _Attempt(self._seconds(deadline))
 
-    def _ask(self, opcode: int, body: bytes, expected: int, attempt: _Attempt, writes: bool = False) -> bytes:
-        """Sends a request until there is an answer. `body`: without the handle."""
+    def _ask(
+        self, opcode: int, body: bytes | Callable[[], bytes], expected: int, attempt: _Attempt, writes: bool = False
+    ) -> bytes:
+        """Sends a request until there is an answer. `body`: without the handle; a function makes it for each
+        attempt."""
         while True:
             connection, handle, _ = self._bound(attempt)
             try:
-                kind, answer = connection.call(opcode, handle + body, attempt.until)
+                kind, answer = connection.call(opcode, handle + (body() if callable(body) else body), attempt.until)
                 if kind == expected:
                     return bytes(answer)
                 if kind != _ERROR:
@@ -2093,6 +2233,21 @@ class Caller:
         return known
 
 
+class DatasetCalls:
+    """The calls of a `Caller` without their first argument: `client.dataset("xa").get("07600")`."""
+
+    def __init__(self, caller: Caller, code: str) -> None:
+        self.code = code
+        self.get = functools.partial(caller.get, code)
+        self.get_many = functools.partial(caller.get_many, code)
+        self.count = functools.partial(caller.count, code)
+        self.scan = functools.partial(caller.scan, code)
+        self.changes = functools.partial(caller.changes, code)
+        self.put = functools.partial(caller.put, code)
+        self.update = functools.partial(caller.update, code)
+        self.delete = functools.partial(caller.delete, code)
+
+
 _SCAN_CREDIT_FIRST: Final = 2
 #: How often a client that is in use reads its certificate files.
 _RELOAD_SECONDS: Final = 5
@@ -2126,6 +2281,8 @@ class _Cluster:
         self._dialling = threading.Lock()
         self._reloading = threading.Lock()
         self._current: _Connection | None = None
+        #: Those that were left too: a call may still wait on one.
+        self._connections: weakref.WeakSet[_Connection] = weakref.WeakSet()
         self._addresses = list(self._nodes)
         self._next = 0
         #: Rounds in which no node could be connected, and what the last one found.
@@ -2138,8 +2295,8 @@ class _Cluster:
     def close(self) -> None:
         with self._guard:
             self._closed = True
-            connection, self._current = self._current, None
-        if connection is not None:
+            connections, self._current = list(self._connections), None
+        for connection in connections:
             connection.close()
 
     @property
@@ -2227,6 +2384,7 @@ class _Cluster:
             with self._guard:
                 if not self._closed:
                     self._current = connection
+                    self._connections.add(connection)
                     return connection
             connection.close()
             return None
