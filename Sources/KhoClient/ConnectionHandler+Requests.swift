@@ -13,6 +13,7 @@ struct PendingRequest {
     var credit: Int
     /// The handle that it was sent with, if it is another caller's than the certificate's principal.
     var handle: CallerHandles.Use?
+    let isWatch: Bool
 
     func finish(_ outcome: Outcome) {
         switch receiver {
@@ -60,7 +61,8 @@ extension ConnectionHandler {
         var credit = 1
         if case let .batches(_, granted) = outgoing.receiver { credit = granted }
         pending[Int(stream)] = PendingRequest(
-            id: outgoing.id, deadline: outgoing.deadline, receiver: outgoing.receiver, credit: credit, handle: handle)
+            id: outgoing.id, deadline: outgoing.deadline, receiver: outgoing.receiver, credit: credit, handle: handle,
+            isWatch: outgoing.opcode == .watch)
         armTick()
     }
 
@@ -131,6 +133,13 @@ extension ConnectionHandler {
     func abandonScans() {
         for place in pending.indices {
             if case .batches? = pending[place]?.receiver { abandon(place, .lost(wasSent: true)) }
+        }
+    }
+
+    /// A WATCH may wait for long, on a connection that `close` no longer reaches. It waits on at the next one.
+    func abandonWatches() {
+        for place in pending.indices where pending[place]?.isWatch == true && pending[place]?.receiver != nil {
+            abandon(place, .lost(wasSent: true))
         }
     }
 

@@ -182,7 +182,10 @@ final class ConnectionHandler: ChannelInboundHandler {
             case let .request(outgoing): start(outgoing)
             case let .credit(id, batches, deadline): grant(id, batches, deadline)
             case let .cancel(id): cancel(id)
-            case .retire: retire()
+            case .retire:
+                // After GOAWAY the node ends the waits itself.
+                if state.phase == .open { abandonWatches() }
+                retire()
             case .close: return close(DialError("the client was closed"))
             }
         }

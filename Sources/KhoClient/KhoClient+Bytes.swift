@@ -77,35 +77,6 @@ extension KhoClient {
         return KhoReply(value: reply.datasets.first, info: reply.info)
     }
 
-    /// `changes` without values. The deadline of `options` begins after the wait.
-    ///
-    /// - Parameters:
-    ///   - position: of the last answer that was taken in; empty for none.
-    ///   - rows: at most so many; 0 leaves it to the node.
-    package func changeBytes(
-        of dataset: DatasetID, since position: [UInt8], waitMilliseconds: Int = 0, prefix: [UInt8] = [],
-        fromNow: Bool = false, rows: Int = 0, _ options: ReadOptions = ReadOptions()
-    ) async throws(KhoError) -> Changes {
-        try Arguments.check(Selection(prefix: prefix))
-        guard (0...Limits.watchWaitMilliseconds).contains(waitMilliseconds) else {
-            throw .invalid("a wait is 0 to \(Limits.watchWaitMilliseconds) ms")
-        }
-        guard (0...Limits.scanBatchRecords).contains(rows) else {
-            throw .invalid("an answer has at most \(Limits.scanBatchRecords) rows")
-        }
-        guard position.count <= Limits.pageTokenBytes else { throw .node(WireError(.invalidToken)) }
-        let preamble = try options.preamble(dataset)
-        let end = deadline(options.deadline).adding(milliseconds: UInt64(waitMilliseconds))
-        var attempt = Attempt(deadline: end, .always)
-        let answer = try await requester.call(.watch, &attempt) { handle in
-            Watch(
-                preamble: preamble.with(handle: handle), prefix: prefix, fromNow: fromNow,
-                waitMilliseconds: UInt16(waitMilliseconds), rows: UInt16(rows), position: position
-            ).encodedBody
-        }
-        return try answer.decoded(as: Changes.self, .changes)
-    }
-
     /// A step of `count`, of some 250 ms: the records found by it, and what the next step goes on with; empty after the last.
     package func countStep(
         _ dataset: DatasetID, _ selection: Selection, _ token: [UInt8], _ options: ReadOptions = ReadOptions()

@@ -84,7 +84,7 @@ public struct KhoDataset: Sendable {
     /// Asks by the kept description, and again by a new one if the answer is of a catalogue with other names.
     ///
     /// - Parameter end: nil gives each description a deadline of its own.
-    private func read<Found: Sendable>(
+    func read<Found: Sendable>(
         by end: MonotonicTime?, _ ask: (DatasetDescription) async throws(KhoError) -> KhoReply<Found>
     ) async throws(KhoError) -> Found {
         var known = try await client.keptDescription(code, consistency, by: end ?? client.deadline(deadline))
