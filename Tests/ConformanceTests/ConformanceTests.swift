@@ -52,13 +52,7 @@ import Testing
     }
 
     private static func go(_ program: StepProgram, _ round: Int) async throws {
-        var saved: [String: Int64] = [:]
-        for step in try Step.all(of: "steps.jsonl", for: "\(program.name)\(round)") {
-            var line = step.line
-            for (name, index) in saved { line = line.replacing("\"if\":\"$\(name)\"", with: "\"if\":\(index)") }
-            let answer = try await check(program, step, line)
-            if let name = step.name { saved[name] = answer["index"]?.int ?? 0 }
-        }
+        for step in try Step.all(of: "steps.jsonl", for: "\(program.name)\(round)") { try await check(program, step) }
     }
 
     /// All programs do a step before any does the next, so that each meets a change with what it knew before.
@@ -70,20 +64,22 @@ import Testing
                 continue
             }
             let running = zip(programs, lists).map { program, steps in
-                Task { @Processes in _ = try await check(program, steps[place], steps[place].line) }
+                Task { @Processes in try await check(program, steps[place]) }
             }
             for task in running { try await task.value }
         }
     }
 
-    /// The program's answer to a line; an issue is recorded unless it is what the step expects.
-    private static func check(_ program: StepProgram, _ step: Step, _ line: String) async throws -> Document {
+    /// Has the program do the step; an issue is recorded unless its answer is what the step expects.
+    private static func check(_ program: StepProgram, _ step: Step) async throws {
+        var line = step.line
+        for (name, value) in program.saved { line = line.replacing("\"$\(name)\"", with: JSONWriter.compact(value)) }
         let answer = try JSONReader.document(try await program.answer(to: line), file: program.name)
         if let difference = step.difference(answer) {
             let found = JSONWriter.compact(answer).prefix(600)
             Issue.record("\(program.name): \(line)\nanswered \(found)\n\(difference)\n\(program.messages)")
         }
-        return answer
+        if let name = step.name { program.saved[name] = answer["since"] ?? answer["index"] ?? .int(0) }
     }
 
     /// The vectors of the protocol, and what the Python client refuses by itself.

@@ -8,6 +8,8 @@ import Harness
     private let process: ChildProcess
     private let folder: String
     private let steps: Int32, answers: Int32
+    /// What steps have kept of its answers, by name.
+    var saved: [String: Document] = [:]
     private var received: [UInt8] = []
 
     init(_ name: String, _ command: String, settings: String, in folder: String) throws {

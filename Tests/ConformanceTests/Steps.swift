@@ -8,7 +8,7 @@ struct Step {
     let line: String
     /// What its answer must have; nil: no error.
     let expected: Document?
-    /// The name under which the answer's index is kept.
+    /// The name under which the answer's position or index is kept.
     let name: String?
     /// What the runner does to the cluster; nil in a step for a program.
     let event: Document?
@@ -41,8 +41,18 @@ struct Step {
     /// What the answer has otherwise than expected; nil if all is well.
     func difference(_ answer: Document) -> String? {
         guard let expected else { return answer["error"] == nil ? nil : "no error expected" }
-        for member in expected.members ?? [] where !Self.same(member.value, answer[member.name]) {
-            return "\(member.name) should be \(JSONWriter.compact(member.value))"
+        return Self.difference(expected, answer)
+    }
+
+    private static func difference(_ expected: Document, _ answer: Document) -> String? {
+        for member in expected.members ?? [] {
+            if member.name == "answers", let parts = member.value.array, let answers = answer["answers"]?.array,
+                parts.count == answers.count
+            {
+                if let found = zip(parts, answers).compactMap({ difference($0, $1) }).first { return found }
+            } else if !same(member.value, answer[member.name]) {
+                return "\(member.name) should be \(JSONWriter.compact(member.value))"
+            }
         }
         return nil
     }

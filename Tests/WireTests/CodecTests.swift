@@ -6,7 +6,7 @@ import Testing
 
 /// The messages, by the vectors of the codec, whose bytes were made by an implementation of the specification that shares nothing with this one.
 @Suite struct CodecTests {
-    static let files = ["connection", "read", "scan", "write", "describe", "administration", "error"]
+    static let files = ["connection", "read", "scan", "watch", "write", "describe", "administration", "error"]
 
     struct Vector {
         let description: String
@@ -41,7 +41,7 @@ import Testing
     @Test func everyMessageHasAVector() throws {
         let vectors = try Self.files.flatMap { try Vectors.codec($0).map(Vector.init) }
         let seen = Set(vectors.map(\.opcode))
-        for opcode in Opcode.allCases where opcode != .watch && opcode != .changes { #expect(seen.contains(opcode), "no vector for \(opcode.specName)") }
+        for opcode in Opcode.allCases { #expect(seen.contains(opcode), "no vector for \(opcode.specName)") }
     }
 
     @Test func everyVectorDecodesToItsValue() throws {

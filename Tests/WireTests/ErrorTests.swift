@@ -17,6 +17,8 @@ import Testing
         }
         let changed = WireError.catalogueChanged
         #expect(text.contains("| \(changed.number) | `CATALOGUE_CHANGED` | 5 | 0 | 409 | \(changed.english) | \(changed.vietnamese) |"))
+        let none = WireError.noChanges
+        #expect(text.contains("| \(none.number) | `NO_CHANGES` | 6 | 0 | 400 | \(none.english) | \(none.vietnamese) |"))
         for opcode in Opcode.allCases {
             let number = "0x" + Hex.encode([opcode.rawValue]).uppercased()
             #expect(text.contains("| \(number) | `\(opcode.specName)` |"), "docs/protocol.md lacks \(number) \(opcode.specName)")

@@ -43,13 +43,21 @@ import Testing
             case let .fatal(error): "fatal \(error.code?.name ?? "?")"
             }
         }
+        var features: UInt64 = 0
         for line in lines {
             let (words, expected) = parse(line)
             let result: String
             switch words[0] {
             case "receive": result = text(state.receive(try header(words)))
             case "greet":
-                result = text(state.greet(Hello(versions: words.dropFirst().compactMap { UInt8($0) }, client: "", clientVersion: "")))
+                let versions = words.dropFirst().compactMap { UInt8($0) }
+                result = text(state.greet(Hello(versions: versions, features: features, client: "", clientVersion: "")))
+            case "features":
+                features = try #require(UInt64(words[1], radix: 16))
+                result = ""
+            case "agreed":
+                #expect(state.features == UInt64(words[1], radix: 16), "\(name): \(line)")
+                result = ""
             case "answered":
                 state.answered(try #require(UInt32(words[1])))
                 result = ""

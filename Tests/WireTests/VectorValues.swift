@@ -97,6 +97,7 @@ extension DatasetSummary {
         let figures = Figures(
             records: UInt64(try json["records"].number), digest: digest, changedAt: try json.find("changedAt")?.number)
         self.init(ownerName: try json["ownerName"].text, figures: figures)
+        keepsChanges = try json.find("changes")?.truth ?? false
         guard let said = json.find("about") else { return }
         var about = AboutDataset()
         about.keywords = try said["keywords"].list.map { try $0.text }
@@ -193,7 +194,16 @@ func message(_ opcode: Opcode, _ v: JSON) throws -> any WireMessage {
     case .adminRequest: return AdminRequest(method: try v["method"].text, body: try v["body"].document)
     case .adminReply: return AdminReply(body: try v["body"].document)
     case .error: return try WireError(vector: v)
-    case .watch, .changes: throw VectorError(what: "reserved")
+    case .watch:
+        return Watch(
+            preamble: try preamble(), prefix: try v["prefix"].utf8, fromNow: try v["fromNow"].truth,
+            waitMilliseconds: UInt16(try v["waitMilliseconds"].number), rows: UInt16(try v["rows"].number),
+            position: try v["position"].hex)
+    case .changes:
+        let rows = try v["rows"].list.map { Changes.Row(key: try $0["key"].utf8, record: try record(try $0["record"])) }
+        return Changes(
+            info: try info(), begins: try v["begins"].truth, rows: rows, isWhole: try v["whole"].truth,
+            position: try v["position"].hex)
     }
 }
 

@@ -16,7 +16,7 @@ OPCODES = {
     name.removeprefix("_"): getattr(kho, name)
     for name in (
         "_HELLO _BIND _PING _CANCEL _OPEN_SESSION _DESCRIBE _GET _MULTIGET _SCAN _SCAN_CREDIT _COUNT "
-        "_PUT _UPDATE _DELETE _BATCH "
+        "_PUT _UPDATE _DELETE _BATCH _WATCH _CHANGES "
         "_WELCOME _BOUND _PONG _SESSION _DESCRIPTION _RECORD _RECORDS _SCAN_BATCH _COUNTED _WRITTEN _GOAWAY _ERROR"
     ).split()
 }
@@ -116,6 +116,10 @@ REQUESTS = {
     ),
     "SCAN_CREDIT": lambda v: v["batches"].to_bytes(2, "big"),
     "COUNT": lambda v: preamble(v) + selection(v) + token(v),
+    "WATCH": lambda v: (
+        preamble(v)
+        + kho._watch(v["prefix"], v["fromNow"], v["waitMilliseconds"], v["rows"], bytes.fromhex(v["position"]))
+    ),
     "PUT": write,
     "UPDATE": write,
     "DELETE": write,
@@ -154,6 +158,12 @@ def scan_batch(data):
     return {"info": info(data), "rows": rows, "progress": progress, "token": batch.token.hex()}
 
 
+def changes(data):
+    _, begins, found, whole, position = kho._changes(data)
+    rows = [{"key": key, "record": record_bytes(data, place)} for key, place in found]
+    return {"info": info(data), "begins": begins, "rows": rows, "whole": whole, "position": position.hex()}
+
+
 def welcome(data):
     said = kho._Welcome.decoded(data)
     value = {
@@ -186,6 +196,7 @@ def dataset(seen):
         "actions": int(seen.actions),
         "fields": [(each.number, each.name, each.title, each.kind, each.scale, each.required) for each in seen.fields],
         "writeOnly": [each.number for each in seen.fields if each.write_only],
+        "changes": seen.keeps_changes,
     }
 
 
@@ -226,6 +237,7 @@ ANSWERS = {
     "RECORDS": records,
     "SCAN_BATCH": scan_batch,
     "COUNTED": counted,
+    "CHANGES": changes,
     "WRITTEN": lambda data: {"info": info(data), "index": int.from_bytes(data[32:40], "big")},
     "ERROR": error,
 }
@@ -252,13 +264,14 @@ def expected_dataset(said):
         (each["id"], each["name"], each["title"], each["kind"], each.get("scale", 0), each.get("required", False))
         for each in said.get("fields", [])
     ]
-    return {name: said[name] for name in names} | {"fields": fields, "writeOnly": said.get("writeOnly", [])}
+    more = {"writeOnly": said.get("writeOnly", []), "changes": said.get("summary", {}).get("changes", False)}
+    return {name: said[name] for name in names} | {"fields": fields} | more
 
 
 class Vectors(unittest.TestCase):
     def test_frames(self):
         count = 0
-        for name in ("connection", "describe", "read", "scan", "write", "error"):
+        for name in ("connection", "describe", "read", "scan", "watch", "write", "error"):
             for vector in vectors(name):
                 opcode, data = vector["opcode"], bytes.fromhex(vector["hex"])
                 with self.subTest(vector["description"]):

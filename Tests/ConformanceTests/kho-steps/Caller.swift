@@ -18,7 +18,8 @@ struct Caller: Sendable {
         switch step.string("do") {
         case "describe":
             if step["dataset"] != nil {
-                return ["dataset": try await client.describe(code: dataset.code)?.document ?? .null]
+                let found = try await client.describe(code: dataset.code)
+                return ["dataset": found?.document ?? .null, "changes": .bool(found?.summary?.keepsChanges == true)]
             }
             return ["datasets": .array(try await client.describe().map { .string($0.code) })]
         case "get":
@@ -49,6 +50,7 @@ struct Caller: Sendable {
         case "count":
             let count = try await dataset.count(prefix: prefix, from: from, to: to, where: step.string("where"))
             return ["count": .int(Int64(count))]
+        case "changes": return try await changes(of: dataset, step, fields)
         case "put": return written(try await dataset.put(key, try step.record(), if: step.condition))
         case "update": return written(try await dataset.update(key, try step.record(), if: step.condition))
         case "delete": return written(try await dataset.delete(key, if: step.condition))
@@ -58,6 +60,21 @@ struct Caller: Sendable {
         case "together": return await together(step["steps"]?.array ?? [])
         default: return ["error": .int(1010)]
         }
+    }
+
+    private func changes(
+        of dataset: KhoDataset, _ step: Document, _ fields: [String]?
+    ) async throws(KhoError) -> Document {
+        let told = try await dataset.changes(
+            since: step["since"]?.string.flatMap { Hex.decode($0) }, wait: .seconds(step["wait"]?.int ?? 0),
+            prefix: step.string("prefix"), fields: fields, fromNow: step["fromNow"] == .bool(true),
+            rows: step["limit"]?.int.map { Int($0) })
+        let rows = told.rows.map { row -> Document in ["key": .string(row.key), "record": row.record?.document ?? .null] }
+        let isDisclosed = told.rows.contains { ($0.record?.disclosure ?? 0) != 0 }
+        return [
+            "begins": .bool(told.begins), "rows": .array(rows), "whole": .bool(told.isWhole),
+            "since": .string(Hex.encode(told.position)), "disclosed": .bool(isDisclosed),
+        ]
     }
 
     private func write(_ step: Document) throws(KhoError) -> KhoWrite {

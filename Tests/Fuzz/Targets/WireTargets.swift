@@ -111,5 +111,9 @@ private func wireSeeds() throws -> [[UInt8]] {
         try frame(RecordReply(info: info, record: [1, 2, 3])), try frame(RecordsReply(info: info, records: [nil, [1]])),
         try frame(Written(info: info, index: LogIndex(9))), try frame(Counted(info: info, records: 5, token: [1])),
         try frame(GoAway(reason: .shuttingDown)), try frame(SessionOpened(session: SessionID(4))), try frame(Bound(handle: 1, principal: "p")),
+        try frame(Watch(preamble: preamble, prefix: [65], fromNow: true, waitMilliseconds: 25_000, rows: 2, position: [1, 2])),
+        try frame(
+            Changes(
+                info: info, begins: true, rows: [.init(key: [65], record: [1]), .init(key: [66], record: nil)], isWhole: true, position: [1])),
     ]
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import json.JsonReader;
 import vn.kho.Caller;
+import vn.kho.Changes;
 import vn.kho.Dataset;
 import vn.kho.Field;
 import vn.kho.Kho;
@@ -30,6 +31,7 @@ import vn.kho.KhoException;
 import vn.kho.KhoRecord;
 import vn.kho.Query;
 import vn.kho.Scan;
+import vn.kho.Watch;
 import vn.kho.Write;
 
 /** Does the steps that every client is given, as ../Conformance/README.md says. */
@@ -95,8 +97,10 @@ public final class Conformance {
         Map<String, Object> answer = new LinkedHashMap<>();
         switch ((String) step.get("do")) {
             case "describe" -> {
-                if (dataset == null) answer.put("datasets", caller.describe().stream().map(Dataset::code).toList());
-                else answer.put("dataset", caller.describe(dataset).map(Conformance::description).orElse(null));
+                if (dataset == null) return Map.of("datasets", caller.describe().stream().map(Dataset::code).toList());
+                Dataset found = caller.describe(dataset).orElse(null);
+                answer.put("dataset", found == null ? null : description(found));
+                answer.put("changes", found != null && found.keepsChanges());
             }
             case "get" -> {
                 KhoRecord record = (fields == null ? caller.get(dataset, key) : caller.get(dataset, key, fields)).orElse(null);
@@ -132,6 +136,7 @@ public final class Conformance {
                 answer.put("count", rows.size());
             }
             case "count" -> answer.put("count", caller.count(dataset, query(step)));
+            case "changes" -> answer = changes(caller, step, fields);
             case "put", "update", "delete" -> answer.put("index", caller.write(write(step)));
             case "batch" -> {
                 List<Write> writes = new ArrayList<>();
@@ -142,6 +147,27 @@ public final class Conformance {
             default -> answer.put("error", 1010);
         }
         return answer;
+    }
+
+    private static Map<String, Object> changes(Caller caller, Map<String, Object> step, String[] fields) {
+        Watch watch = Watch.all().prefix((String) step.getOrDefault("prefix", ""));
+        if (fields != null) watch = watch.fields(fields);
+        if (Boolean.TRUE.equals(step.get("fromNow"))) watch = watch.fromNow();
+        if (step.get("limit") instanceof Long limit) watch = watch.rows(limit.intValue());
+        byte[] position = step.get("since") instanceof String hex ? HexFormat.of().parseHex(hex) : null;
+        Duration wait = Duration.ofSeconds((Long) step.getOrDefault("wait", 0L));
+        Changes changes = caller.changes((String) step.get("dataset"), position, wait, watch);
+        List<Object> rows = new ArrayList<>();
+        for (Changes.Row row : changes.rows()) {
+            Map<String, Object> told = new LinkedHashMap<>();
+            told.put("key", row.key());
+            told.put("record", record(row.record().orElse(null)));
+            rows.add(told);
+        }
+        boolean isDisclosed =
+                changes.rows().stream().flatMap(row -> row.record().stream()).anyMatch(record -> record.disclosure() != 0);
+        return Map.of("begins", changes.begins(), "rows", rows, "whole", changes.isWhole(), "since",
+                HexFormat.of().formatHex(changes.position()), "disclosed", isDisclosed);
     }
 
     private List<Object> together(Caller caller, List<Map<String, Object>> steps) {

@@ -2,8 +2,10 @@ package vn.kho;
 
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 
 /** The bodies of what a node answers. Each ignores bytes behind what it knows, which a newer node may have appended. */
 final class Answers {
@@ -64,15 +66,18 @@ final class Answers {
             for (int i = 0; i < count; i++) datasets.add(dataset(in));
             boolean hasMore = in.bool();
             if (in.isAtEnd()) return new Description(info, datasets, hasMore);
-            Map<Long, List<Integer>> writeOnly;
+            Map<Long, List<Integer>> writeOnly = Map.of();
+            Set<Long> keepingChanges = Set.of();
             try {
                 writeOnly = writeOnly(in);
+                if (!in.isAtEnd()) keepingChanges = keepingChanges(in);
             } catch (Malformed e) {
-                writeOnly = Map.of();
+                // Something else that a newer node appended.
             }
             for (int i = 0; i < count; i++) {
-                List<Integer> fields = writeOnly.get(datasets.get(i).number());
-                if (fields != null) datasets.set(i, marked(datasets.get(i), fields));
+                long number = datasets.get(i).number();
+                List<Integer> fields = writeOnly.getOrDefault(number, List.of());
+                datasets.set(i, marked(datasets.get(i), fields, keepingChanges.contains(number)));
             }
             return new Description(info, datasets, hasMore);
         }
@@ -116,11 +121,24 @@ final class Answers {
             return all;
         }
 
-        private static Dataset marked(Dataset it, List<Integer> writeOnly) {
+        /** The datasets whose summary ends in {@code changes}. What it tells people is skipped. */
+        private static Set<Long> keepingChanges(Input in) throws Malformed {
+            Set<Long> all = new HashSet<>();
+            for (int left = in.count(in.u16(), 8); left > 0; left--) {
+                long dataset = in.u32();
+                Input summary = new Input(in.bytes32());
+                summary.skip(summary.u16() + 33);
+                for (int texts = summary.bool() ? summary.u8() + 6 : 0; texts > 0; texts--) summary.skip(summary.u16());
+                if (!summary.isAtEnd() && summary.bool()) all.add(dataset);
+            }
+            return all;
+        }
+
+        private static Dataset marked(Dataset it, List<Integer> writeOnly, boolean keepsChanges) {
             List<Field> fields = new ArrayList<>(it.fields());
             fields.replaceAll(field -> writeOnly.contains(field.number()) ? field.writeOnly() : field);
             return new Dataset(it.number(), it.code(), it.name(), it.owner(), it.keyName(), it.sharing(), it.actions(),
-                    it.schemaVersion(), fields);
+                    it.schemaVersion(), fields, keepsChanges);
         }
     }
 
@@ -160,6 +178,18 @@ final class Answers {
     }
 
     record Row(byte[] key, byte[] record) {}
+
+    /** The answer to WATCH: a row's record is null if the caller does not see it. */
+    record Changed(Info info, boolean begins, List<Row> rows, boolean isWhole, byte[] position) {
+        static Changed read(Input in) throws Malformed {
+            Info info = Info.read(in);
+            boolean begins = in.bool();
+            int count = in.count(in.u32(), 3);
+            List<Row> rows = new ArrayList<>(count);
+            for (int i = 0; i < count; i++) rows.add(new Row(in.bytes16(), found(in)));
+            return new Changed(info, begins, rows, in.bool(), in.bytes16());
+        }
+    }
 
     enum Progress { MORE, COMPLETE, PAUSED }
 

@@ -198,6 +198,22 @@ public class Caller {
         });
     }
 
+    /**
+     * What has changed for this caller since the position of the last answer. With null, or a position that is no longer
+     * good, a new copy begins.
+     *
+     * <p>While there is nothing to tell the call waits, for at most 25 s; the deadline begins after that. Interrupting the
+     * thread ends the wait, at the node too. The answer is linearizable, whatever {@link #maxAge} says.
+     */
+    public Changes changes(String dataset, byte[] position, Duration wait) {
+        return changes(dataset, position, wait, Watch.all());
+    }
+
+    /** The same for some keys or fields, or from now on. */
+    public Changes changes(String dataset, byte[] position, Duration wait, Watch watch) {
+        return new Watching(with(context.linearizable()), position, wait, deadline, watch).answer(dataset(dataset));
+    }
+
     private static String dataset(String code) {
         int bytes = Bytes.utf8(code).length;
         if (bytes == 0 || bytes > Limits.NAME_BYTES) throw KhoException.invalid("a dataset's code has 1 to 200 bytes");

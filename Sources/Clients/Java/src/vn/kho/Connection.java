@@ -242,6 +242,10 @@ final class Connection {
             throw KhoException.of(new NodeError(ErrorNumbers.TOO_LARGE, 7, NodeError.Retry.NEVER,
                     "the request or its answer is too large", "yêu cầu hoặc kết quả quá lớn"));
         }
+        if (opcode == Opcode.WATCH && (welcome.features() & Requests.FEATURE_WATCH) == 0) {
+            throw KhoException.unsupported("node " + welcome.node() + " has version " + welcome.nodeVersion()
+                    + ", which cannot tell changes: upgrade the cluster, or scan");
+        }
         Pending request = open(opcode == Opcode.SCAN, credit, deadline);
         byte[] frame = Frame.bytes(opcode, request.stream, body);
         post(new Outgoing(frame, request));

@@ -15,9 +15,10 @@ import java.util.Set;
  * @param actions what the caller may do for some records at the least
  * @param schemaVersion 0 if the caller does not see every field
  * @param fields those that the caller may see or write, ascending by number
+ * @param keepsChanges whether {@link Caller#changes} can follow it
  */
 public record Dataset(long number, String code, String name, String owner, String keyName, Sharing sharing,
-        Set<Action> actions, long schemaVersion, List<Field> fields) {
+        Set<Action> actions, long schemaVersion, List<Field> fields, boolean keepsChanges) {
 
     /** Who sees a dataset without an agreement. */
     public enum Sharing { OPEN, SHARED_BY_DEFAULT, SHARED_ON_REQUEST }
@@ -28,6 +29,12 @@ public record Dataset(long number, String code, String name, String owner, Strin
     public Dataset {
         actions = Set.copyOf(actions);
         fields = List.copyOf(fields);
+    }
+
+    /** One that does not keep its changes. */
+    public Dataset(long number, String code, String name, String owner, String keyName, Sharing sharing,
+            Set<Action> actions, long schemaVersion, List<Field> fields) {
+        this(number, code, name, owner, keyName, sharing, actions, schemaVersion, fields, false);
     }
 
     /** The field of this name; null if there is none that the caller may see or write. */

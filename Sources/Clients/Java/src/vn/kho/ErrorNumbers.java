@@ -11,6 +11,7 @@ final class ErrorNumbers {
     static final int UNKNOWN_OPCODE = 1006;
     static final int OUT_OF_ORDER = 1007;
     static final int BAD_BODY = 1008;
+    static final int UNSUPPORTED = 1010;
     static final int UNAUTHENTICATED = 2001;
     static final int UNKNOWN_HANDLE = 2002;
     static final int DENIED = 2003;
@@ -37,12 +38,12 @@ final class ErrorNumbers {
             entry(FRAME_TOO_LARGE, "FRAME_TOO_LARGE", 413), entry(UNSUPPORTED_VERSION, "UNSUPPORTED_VERSION", 501),
             entry(UNSUPPORTED_FLAG, "UNSUPPORTED_FLAG", 400), entry(UNKNOWN_OPCODE, "UNKNOWN_OPCODE", 400),
             entry(OUT_OF_ORDER, "OUT_OF_ORDER", 400), entry(BAD_BODY, "BAD_BODY", 400),
-            entry(1009, "STREAM_IN_USE", 400), entry(1010, "UNSUPPORTED", 501), entry(1011, "TOO_SLOW", 400),
+            entry(1009, "STREAM_IN_USE", 400), entry(UNSUPPORTED, "UNSUPPORTED", 501), entry(1011, "TOO_SLOW", 400),
             entry(UNAUTHENTICATED, "UNAUTHENTICATED", 401), entry(UNKNOWN_HANDLE, "UNKNOWN_HANDLE", 401),
             entry(DENIED, "DENIED", 403), entry(NOT_FOUND, "NOT_FOUND", 404), entry(CONFLICT, "CONFLICT", 409),
             entry(SCHEMA_VIOLATION, "SCHEMA_VIOLATION", 400), entry(3003, "INVALID_CONDITION", 400),
             entry(INVALID_TOKEN, "INVALID_TOKEN", 400), entry(INVALID_REQUEST, "INVALID_REQUEST", 400),
-            entry(TOO_LARGE, "TOO_LARGE", 413), entry(3007, "REFUSED", 400),
+            entry(TOO_LARGE, "TOO_LARGE", 413), entry(3007, "REFUSED", 400), entry(3008, "NO_CHANGES", 400),
             entry(CATALOGUE_CHANGED, "CATALOGUE_CHANGED", 409), entry(THROTTLED, "THROTTLED", 429),
             entry(4002, "LIMIT_REACHED", 429),
             entry(UNAVAILABLE, "UNAVAILABLE", 503), entry(5002, "STALE", 503), entry(5003, "GOING_AWAY", 503),

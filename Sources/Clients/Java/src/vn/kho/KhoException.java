@@ -184,6 +184,18 @@ public class KhoException extends RuntimeException {
         return invalid("dataset " + dataset + " has no field " + field + ", or the caller does not see it");
     }
 
+    static Invalid noPosition() {
+        NodeError error = new NodeError(ErrorNumbers.INVALID_TOKEN, 6, NodeError.Retry.NEVER,
+                "the page token is not valid for this request", "mã trang không hợp lệ cho yêu cầu này");
+        return new Invalid(error, "this is not the position of an answer: pass null to begin a new copy", null);
+    }
+
+    static KhoException unsupported(String why) {
+        NodeError error = new NodeError(ErrorNumbers.UNSUPPORTED, 14, NodeError.Retry.NEVER,
+                "the request is not supported by this version", "phiên bản này không hỗ trợ yêu cầu");
+        return new KhoException(error, why, null);
+    }
+
     static Denied denied(String why) {
         NodeError error = new NodeError(ErrorNumbers.DENIED, 3, NodeError.Retry.NEVER,
                 "the caller has no right to do this", "bên gọi không có quyền thực hiện");

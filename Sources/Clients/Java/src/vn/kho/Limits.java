@@ -21,6 +21,10 @@ final class Limits {
     static final int TOKEN_BYTES = 8_192;
     static final int MULTIGET_KEYS = 1_024;
     static final int BATCH_OPERATIONS = 4_096;
+    static final int WATCH_ROWS = 4_096;
+    static final int WATCH_WAIT_MILLIS = 25_000;
+    /** Bytes of the longest position that a node reads. */
+    static final int POSITION_BYTES = 1_024;
     static final int REQUESTS_IN_FLIGHT = 4_096;
     /** Query nodes that a client keeps in mind beside those it was given; a cluster has no more members. */
     static final int LEARNED_NODES = 64;

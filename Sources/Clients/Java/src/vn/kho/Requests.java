@@ -9,11 +9,14 @@ final class Requests {
         byte[] of(int handle);
     }
 
+    /** The bit of WATCH in the features of HELLO and WELCOME. */
+    static final long FEATURE_WATCH = 1;
+
     private Requests() {}
 
-    static byte[] hello(String client, String version) {
+    static byte[] hello(long features, String client, String version) {
         Output out = new Output(64);
-        out.raw(new byte[] {'K', 'H', 'O', '/'}).u8(1).u8(1).u64(0).u32(Limits.FRAME_BYTES);
+        out.raw(new byte[] {'K', 'H', 'O', '/'}).u8(1).u8(1).u64(features).u32(Limits.FRAME_BYTES);
         return out.string16(client).string16(version).toArray();
     }
 
@@ -81,6 +84,15 @@ final class Requests {
             context.write(out, handle, dataset, fields);
             selection.write(out);
             return out.u32((int) limit).u16(batchRecords).u16(credit).bytes16(token).toArray();
+        };
+    }
+
+    static Body watch(Context context, long dataset, int[] fields, byte[] prefix, boolean fromNow, int waitMillis, int rows,
+            byte[] position) {
+        return handle -> {
+            Output out = new Output(64 + position.length);
+            context.write(out, handle, dataset, fields);
+            return out.bytes16(prefix).bool(fromNow).u16(waitMillis).u16(rows).bytes16(position).toArray();
         };
     }
 

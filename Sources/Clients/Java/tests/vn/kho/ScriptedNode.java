@@ -26,6 +26,7 @@ final class ScriptedNode implements AutoCloseable {
     volatile Script script = (peer, frame) -> false;
     volatile List<String> others = List.of();
     volatile int handles = 1_024;
+    volatile long features = Requests.FEATURE_WATCH;
     volatile long policy = 10;
     /** The fields of the dataset, all of them texts. */
     volatile List<String> fields = List.of("name", "owner");
@@ -91,7 +92,7 @@ final class ScriptedNode implements AutoCloseable {
                     Frame frame = Frame.read(socket.getInputStream(), Limits.FRAME_BYTES);
                     Opcode opcode = Opcode.of(frame.opcode);
                     received.add(opcode.name());
-                    if (opcode.number >= Opcode.PUT.number) writes.add(frame.body);
+                    if (opcode.number >= Opcode.PUT.number && opcode != Opcode.WATCH) writes.add(frame.body);
                     if (!script.answer(this, frame)) answer(opcode, frame);
                 }
             } catch (IOException | Malformed e) {
@@ -120,8 +121,9 @@ final class ScriptedNode implements AutoCloseable {
             Input in = new Input(frame.body);
             switch (opcode) {
                 case HELLO -> {
-                    Output body = new Output(256).u8(1).u64(0).u32(Limits.FRAME_BYTES).u32(64).u32(handles).string16("n1")
-                            .string16("1").string16("test").u64(1).u64(2).u64(System.currentTimeMillis()).u16(others.size());
+                    Output body = new Output(256).u8(1).u64(features).u32(Limits.FRAME_BYTES).u32(64).u32(handles)
+                            .string16("n1").string16("1").string16("test").u64(1).u64(2).u64(System.currentTimeMillis())
+                            .u16(others.size());
                     for (String other : others) body.string16(other);
                     send(Opcode.WELCOME, 0, body);
                 }

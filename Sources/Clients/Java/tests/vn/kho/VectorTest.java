@@ -36,7 +36,7 @@ public final class VectorTest {
 
     public static void main(String[] folders) throws IOException {
         for (String folder : folders) {
-            for (String name : List.of("connection", "describe", "error", "read", "scan", "write")) {
+            for (String name : List.of("connection", "describe", "error", "read", "scan", "watch", "write")) {
                 for (Map<String, Object> vector : file(folder, name)) frame(vector);
             }
             for (Map<String, Object> vector : file(folder, "malformed")) malformed(vector);
@@ -117,7 +117,9 @@ public final class VectorTest {
     private static boolean isSame(Object expected, Object actual) {
         if (expected instanceof Map<?, ?> wanted && actual instanceof Map<?, ?> found) {
             // What people read about a dataset is nothing for a bus.
-            wanted.remove("summary");
+            if (wanted.remove("summary") instanceof Map<?, ?> summary) {
+                ((Map<String, Object>) wanted).put("keepsChanges", summary.get("changes"));
+            }
             return found.keySet().containsAll(wanted.keySet())
                     && found.keySet().stream().allMatch(name -> isSame(wanted.get(name), found.get(name)));
         }
@@ -187,6 +189,12 @@ public final class VectorTest {
                 }
                 return members("info", info(batch.info()), "rows", rows, "progress",
                         batch.progress().name().toLowerCase(), "token", hex(batch.token()));
+            case CHANGES:
+                Answers.Changed changed = Answers.Changed.read(in);
+                List<?> told = changed.rows().stream().map(row -> members("key",
+                        new String(row.key(), java.nio.charset.StandardCharsets.UTF_8), "record", hex(row.record()))).toList();
+                return members("info", info(changed.info()), "begins", changed.begins(), "rows", told, "whole",
+                        changed.isWhole(), "position", hex(changed.position()));
             case COUNTED:
                 Answers.Counted counted = Answers.Counted.read(in);
                 return members("info", info(counted.info()), "records", counted.records(), "token", hex(counted.token()));
@@ -217,7 +225,7 @@ public final class VectorTest {
         return members("id", it.number(), "code", it.code(), "name", it.name(), "owner", it.owner(), "keyName",
                 it.keyName(), "class", it.sharing().ordinal() + 1, "actions",
                 it.actions().stream().mapToInt(action -> 1 << action.ordinal()).sum(), "schemaVersion",
-                it.schemaVersion(), "fields", fields, "writeOnly", writeOnly);
+                it.schemaVersion(), "fields", fields, "writeOnly", writeOnly, "keepsChanges", it.keepsChanges());
     }
 
     // What a client sends.
@@ -235,7 +243,7 @@ public final class VectorTest {
         Requests.Body body = switch (opcode) {
             case HELLO -> {
                 boolean isOurs = value.get("versions").equals(List.of(1L));
-                byte[] hello = Requests.hello(text(value, "client"), text(value, "clientVersion"));
+                byte[] hello = Requests.hello(longNumber(value, "features"), text(value, "client"), text(value, "clientVersion"));
                 yield isOurs ? handle -> hello : null;
             }
             case BIND -> handle -> Requests.bind(token);
@@ -250,6 +258,9 @@ public final class VectorTest {
             case COUNT -> Requests.count(context, dataset, selection(value), token);
             case SCAN -> Requests.scan(context, dataset, fields, selection(value), longNumber(value, "limit"),
                     number(value, "batchRecords"), number(value, "credit"), token);
+            case WATCH -> Requests.watch(context, dataset, fields, Bytes.utf8(text(value, "prefix")),
+                    (Boolean) value.get("fromNow"), number(value, "waitMilliseconds"), number(value, "rows"),
+                    HEX.parseHex(text(value, "position")));
             case SCAN_CREDIT -> handle -> Requests.scanCredit(number(value, "batches"));
             default -> Requests.write(context, longNumber(value, "session"), longNumber(value, "sequence"),
                     ((List<Map<String, Object>>) value.get("operations")).stream().map(VectorTest::operation).toList(),
