@@ -4,7 +4,7 @@ import BenchTargets
 import Core
 
 /// `kho-bench changes`
-struct ChangesCommand: AsyncParsableCommand {
+struct ChangesCommand: AsyncParsableCommand, Sendable {
     enum Part: String, CaseIterable {
         case latency, readers, writes
         case catchUp = "catch-up"
@@ -47,13 +47,13 @@ struct ChangesCommand: AsyncParsableCommand {
         }
     }
 
-    @Conductor func run() async throws {
+    func run() async throws {
         let environment = MeasureOptions.environment()
         let request = options.request(try LoadShape(shape), environment, ceilings: [:])
         let folder = options.folder("changes")
         var result = ChangesResult(environment: environment)
         for part in try chosenParts() {
-            result = try await Stage.whileSet { [result] in try await measure(part, request, after: result) }
+            result = try await Stage.whileSet { try await measure(part, request, after: result) }
             // At once, so that it is there even if a later part fails.
             try RunFolder.write(result, to: folder)
         }

@@ -35,10 +35,11 @@ import Core
             var long = request
             long.seconds *= Double(rounds)
             long.began = { began.yield($0) }
-            async let writing: Void = { [long] in
+            let (milliseconds, seed) = (UInt64(long.seconds * 1_000), long.seed)
+            async let writing: Void = { @Sendable in
                 for await begin in beginnings {
-                    let end = begin.adding(milliseconds: UInt64(long.seconds * 1_000))
-                    return try await followers.keepWriting(forAll: forAll, until: end, seed: long.seed)
+                    let end = begin.adding(milliseconds: milliseconds)
+                    return try await followers.keepWriting(forAll: forAll, until: end, seed: seed)
                 }
             }()
             _ = try await measure(load, long, as: name)

@@ -32,8 +32,10 @@ package final class Followers: Sendable {
     init(_ count: Int, of dataset: DatasetID, clients: [KhoClient], owner: KhoClient, areDistinct: Bool) {
         (self.count, self.dataset, self.clients, self.owner) = (count, dataset, clients, owner)
         for consumer in 0..<count {
-            let chosen = (0..<4).filter { consumer >> $0 & 1 == 1 }.map { FieldID(UInt16($0 + 3)) }
-            let options = ReadOptions(fields: areDistinct ? [FieldID(1), FieldID(2)] + chosen : nil)
+            // The consumer's four low bits choose among four further fields.
+            var fields = [FieldID(1), FieldID(2)]
+            for bit in 0..<4 where (consumer >> bit) & 1 == 1 { fields.append(FieldID(UInt16(bit + 3))) }
+            let options = ReadOptions(fields: areDistinct ? fields : nil)
             Task { await follow(as: consumer, options) }
         }
     }
