@@ -27,7 +27,8 @@ import Testing
             "dataset",
             [
                 "code": .string(code), "owner": .string(DemoCatalogue.home.agency), "class": "sharedOnRequest",
-                "changes": .bool(changes), "fields": [name, ["name": "district", "kind": "string"]],
+                "changes": .bool(changes),
+                "fields": [name, ["name": "district", "kind": "string", "sensitivity": "public"]],
             ])
     }
 
@@ -88,6 +89,7 @@ extension ProcessTests {
         let saved = try Files.bytes(followed.position)
         #expect(try followed.shell(#""$@" | true"#).errors == "")
         #expect(try followed.shell(#""$@" > /dev/full"#).status == 1)
+        #expect(try followed.shell(#""$@" >&-"#).errors.contains("(errno 9)"))
         // The file takes half a line, and then no more.
         #expect(try followed.shell(#"echo old > \#(out); ulimit -f 1; "$@" >> \#(out)"#).status == 1)
         #expect(try Files.text(out) == "old\n")
@@ -117,13 +119,13 @@ extension ProcessTests {
         try await followed.put("5", "Mai")
         let limited = try await followed.run()
         #expect(limited.status == 75 && limited.errors.contains("KHO-4002"), "\(limited.errors)")
-        try await followed.agree(["scan", "watch"])
+        try await followed.agree(["scan", "watch"], [.init("recordsADay", .null)])
         let rest = try await followed.run()
         #expect(
             limited.output + rest.output
                 == Followed.text(Followed.row("4", "Lan"), Followed.row("5", "Mai"), Followed.whole))
 
-        let search = ["disclosure", "search", "--dataset", followed.code, "--key", "5"]
+        let search = ["disclosure", "search", "--dataset", followed.code, "--key", "5", "-o", "csv"]
         #expect(try await world.succeed(search).contains("WATCH"))
         FileAccess.removeTree(followed.position)
         #expect(try await followed.run(["--from-now"]).output == Followed.text(Followed.begins, Followed.whole))

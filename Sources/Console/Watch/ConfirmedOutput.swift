@@ -13,7 +13,8 @@ package struct ConfirmedOutput: Sendable {
     /// Throws if the descriptor is not open.
     package init(_ descriptor: Int32 = STDOUT_FILENO) throws(FileError) {
         var status = stat()
-        guard fstat(descriptor, &status) == 0 else { throw Self.failure(errno) }
+        // One that closes on exec was not inherited: the runtime has taken the number of a closed stream.
+        guard fcntl(descriptor, F_GETFD) == 0, fstat(descriptor, &status) == 0 else { throw Self.failure(EBADF) }
         (self.descriptor, type) = (descriptor, status.st_mode & S_IFMT)
     }
 

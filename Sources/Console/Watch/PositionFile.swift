@@ -47,7 +47,8 @@ package struct PositionFile: Sendable {
         let folder = SymbolicLinks.split(target).folder
         guard access(folder, W_OK | X_OK) == 0 else {
             let error = FileError(operation: "write", path: folder, code: errno)
-            throw .file(error, remedy: error.code == ENOENT ? "mkdir -p \(shell: folder)" : nil)
+            let make: Message = "mkdir -p \(shell: folder), then repeat the command"
+            throw .file(error, remedy: error.code == ENOENT ? make : nil)
         }
         let held: ChangeLock.Held?
         do throws(FileError) { held = try ChangeLock.takeIfFree(of: path) } catch { throw .file(error) }
