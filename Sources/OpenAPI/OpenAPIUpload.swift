@@ -59,7 +59,7 @@ extension OpenAPIDocument {
             "columns", text, "Names of the columns in their order, separated by commas, for a file without a header"),
         option("ignore", ["type": "array", "items": text], "Columns to leave out"),
         option(
-            "key-from", ["type": "array", "items": text],
+            "key-from", ["type": "array", "items": names],
             "Columns whose values are joined by ~ to make the key: one text with commas, or one text for each"),
         option("sheet", text, "Sheet of the workbook"),
         option("header", ["type": "integer", "minimum": 1, "maximum": 1000], "Line of the header"),
@@ -82,6 +82,12 @@ extension OpenAPIDocument {
     private static let text: Document = ["type": "string"]
 
     private static func pattern(_ pattern: String) -> Document { ["type": "string", "pattern": .string(pattern)] }
+
+    /// Names separated by commas, none of them blank. U+0085 is white space, but not in the `\s` of ECMA-262.
+    private static var names: Document {
+        let name = #"[\s\x85]*[^,\s\x85][^,]*"#
+        return pattern("^\(name)(,\(name))*$")
+    }
 
     /// A value for all columns, or behind the name of one.
     private static func forColumn(_ values: String) -> Document { pattern("^([^=]+=)?(\(values))$") }
