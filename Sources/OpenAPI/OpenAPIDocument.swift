@@ -19,12 +19,21 @@ package struct OpenAPIDocument: Sendable {
         package var scan: Bool
         package var count: Bool
         package var write: Bool
+        /// The dataset keeps its changes, and the reader may ask for them.
+        package var changes: Bool
+        /// It may wait for one.
+        package var wait: Bool
 
-        package init(get: Bool = true, scan: Bool = true, count: Bool = true, write: Bool = true) {
+        package init(
+            get: Bool = true, scan: Bool = true, count: Bool = true, write: Bool = true, changes: Bool = false,
+            wait: Bool = true
+        ) {
             self.get = get
             self.scan = scan
             self.count = count
             self.write = write
+            self.changes = changes
+            self.wait = wait
         }
     }
 
@@ -121,12 +130,7 @@ package struct OpenAPIDocument: Sendable {
                 [
                     "type": "object", "required": ["key", "fields", "withheld"],
                     "properties": [
-                        "key": .object(key), "fields": Self.reference("Fields"),
-                        "withheld": [
-                            "type": "array", "items": ["type": "string"],
-                            "description":
-                                "Names of the fields whose values in this record are not shown to the caller.",
-                        ],
+                        "key": .object(key), "fields": Self.reference("Fields"), "withheld": Self.withheld,
                     ],
                 ]),
             .init(
@@ -147,6 +151,7 @@ package struct OpenAPIDocument: Sendable {
             .init("FieldName", fieldName),
         ]
         schemas += questions(edition) + postedQuestions(edition)
+        if actions.changes { schemas += Self.changeSchemas }
         if actions.write {
             let written = Document.object(fields.map { .init($0.name, values.written($0)) })
             schemas.append(
@@ -179,6 +184,11 @@ package struct OpenAPIDocument: Sendable {
         return schemas
     }
 
+    static let withheld: Document = [
+        "type": "array", "items": ["type": "string"],
+        "description": "Names of the fields whose values in this record are not shown to the caller.",
+    ]
+
     static func reference(_ name: String) -> Document { ["$ref": .string("#/components/schemas/\(name)")] }
 
     static let problem = Document.Member("Problem", problemSchema)
@@ -188,7 +198,7 @@ package struct OpenAPIDocument: Sendable {
         "properties": [
             "type": ["type": "string", "format": "uri"], "status": ["type": "integer"],
             "code": ["type": "string", "description": "KHO- and the error's number"], "title": ["type": "string"],
-            "titleVi": ["type": "string"], "detail": ["type": "string"],
+            "titleVi": ["type": "string"], "detail": ["type": "string"], "detailVi": ["type": "string"],
             "operation": ["type": "integer", "description": "The place in a batch, from 0"],
             "field": ["type": "string"],
             "rule": ["type": "string"],

@@ -27,6 +27,7 @@ extension OpenAPIDocument {
         }
         if actions.scan || actions.get { paths.append(.init("\(base)/query", ["post": query])) }
         if actions.count { paths.append(.init("\(base)/count", count)) }
+        if actions.changes { paths.append(.init("\(base)/changes", ["get": changes])) }
         if actions.write { paths.append(.init("\(base)/files", ["post": Self.upload])) }
         return paths
     }
@@ -146,7 +147,7 @@ extension OpenAPIDocument {
     }
 
     private static let fieldNames: Document = ["type": "array", "items": reference("FieldName")]
-    private static let chosen: Document = [
+    static let chosen: Document = [
         "name": "fields", "in": "query", "description": "Names of fields, separated by commas; all without it",
         "style": "form", "explode": false, "schema": fieldNames,
     ]
@@ -211,7 +212,7 @@ extension OpenAPIDocument {
         "where",
         "As SQL's WHERE: status = 'active' AND district IN ('220', '213'). A URL has at most 8,192 bytes; POST takes more",
         ["type": "string"])
-    private static let prefix = parameter("prefix", "Only keys that begin so", partOfKey)
+    static let prefix = parameter("prefix", "Only keys that begin so", partOfKey)
     private static let most: Document = [
         "type": "integer", "minimum": 1, "maximum": .int(Int64(Limits.webPageRecords)),
         "default": .int(Int64(Limits.webPageRecordsUsual)),

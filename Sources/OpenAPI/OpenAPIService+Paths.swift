@@ -47,6 +47,7 @@ extension OpenAPIService {
                 "key": described("What the records' key is called"),
                 "keyTitle": described("The key's heading for people, if it has one"), "class": text,
                 "actions": ["type": "array", "items": text, "description": "What the caller may do"],
+                "changes": ["type": "boolean", "description": "The dataset keeps its changes; missing if it does not"],
                 "fields": list(of: "Field"),
             ],
         ]

@@ -22,7 +22,9 @@ package struct OpenAPIService: Sendable {
     /// For a bus: the dataset is a parameter. The document names no dataset and no field, so everybody may read it, and
     /// it stays true when the catalogue changes.
     package init(url: String, tokenHeader: String?) {
-        let any = Part(code: Part.anyCode, name: "", keyName: "The record's key", fields: [], url: url)
+        let any = Part(
+            code: Part.anyCode, name: "", keyName: "The record's key", fields: [], actions: .init(changes: true),
+            url: url)
         self.init(datasets: [any], url: url, tokenHeader: tokenHeader)
     }
 

@@ -27,6 +27,7 @@ code: open
 name: Open data
 owner: province
 class: open
+changes: true
 fields:
   - {name: text, kind: string, sensitivity: public}
   - {name: truth, kind: bool, sensitivity: public}
@@ -39,6 +40,7 @@ code: all
 name: Every kind of value
 owner: province
 class: sharedOnRequest
+changes: true
 fields:
   - {name: text, title: Text, kind: string, required: true, sensitivity: public, maxBytes: 100}
   - {name: truth, kind: bool, sensitivity: public}
@@ -55,7 +57,7 @@ kind: agreement
 code: reader-all
 dataset: all
 consumer: district/reader
-actions: [get, scan, count]
+actions: [get, scan, count, watch]
 fields: [text, truth, money, words]
 purpose: Trial
 ---
@@ -63,7 +65,7 @@ kind: agreement
 code: reader-secret
 dataset: all
 consumer: district/reader
-actions: [get, scan, count]
+actions: [get, scan, count, watch]
 fields: [secret]
 where: truth = TRUE
 purpose: Trial

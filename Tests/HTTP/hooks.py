@@ -22,6 +22,9 @@ def before_call(context, case, kwargs):
     """The coverage phase takes If-Match: 0 for valid, against the pattern. No body would get past that."""
     if case.meta and getattr(case.meta.phase.data, "parameter", None) == "X-JWT-Assertion":
         return  # A changed case would get back the token that it leaves out.
+    # Only a request with a valid position waits, and then for 1 s at most.
+    if case.query and len(str(case.query.get("since"))) == 800 and case.query.get("wait") in range(2, 26):
+        case.query["wait"] = 1
     if case.headers and case.headers.get("If-Match") == "0":
         del case.headers["If-Match"]
         if case.headers.get("If-None-Match") == "*":
@@ -75,6 +78,8 @@ def beyond_schemas(problem, case):
         return "the condition of a write is false"
     if code == "KHO-3003":
         return "a filter has a syntax"
+    if code == "KHO-3004" and case.path.endswith("/changes"):
+        return "a position comes from an earlier answer"
     if code == "KHO-3007" and case.path.endswith("/files"):
         return "random bytes are no table"
     if "normalisation form C" in words or "characters of Unicode" in words:

@@ -12,7 +12,7 @@ import Testing
             OpenAPIDocument(
                 code: code, name: "", keyName: "key",
                 fields: [FieldDefinition(id: FieldID(1), name: "of_" + code, title: "", kind: .string)],
-                actions: .init(write: write && code == "a"), url: url)
+                actions: .init(write: write && code == "a", changes: code == "b"), url: url)
         }
         return OpenAPIService(datasets: datasets, url: url, tokenHeader: "X-JWT-Assertion")
     }
@@ -37,6 +37,15 @@ import Testing
             #expect(path.name.split(separator: "/").filter { $0.hasPrefix("{") }.map { String($0) } == declared)
         }
         #expect(document["security"] == [["token": []]] && document["components"]?["securitySchemes"]?["token"] != nil)
+    }
+
+    @Test func changesAreInTheDocumentOfABusAndOfWhoMayAskForThem() {
+        let bus = OpenAPIService(url: Self.url, tokenHeader: nil).document(.three1)
+        #expect(bus["paths"]?["/datasets/{dataset}/changes"]?["get"]?["operationId"] == "getChanges")
+        let own = Self.service(write: false).document(.three1)
+        #expect(own["paths"]?["/datasets/a/changes"] == nil && own["paths"]?["/datasets/b/changes"] != nil)
+        let record = own["components"]?["schemas"]?["ChangedRecord_b"]
+        #expect(all("$ref", in: record ?? []) == ["#/components/schemas/Fields_b"])
     }
 
     @Test func aCallerGetsItsOwnFieldsAndActions() {

@@ -14,6 +14,7 @@ package struct Problem: Error, Equatable, Sendable {
     package var titleVietnamese: String
     /// What to do about this one.
     package var detail: String?
+    package var detailVietnamese: String?
     /// The place in a batch, from 0.
     package var operation: Int?
     /// The name of the field that breaks a rule, and the rule.
@@ -41,6 +42,13 @@ package struct Problem: Error, Equatable, Sendable {
     func disclosing(_ id: UInt64) -> Problem {
         var problem = self
         problem.disclosure = id
+        return problem
+    }
+
+    /// The same with this `detail`, in both languages.
+    func saying(_ english: String, vietnamese: String) -> Problem {
+        var problem = self
+        (problem.detail, problem.detailVietnamese) = (english, vietnamese)
         return problem
     }
 
@@ -151,6 +159,7 @@ extension Problem {
         func add(_ name: String, _ text: String?) { if let text { members.append(.init(name, .string(text))) } }
         func add(_ name: String, _ number: Int?) { if let number { members.append(.init(name, .int(Int64(number)))) } }
         add("detail", detail)
+        add("detailVi", detailVietnamese)
         add("operation", operation)
         add("field", field)
         add("rule", rule)

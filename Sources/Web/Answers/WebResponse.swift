@@ -75,6 +75,14 @@ package struct AnswerNote: Sendable {
     package var principal = ""
     /// The first id of the disclosure log behind the answer; 0 without one.
     package var disclosure: UInt64 = 0
+    /// How long the request has waited for a change, which says nothing of the service's speed.
+    package var waitedNanoseconds: UInt64 = 0
+
+    /// Takes the time until now for waiting, up to so many milliseconds: a node does not say how long it has waited.
+    mutating func leaveOut(wait milliseconds: Int, since began: MonotonicTime) {
+        guard milliseconds > 0 else { return }
+        waitedNanoseconds = min(MonotonicTime.now().nanoseconds(since: began), UInt64(milliseconds) * 1_000_000)
+    }
 
     /// As the disclosure log writes it; nil without one.
     var disclosureText: String? {

@@ -18,7 +18,8 @@ package final class WebFigures: Sendable {
     private let state = Mutex(State())
 
     func count(_ answer: EndedAnswer) {
-        let microseconds = MonotonicTime.now().nanoseconds(since: answer.began) / 1_000
+        let nanoseconds = MonotonicTime.now().nanoseconds(since: answer.began)
+        let microseconds = (nanoseconds - min(nanoseconds, answer.note.waitedNanoseconds)) / 1_000
         let seconds = Double(microseconds) / 1e6
         let place = Self.bounds.firstIndex { seconds <= $0 } ?? Self.bounds.count
         state.withLock { state in
@@ -41,7 +42,7 @@ package final class WebFigures: Sendable {
         page.add("kho_http_cut_answers_total", .counter, "Answers whose reader went before the end.", state.cut)
         let cumulative = state.durations.reduce(into: [UInt64]()) { $0.append(($0.last ?? 0) + $1) }
         page.add(
-            "kho_http_seconds", "Time from a request's head to the end of its answer.",
+            "kho_http_seconds", "Time from a request's head to the end of its answer, without its wait for a change.",
             bounds: Self.bounds.map { "\($0)" }, [([], cumulative, Double(state.microseconds) / 1e6)])
         return page.text
     }

@@ -166,6 +166,7 @@ package final class RunningService: Sendable {
 
     /// Answers what is under way, and closes.
     package func stop() async {
+        service.waits.end()
         async let served: Void = port.stop()
         async let watched: Void = monitor.stop()
         _ = await (served, watched)

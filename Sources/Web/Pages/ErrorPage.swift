@@ -5,7 +5,7 @@ import Wire
 enum ErrorPage {
     /// The page of this number; nil if there is no such error.
     static func page(_ number: String) -> WebResponse? {
-        let errors = ErrorCode.allCases.map { WireError($0) } + [.limitReached]
+        let errors = ErrorCode.allCases.map { WireError($0) } + [.limitReached, .noChanges]
         guard let error = errors.first(where: { "\($0.number)" == number }), let code = error.code,
             let advice = ErrorGuide.entry(error.number)?.overHTTP
         else { return nil }

@@ -7,6 +7,7 @@ package final class PrincipalLoad: Sendable {
     let filesMax: Int
     private let requests = Atomic<Int>(0)
     private let files = Atomic<Int>(0)
+    private let waits = Atomic<Int>(0)
 
     init(requestsMax: Int, filesMax: Int) {
         self.requestsMax = requestsMax
@@ -14,7 +15,10 @@ package final class PrincipalLoad: Sendable {
     }
 
     /// Nothing is under way.
-    var isIdle: Bool { requests.load(ordering: .relaxed) == 0 && files.load(ordering: .relaxed) == 0 }
+    var isIdle: Bool {
+        requests.load(ordering: .relaxed) == 0 && files.load(ordering: .relaxed) == 0
+            && waits.load(ordering: .relaxed) == 0
+    }
 
     /// Counts a request until its lease is released. Throws if there are as many as may be.
     func request() throws(Problem) -> Lease {
@@ -22,7 +26,7 @@ package final class PrincipalLoad: Sendable {
             requests.wrappingSubtract(1, ordering: .relaxed)
             throw .tooMany("more than \(requestsMax) requests at a time")
         }
-        return Lease(self, isFile: false)
+        return Lease(self, .request)
     }
 
     /// The same of a file that goes or comes.
@@ -31,29 +35,41 @@ package final class PrincipalLoad: Sendable {
             files.wrappingSubtract(1, ordering: .relaxed)
             throw .tooMany("more than \(filesMax) files at a time")
         }
-        return Lease(self, isFile: true)
+        return Lease(self, .file)
     }
 
-    fileprivate func release(isFile: Bool) {
-        if isFile {
-            files.wrappingSubtract(1, ordering: .relaxed)
-        } else {
-            requests.wrappingSubtract(1, ordering: .relaxed)
+    /// The same of a request that may wait for a change. There may be as many as of the others, and beside them. How
+    /// many of them really wait is bounded by the node.
+    func wait() throws(Problem) -> Lease {
+        guard waits.wrappingAdd(1, ordering: .relaxed).newValue <= requestsMax else {
+            waits.wrappingSubtract(1, ordering: .relaxed)
+            throw Problem(.throttled).ofChanges
+        }
+        return Lease(self, .wait)
+    }
+
+    fileprivate func release(_ kind: Lease.Kind) {
+        switch kind {
+        case .request: requests.wrappingSubtract(1, ordering: .relaxed)
+        case .file: files.wrappingSubtract(1, ordering: .relaxed)
+        case .wait: waits.wrappingSubtract(1, ordering: .relaxed)
         }
     }
 }
 
 /// Something under way, which counts as long as this lives.
 package final class Lease: Sendable {
-    private let load: PrincipalLoad
-    private let isFile: Bool
+    fileprivate enum Kind { case request, file, wait }
 
-    fileprivate init(_ load: PrincipalLoad, isFile: Bool) {
+    private let load: PrincipalLoad
+    private let kind: Kind
+
+    fileprivate init(_ load: PrincipalLoad, _ kind: Kind) {
         self.load = load
-        self.isFile = isFile
+        self.kind = kind
     }
 
-    deinit { load.release(isFile: isFile) }
+    deinit { load.release(kind) }
 }
 
 extension Problem {

@@ -10,6 +10,7 @@ package enum Route: Equatable, Sendable {
     case record(String, key: String)
     case count(String)
     case query(String)
+    case changes(String)
     case batch
     case serviceOpenAPI
     /// Files whose records are to be written.
@@ -38,6 +39,7 @@ package enum Route: Equatable, Sendable {
             case "" where target.query.contains(where: { $0.name == "after" }): self = .records(dataset)
             case "count": self = .count(dataset)
             case "query": self = .query(dataset)
+            case "changes": self = .changes(dataset)
             case "files": self = .files(dataset)
             default:
                 guard parts[2].hasPrefix("records."), let kind = FileKind(rawValue: String(parts[2].dropFirst(8)))
@@ -59,7 +61,7 @@ package enum Route: Equatable, Sendable {
     /// What may be done with it, beside HEAD and OPTIONS.
     var methods: [HTTPMethod] {
         switch self {
-        case .datasets, .dataset, .openAPI, .serviceOpenAPI, .records: [.GET]
+        case .datasets, .dataset, .openAPI, .serviceOpenAPI, .records, .changes: [.GET]
         case .file, .count: [.GET, .POST]
         case .record: [.GET, .PUT, .PATCH, .DELETE]
         case .query, .batch, .files: [.POST]
@@ -76,7 +78,7 @@ package enum Route: Equatable, Sendable {
         switch self {
         case .datasets, .batch, .serviceOpenAPI: ""
         case let .dataset(code), let .openAPI(code), let .records(code), let .file(code, _), let .record(code, _),
-            let .count(code), let .query(code), let .files(code):
+            let .count(code), let .query(code), let .files(code), let .changes(code):
             code
         }
     }

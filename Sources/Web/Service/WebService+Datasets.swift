@@ -56,6 +56,7 @@ extension JSONText {
         member("key", dataset.keyName)
         if let title = dataset.keyTitle { member("keyTitle", title) }
         member("class", "\(dataset.sharing)")
+        if dataset.summary?.keepsChanges == true { member("changes", true) }
         name("actions")
         beginArray()
         let actions: [(DatasetActions, String)] = [

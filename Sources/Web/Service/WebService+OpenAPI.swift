@@ -38,7 +38,9 @@ extension WebService {
             fields: dataset.schema.fields, writeOnly: dataset.writeOnly, codeLists: codeLists,
             actions: .init(
                 get: dataset.actions.contains(.get), scan: dataset.actions.contains(.scan),
-                count: dataset.actions.contains(.count), write: dataset.actions.contains(.write)),
+                count: dataset.actions.contains(.count), write: dataset.actions.contains(.write),
+                changes: dataset.summary?.keepsChanges == true && dataset.actions.isSuperset(of: [.watch, .scan]),
+                wait: tokenHeader != nil),
             url: url, tokenHeader: tokenHeader)
     }
 

@@ -16,6 +16,7 @@ package final class WebService: Responder {
     let openData: OpenDataSource
     let patience: Patience
     let uploads: UploadRoom
+    let waits = Waits()
     package let figures = WebFigures()
     let log: RequestLog?
     /// The header field that brings tokens; nil where everybody is anonymous.
@@ -50,18 +51,22 @@ package final class WebService: Responder {
             let method = request.method == .HEAD ? .GET : request.method
             guard route.methods.contains(method) else { throw .method(allowed: route.allowed) }
             let caller = try await callers.caller(of: request, lateSeconds: request.tokenAgeSeconds)
+            let isFeed = if case .changes = route { true } else { false }
+            let wait = isFeed ? ChangesQuery.waitMilliseconds(of: request) ?? 0 : 0
             do throws(Problem) {
-                let lease = try caller.load.request()
+                let lease = try wait > 0 ? caller.load.wait() : caller.load.request()
                 var response = try await answer(route, method, request, caller)
                 // Only what the caller has seen: the log would otherwise hold whatever strangers ask for.
                 (response.note.principal, response.note.dataset) = (caller.principal, route.dataset)
                 response.lease = response.lease ?? lease
-                decorate(&response, for: caller, method)
+                response.note.leaveOut(wait: wait, since: request.began)
+                decorate(&response, mayBeKept: caller.kind == .anonymous && method == .GET && !isFeed)
                 return response
             } catch {
                 var response = refuse(await blamed(error))
                 if caller.knows(route.dataset) { response.note.dataset = route.dataset }
                 response.note.principal = caller.principal
+                response.note.leaveOut(wait: wait, since: request.began)
                 return response
             }
         } catch { return refuse(await blamed(error)) }
@@ -99,6 +104,7 @@ package final class WebService: Responder {
         case let .record(code, key) where method == .GET: try await record(code, key, request, caller)
         case let .count(code): try await count(code, request, caller)
         case let .query(code): try await query(code, request, caller)
+        case let .changes(code): try await changes(code, request, caller)
         case let .record(code, key): try await write(code, key, method, request, caller)
         case .serviceOpenAPI: try await openAPI(request, caller)
         case .batch: try await batch(request, caller)
@@ -109,8 +115,8 @@ package final class WebService: Responder {
     }
 
     /// Who may keep the answer, and who may read it.
-    private func decorate(_ response: inout WebResponse, for caller: Caller, _ method: HTTPMethod) {
-        let isKept = caller.kind == .anonymous && method == .GET && [.ok, .notModified].contains(response.status)
+    private func decorate(_ response: inout WebResponse, mayBeKept: Bool) {
+        let isKept = mayBeKept && [.ok, .notModified].contains(response.status)
         response.headers.add(name: "Cache-Control", value: isKept ? "public, max-age=60" : "no-store")
         letPagesRead(&response)
     }

@@ -1,0 +1,97 @@
+import Core
+import OpenAPI
+import Wire
+
+/// What a request for a dataset's changes asks, from the parameters of its URL.
+struct ChangesQuery: Sendable {
+    /// Of the last answer that the caller has taken in; empty for none.
+    let position: [UInt8]
+    let waitMilliseconds: Int
+    let prefix: [UInt8]
+    /// Names of fields; nil for all.
+    let fields: [String]?
+    let limit: Int
+    /// Without a good position only later changes are told.
+    let fromNow: Bool
+
+    private static let parameters = ["since", "wait", "prefix", "fields", "limit", "from"]
+
+    init(_ request: WebRequest) throws(Problem) {
+        let given = try request.parameters(Self.parameters)
+        // An empty one is none, so that a loop needs no first round of its own.
+        let since = Array((given["since"] ?? "").utf8)
+        guard let position = Base64.decode(since.span), [0, Limits.positionBytes].contains(position.count) else {
+            throw .wrongPosition
+        }
+        guard let wait = Self.waitMilliseconds(of: request) else { throw .wrongWait }
+        guard let limit = given["limit"].map({ Int($0) }) ?? Limits.webChangesUsual,
+            (1...Limits.webPageRecords).contains(limit)
+        else { throw PageQuery.wrongLimit }
+        guard given["from"] == nil || given["from"] == "now" else { throw .wrongBeginning }
+        let prefix = given["prefix"] ?? ""
+        try RecordKey.check(prefix, "prefix", mayBeEmpty: true)
+        (self.position, waitMilliseconds, self.prefix, self.limit) = (position, wait, Array(prefix.utf8), limit)
+        (fields, fromNow) = (given["fields"].map(PageQuery.names), given["from"] != nil)
+    }
+
+    /// How long the request may wait; nil if its `wait` is invalid.
+    static func waitMilliseconds(of request: WebRequest) -> Int? {
+        guard let text = request.target.query.first(where: { $0.name == "wait" })?.value else { return 0 }
+        guard let seconds = Int(text), (0...Limits.webWaitSeconds).contains(seconds) else { return nil }
+        return seconds * 1_000
+    }
+}
+
+extension Problem {
+    static let wrongPosition = Problem(.invalidToken).saying(
+        "since must be that of an earlier answer to the same system, for the same dataset, prefix and fields; "
+            + "leave it out to begin a new copy",
+        vietnamese: "since phải lấy từ một phản hồi trước đó cho cùng hệ thống, với cùng tập dữ liệu, prefix và "
+            + "fields; hãy bỏ since để bắt đầu một bản sao mới")
+
+    static let wrongWait = Problem(.invalidRequest).saying(
+        "wait must be a whole number of seconds from 0 to \(Limits.webWaitSeconds); to wait longer, ask again",
+        vietnamese: "wait phải là số giây nguyên từ 0 đến \(Limits.webWaitSeconds); muốn chờ lâu hơn, hãy hỏi lại")
+
+    static let wrongBeginning = Problem(.invalidRequest).saying(
+        "from must be now; leave it out to get every record first",
+        vietnamese: "from chỉ nhận giá trị now; hãy bỏ from để nhận toàn bộ bản ghi trước")
+
+    static let anonymousWait = Problem(.invalidRequest).saying(
+        "a caller without a token cannot wait: leave out wait, and ask again later",
+        vietnamese: "bên gọi không có token thì không được chờ: hãy bỏ wait và hỏi lại sau")
+
+    /// The same with the way on, if it is a node's refusal of WATCH.
+    var ofChanges: Problem {
+        switch number {
+        case ErrorCode.invalidToken.rawValue: .wrongPosition
+        case WireError.noChanges.number:
+            saying(
+                "ask the dataset's owner to set changes: true; until then GET /v1/datasets/{dataset}/records has all "
+                    + "records",
+                vietnamese: "hãy đề nghị cơ quan chủ quản của tập dữ liệu đặt changes: true; trong lúc đó, "
+                    + "GET /v1/datasets/{dataset}/records trả về toàn bộ bản ghi")
+        case ErrorCode.denied.rawValue:
+            saying(
+                "ask the dataset's owner for an agreement with the actions watch and scan",
+                vietnamese: "hãy đề nghị cơ quan chủ quản của tập dữ liệu cấp thỏa thuận có thao tác watch và scan")
+        case ErrorCode.throttled.rawValue:
+            saying(
+                "too many requests at a time: \(Limits.waitingWatchesPerPrincipal) of one system may wait, and "
+                    + "\(Limits.waitingWatches) of all; ask again after Retry-After, or without wait",
+                vietnamese: "quá nhiều yêu cầu cùng lúc: mỗi hệ thống được có \(Limits.waitingWatchesPerPrincipal) "
+                    + "yêu cầu đang chờ, tất cả là \(Limits.waitingWatches); hãy hỏi lại sau Retry-After, hoặc bỏ wait")
+        case WireError.limitReached.number:
+            saying(
+                "ask again with the same since after midnight in Vietnam (Retry-After), or ask the dataset's owner "
+                    + "to raise recordsADay of the agreement",
+                vietnamese: "hãy hỏi lại với cùng since sau nửa đêm giờ Việt Nam (Retry-After), hoặc đề nghị cơ quan "
+                    + "chủ quản của tập dữ liệu tăng recordsADay của thỏa thuận")
+        case ErrorCode.unsupported.rawValue:
+            saying(
+                "the cluster's version cannot tell changes: ask the data centre to upgrade it",
+                vietnamese: "phiên bản của cụm chưa cho biết được các thay đổi: hãy đề nghị trung tâm dữ liệu nâng cấp")
+        default: self
+        }
+    }
+}
