@@ -167,7 +167,7 @@ import Testing
         let refused = try await register.changes("wait=25&" + two.since)
         refused.expect(429, 4002, naming: "recordsADay")
         #expect(refused.header("Retry-After") != nil)
-        let lines = try served.cluster.command(["disclosures", "search", "--id", id, "-o", "json"])
+        let lines = try served.cluster.command(["disclosure", "search", "--id", id, "-o", "json"])
         #expect(lines.contains("thanh tra") && lines.contains("WATCH"), "\(lines)")
     }
 }
