@@ -81,21 +81,23 @@ extension KhoClient {
     /// - Parameters:
     ///   - position: of the last answer that was taken in; empty for none.
     ///   - rows: at most so many; 0 leaves it to the node.
+    ///   - retriesThrottled: false throws `THROTTLED` at once, for a gateway that passes it on.
     package func changeBytes(
         of dataset: DatasetID, since position: [UInt8], waitMilliseconds: Int = 0, prefix: [UInt8] = [],
-        fromNow: Bool = false, rows: Int = 0, _ options: ReadOptions = ReadOptions()
+        fromNow: Bool = false, rows: Int = 0, retriesThrottled: Bool = true, _ options: ReadOptions = ReadOptions()
     ) async throws(KhoError) -> Changes {
         let call = try WatchCall(
             position, .milliseconds(waitMilliseconds), prefix, fromNow, rows == 0 ? nil : rows,
             deadline: deadline(options.deadline))
-        return try await watch(dataset, call, options)
+        return try await watch(dataset, call, options, retriesThrottled: retriesThrottled)
     }
 
     fileprivate func watch(
-        _ dataset: DatasetID, _ call: WatchCall, _ options: ReadOptions
+        _ dataset: DatasetID, _ call: WatchCall, _ options: ReadOptions, retriesThrottled: Bool = true
     ) async throws(KhoError) -> Changes {
         let preamble = try options.preamble(dataset)
         var attempt = Attempt(deadline: call.end, .always)
+        attempt.retriesThrottled = retriesThrottled
         let answer = try await requester.call(.watch, &attempt) { handle in
             call.message(preamble.with(handle: handle)).encodedBody
         }

@@ -17,6 +17,8 @@ struct Attempt: Sendable {
     let repeatability: Repeatability
     /// An attempt was sent of which it is not known whether it took effect.
     var mayHaveTakenEffect = false
+    /// False ends the call with a node's first `THROTTLED`.
+    var retriesThrottled = true
     private var pause: UInt64 = 10
 
     init(deadline: MonotonicTime, _ repeatability: Repeatability) {
@@ -105,6 +107,7 @@ final class Requester: Sendable {
         switch error.retry {
         case .never: throw error.isFinal ? .node(error) : attempt.verdict(.node(error))
         case .later:
+            if error.errorClass == .throttled, !attempt.retriesThrottled { throw attempt.verdict(.node(error)) }
             // Another node may be better off; a throttling one is left in peace, and kept, as is one that says what any other would.
             if error.errorClass != .throttled, error.code != .lowSpace, connector.hasAlternatives { connector.leave(connection) }
         case .elsewhere: connector.leave(connection)
