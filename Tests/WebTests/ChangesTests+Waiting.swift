@@ -41,7 +41,7 @@ extension ChangesTests {
         #expect(expired.status == 401 && expired.header("WWW-Authenticate")?.contains("invalid_token") == true)
 
         let waiting = try await register.waiting()
-        try served.cluster.command(["agreement", "revoke", "revoked", "--yes"])
+        try served.cluster.command(["agreement", "revoke", "revoked"])
         #expect(try await waiting.answer().status == 404)
     }
 
