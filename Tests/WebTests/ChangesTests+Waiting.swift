@@ -117,6 +117,7 @@ extension ChangesTests {
         try await served.untilWaiting(waiting.count)
         try await register.changes("wait=25&" + register.now()).expect(429, 4001, naming: "1000")
         try await register.put("1")
+        try await served.untilWaiting(0)
         let heard = try await withThrowingTaskGroup(of: Bool.self) { group in
             for client in waiting { group.addTask { try await client.answer().keys == ["1"] } }
             return try await group.reduce(0) { $0 + ($1 ? 1 : 0) }
