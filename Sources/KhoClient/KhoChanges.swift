@@ -151,6 +151,7 @@ extension KhoError {
     /// Of a node without `Feature.watch`.
     static func cannotWatch(_ welcome: Welcome) -> KhoError {
         let node = "node \(welcome.node) has version \(welcome.nodeVersion)"
-        return .node(WireError(.unsupported, detail: "\(node), which cannot tell changes: upgrade the cluster, or scan"))
+        return .node(
+            WireError(.unsupported, detail: "\(node), which cannot tell changes: upgrade the cluster, or scan"))
     }
 }

@@ -34,12 +34,15 @@ final class ScriptedNode: Sendable {
         var handles = 1_024
         var answersPings = true
         var binds = true
+        /// Those that it knows.
+        var features = Feature.all
         var name = "truy-van-1"
         /// What is done with a request; on the connection's event loop.
         var script: @Sendable (Seen, NodeConnection) -> Void = { _, _ in }
     }
 
     private let seenFrames = Mutex<[Seen]>([])
+    fileprivate let pings = Mutex(0)
     private let connections = Mutex<[any Channel]>([])
     private let channel: any Channel
     let behaviour: Behaviour
@@ -47,6 +50,7 @@ final class ScriptedNode: Sendable {
     var endpoint: String { "127.0.0.1:\(channel.localAddress?.port ?? 0)" }
     var port: Int { channel.localAddress?.port ?? 0 }
     var seen: [Seen] { seenFrames.withLock { $0 } }
+    var pingCount: Int { pings.withLock { $0 } }
     var connectionCount: Int { connections.withLock { $0.count } }
     /// Those that have not ended.
     var openConnectionCount: Int { connections.withLock { $0.count { $0.isActive } } }
@@ -164,6 +168,7 @@ private final class NodeHandler: ChannelInboundHandler {
             _ = state.greet(hello)
             send(
                 Welcome(
+                    features: state.features & node.behaviour.features,
                     requestsInFlight: UInt32(node.behaviour.requestsInFlight), handles: UInt32(node.behaviour.handles), node: node.behaviour.name, nodeVersion: "1",
                     clusterName: Certificates.cluster,
                     clusterID: ClusterID(high: 1, low: 2), time: 0), 0, false)
@@ -172,7 +177,9 @@ private final class NodeHandler: ChannelInboundHandler {
                 return send(WireError(.unauthenticated), header.stream, true)
             }
             send(Bound(handle: handle, principal: "consumer/so-y-te/benh-vien"), header.stream, true)
-        case .ping: if node.behaviour.answersPings, let ping = try? Ping(decoding: body) { send(Pong(number: ping.number), 0, false) }
+        case .ping:
+            node.pings.withLock { $0 += 1 }
+            if node.behaviour.answersPings, let ping = try? Ping(decoding: body) { send(Pong(number: ping.number), 0, false) }
         default:
             let seen = ScriptedNode.Seen(connection: number, opcode: opcode, stream: header.stream, body: body)
             node.saw(seen)

@@ -22,6 +22,7 @@ class AtANode(unittest.TestCase):
     """A client, and a node that `answer` speaks for."""
 
     settings = {}
+    features = kho._FEATURE_WATCH
 
     @classmethod
     def setUpClass(cls):
@@ -77,7 +78,7 @@ class AtANode(unittest.TestCase):
 
     def answer(self, opcode, stream, body, name):
         if opcode == kho._HELLO:
-            limits = struct.pack(">BQIII", 1, 0, 1 << 20, 64, 64)
+            limits = struct.pack(">BQIII", 1, self.features, 1 << 20, 64, 64)
             return kho._frame(kho._WELCOME, 0, limits + text("n1") + text("1") + text("test") + bytes(26))
         if name == self.revoked:
             head = struct.pack(">HBBIHHBI", 2001, 2, 0, 0, 0xFFFF, 0, 0, 0xFFFFFFFF)

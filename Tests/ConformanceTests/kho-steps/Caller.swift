@@ -69,7 +69,9 @@ struct Caller: Sendable {
             since: step["since"]?.string.flatMap { Hex.decode($0) }, wait: .seconds(step["wait"]?.int ?? 0),
             prefix: step.string("prefix"), fields: fields, fromNow: step["fromNow"] == .bool(true),
             rows: step["limit"]?.int.map { Int($0) })
-        let rows = told.rows.map { row -> Document in ["key": .string(row.key), "record": row.record?.document ?? .null] }
+        let rows = told.rows.map { row -> Document in
+            ["key": .string(row.key), "record": row.record?.document ?? .null]
+        }
         let isDisclosed = told.rows.contains { ($0.record?.disclosure ?? 0) != 0 }
         return [
             "begins": .bool(told.begins), "rows": .array(rows), "whole": .bool(told.isWhole),

@@ -595,6 +595,126 @@ public final class ClientTest {
         check(node.peers.size() == 3, node.peers.size() + " connections");
     }
 
+    // Changes.
+
+    private static final Duration LONG = Duration.ofSeconds(25);
+
+    /** Answers a WATCH with a record and a key alone. */
+    private static boolean tell(ScriptedNode.Peer peer, int stream) throws IOException {
+        byte[] record = ScriptedNode.record(Bytes.utf8("k"), "a", "b");
+        peer.send(Opcode.CHANGES, stream, peer.info().bool(false).u32(2).string16("k").bool(true).u32(record.length)
+                .raw(record).string16("gone").bool(false).bool(true).string16("next"));
+        return true;
+    }
+
+    /** Answers each WATCH by the next script, and all later ones with rows. Gives their frames. */
+    private static List<Frame> watched(ScriptedNode node, ScriptedNode.Script... scripts) {
+        List<Frame> frames = new java.util.concurrent.CopyOnWriteArrayList<>();
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.WATCH.number) return false;
+            frames.add(frame);
+            return frames.size() > scripts.length ? tell(peer, frame.stream) : scripts[frames.size() - 1].answer(peer, frame);
+        };
+        return frames;
+    }
+
+    /** Of a WATCH of everything from the position "p". */
+    private static int waitOf(Frame watch) throws Malformed {
+        Input in = new Input(watch.body, 12, watch.body.length);
+        int millis = in.u16();
+        check(in.u16() == 0 && in.string16().equals("p"), "the same position");
+        return millis;
+    }
+
+    private static void until(String what, Callable<Boolean> holds) throws Exception {
+        for (long end = System.nanoTime() + 20_000_000_000L; !holds.call(); Thread.sleep(3)) {
+            check(System.nanoTime() < end, "waited in vain until " + what);
+        }
+    }
+
+    private Future<Changes> follow(Caller caller) {
+        ExecutorService thread = Executors.newSingleThreadExecutor();
+        opened.add(thread::shutdownNow);
+        return thread.submit(() -> caller.changes("d", Bytes.utf8("p"), LONG));
+    }
+
+    @Case
+    void aWaitOutlastsDeadlineAndSilenceAndBlocksNobody() throws Exception {
+        ScriptedNode node = node("node");
+        List<Frame> frames = watched(node, (peer, frame) -> true);
+        Kho kho = client(Duration.ofSeconds(20), Duration.ofMillis(700), node);
+        Future<Changes> answer = follow(kho.deadline(Duration.ofMillis(100)));
+        until("the node is asked for signs of life", () -> frames.size() == 1 && node.count("PING") >= 2);
+        check(kho.get("d", "k").isEmpty(), "another call passes");
+        tell(node.peers.get(0), frames.get(0).stream);
+        List<Changes.Row> rows = answer.get().rows();
+        check(rows.get(0).record().orElseThrow().text("owner").equals("b") && rows.get(1).record().isEmpty(), "" + rows);
+        check(frames.size() == 1 && node.peers.size() == 1, "asked once");
+    }
+
+    @Case
+    void aHungNodeIsLeftAndTheNextGetsTheRestOfTheWait() throws Exception {
+        ScriptedNode hung = node("node");
+        ScriptedNode next = node("node");
+        hung.script = (peer, frame) -> hung.count("WATCH") > 0;
+        List<Frame> frames = watched(next);
+        follow(client(Duration.ofSeconds(20), Duration.ofMillis(700), hung, next)).get();
+        check(hung.count("PING") > 0 && waitOf(frames.get(0)) <= 23_700, "the wait was " + waitOf(frames.get(0)));
+    }
+
+    @Case
+    void anInterruptCancelsTheWait() throws Exception {
+        ScriptedNode node = node("node");
+        List<Frame> frames = watched(node, (peer, frame) -> true);
+        Future<Changes> answer = follow(client(node));
+        until("it waits", () -> frames.size() == 1);
+        answer.cancel(true);
+        until("CANCEL has come", () -> node.count("CANCEL") == 1);
+    }
+
+    @Case
+    void aWaitGoesOnAfterThrottlingAnEndedHandleAndARenaming() throws Exception {
+        ScriptedNode node = node("node");
+        List<Frame> frames = watched(node, (peer, frame) -> {
+            peer.fail(frame.stream, ErrorNumbers.THROTTLED, 8, NodeError.Retry.LATER);
+            return true;
+        }, (peer, frame) -> {
+            peer.fail(frame.stream, ErrorNumbers.UNKNOWN_HANDLE, 2, NodeError.Retry.NEVER);
+            return true;
+        }, (peer, frame) -> {
+            node.fields = List.of("title", "name");
+            node.policy++;
+            return tell(peer, frame.stream);
+        });
+        Changes changes = follow(client(node).as("abc").maxAge(LONG)).get();
+        check(changes.rows().get(0).record().orElseThrow().text("name").equals("b"), "by the new names");
+        check(frames.size() == 4 && node.count("BIND") == 2 && waitOf(frames.get(3)) < 25_000, "" + node.received);
+    }
+
+    @Case
+    void goAwayEndsAWaitWithItsAnswer() throws Exception {
+        ScriptedNode node = node("node");
+        List<Frame> frames = watched(node, (peer, frame) -> {
+            peer.send(Opcode.GOAWAY, 0, new Output(2).u16(5004));
+            return tell(peer, frame.stream);
+        });
+        check(follow(client(node)).get().isWhole() && frames.size() == 1, "answered");
+    }
+
+    @Case
+    void whatCannotBeFollowedIsNotSent() throws Exception {
+        ScriptedNode node = node("node");
+        node.features = 0;
+        Kho kho = client(node);
+        KhoException e = fails(KhoException.class, () -> kho.changes("d", null, LONG));
+        check(e.name().equals("UNSUPPORTED") && e.getMessage().contains("node n1 has version 1"), e.getMessage());
+        fails(KhoException.Invalid.class, () -> kho.changes("d", null, LONG.plusMillis(1)));
+        fails(KhoException.Invalid.class, () -> kho.changes("d", null, LONG.negated()));
+        fails(KhoException.Invalid.class, () -> kho.changes("d", new byte[70_000], LONG));
+        fails(KhoException.Invalid.class, () -> Watch.all().rows(4_097));
+        check(node.count("WATCH") == 0, "" + node.received);
+    }
+
     @Case
     void aClosedClientSaysSo() throws Exception {
         Kho kho = client(node("node"));
