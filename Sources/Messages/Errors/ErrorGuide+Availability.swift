@@ -6,6 +6,7 @@ extension ErrorGuide {
             causes: [
                 "A client sends more requests than the node takes at a time.",
                 "More is written than the storage nodes' disks can take.",
+                "More than 16 requests of one system wait for changes on one node, or more than 1,000 in all.",
             ],
             remedies: [
                 "Repeat the request after a pause that grows each time.",

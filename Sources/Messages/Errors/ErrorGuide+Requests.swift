@@ -155,8 +155,24 @@ extension ErrorGuide {
                 """),
         Entry(
             3004, "the page token is not valid for this request",
-            causes: ["The query changed between two pages.", "The rights changed between two pages."],
-            remedies: ["Begin with the first page again."]),
+            causes: [
+                "The query changed between two pages.", "The rights changed between two pages.",
+                """
+                A position was given with another dataset, caller, prefix or choice of fields than it came from, or \
+                is damaged.
+                """,
+            ],
+            remedies: [
+                "Begin with the first page again.",
+                """
+                Give a position with the same dataset, caller, prefix and fields as before, or begin a new copy \
+                without one.
+                """,
+            ],
+            overHTTP: """
+                Give a token or a position (“since”) with the same parameters as in the request that it came from, \
+                or begin again without it.
+                """),
         Entry(
             3005, "the request is not valid",
             causes: ["An argument is missing, has another form than expected, or is out of its range."],
@@ -180,6 +196,18 @@ extension ErrorGuide {
                 says what stands where, “remedy” what settles it: send the file again with that as another part of \
                 the form.
                 """),
+        Entry(
+            3008, "the dataset does not keep its changes",
+            causes: ["The dataset does not say `changes: true`."],
+            remedies: [
+                """
+                Ask the dataset's owner to add `changes: true` to its file and run `kho apply`. That needs cluster \
+                level 3.
+                """,
+                "Until then, read the whole dataset with `kho export`.",
+            ],
+            hint: "kho export to read the whole dataset, or ask its owner to set changes: true",
+            overHTTP: "Ask the dataset's owner to have it keep its changes. Until then, read all its records."),
         Entry(
             3011, "the catalogue has changed since the dataset was described",
             causes: ["An administrator changed the catalogue, so a name may now belong to another field."],
