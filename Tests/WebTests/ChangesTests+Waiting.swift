@@ -9,12 +9,12 @@ extension ChangesTests {
     @Test func aWaitOutlastsEveryTimeoutAndIsNoPartOfTheServicesTime() async throws {
         let register = try Register("quiet"), served = register.served
         let since = try await register.now()
-        let before = try await served.metric("kho_http_seconds_sum", port: served.bus.monitor)
+        let service = try await served.serve(takesTokens: true, patience: 1_500)
         let began = MonotonicTime.now()
-        let answer = try await register.changes("wait=2&" + since)
+        let answer = try await served.get("\(register.path)?wait=2&\(since)", as: register.reader, port: service.port)
         let seconds = MonotonicTime.now().milliseconds(since: began) / 1_000
         #expect(answer.keys == [] && answer["whole"] == true && answer["begins"] == false && answer.since != since)
-        let counted = try await served.metric("kho_http_seconds_sum", port: served.bus.monitor) - before
+        let counted = try await served.metric("kho_http_seconds_sum", port: service.monitor)
         #expect(seconds - counted > 1.5)
     }
 
@@ -36,7 +36,7 @@ extension ChangesTests {
 
     @Test func aRightThatIsRevokedOrATokenThatExpiresEndsTheWait() async throws {
         let register = try Register("revoked"), served = register.served
-        let expiring = try await register.waiting(as: served.token(of: "revoked", seconds: 3))
+        let expiring = try await register.waiting(as: served.token(of: "revoked", seconds: 4))
         let expired = try await expiring.answer()
         #expect(expired.status == 401 && expired.header("WWW-Authenticate")?.contains("invalid_token") == true)
 

@@ -42,7 +42,7 @@ package final class WebFigures: Sendable {
         page.add("kho_http_cut_answers_total", .counter, "Answers whose reader went before the end.", state.cut)
         let cumulative = state.durations.reduce(into: [UInt64]()) { $0.append(($0.last ?? 0) + $1) }
         page.add(
-            "kho_http_seconds", "Time from a request's head to the end of its answer, without its wait for a change.",
+            "kho_http_seconds", "Time from a request's head to the end of its answer.",
             bounds: Self.bounds.map { "\($0)" }, [([], cumulative, Double(state.microseconds) / 1e6)])
         return page.text
     }
