@@ -18,7 +18,8 @@ package final class WebFigures: Sendable {
     private let state = Mutex(State())
 
     func count(_ answer: EndedAnswer) {
-        let microseconds = MonotonicTime.now().nanoseconds(since: answer.began) / 1_000
+        let nanoseconds = MonotonicTime.now().nanoseconds(since: answer.began)
+        let microseconds = (nanoseconds - min(nanoseconds, answer.note.waitedNanoseconds)) / 1_000
         let seconds = Double(microseconds) / 1e6
         let place = Self.bounds.firstIndex { seconds <= $0 } ?? Self.bounds.count
         state.withLock { state in
