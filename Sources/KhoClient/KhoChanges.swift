@@ -67,7 +67,7 @@ extension KhoDataset {
 }
 
 extension KhoClient {
-    /// `KhoDataset.changes` by numbers. The consistency of `options` is ignored, and its deadline begins after the wait.
+    /// `KhoDataset.changes` by numbers. The consistency of `options` is ignored; its deadline begins after the wait.
     public func changes(
         of dataset: DatasetID, since position: [UInt8]?, wait: Duration = .zero, prefix: [UInt8] = [],
         fromNow: Bool = false, rows: Int? = nil, _ options: ReadOptions = ReadOptions()

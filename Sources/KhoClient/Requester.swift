@@ -60,7 +60,9 @@ final class Requester: Sendable {
     func call(_ opcode: Opcode, _ attempt: inout Attempt, body: @Sendable (UInt32) -> [UInt8]) async throws(KhoError) -> Answer {
         while true {
             let connection = try await connection(&attempt)
-            if opcode == .watch, connection.welcome.features & Feature.watch == 0 { throw .cannotWatch(connection.welcome) }
+            if opcode == .watch, connection.welcome.features & Feature.watch == 0 {
+                throw .cannotWatch(connection.welcome)
+            }
             let outcome = await connection.send(opcode, body: body(connection.handle), for: caller, deadline: attempt.deadline)
             if case let .answer(answer) = outcome { return answer }
             try await recover(from: outcome, on: connection, &attempt)
