@@ -20,7 +20,7 @@ extension Answering {
         let seal = PositionSeal(
             key: view.catalogue.tokenKey, cluster: settings.clusterID, principal: principal, dataset: dataset.code,
             message)
-        guard var feed = watch.feed.take() ?? opened(message, seal) else { return }
+        guard var feed = watch.feed.take() ?? opened(message, seal, plan) else { return }
         if watch.rowCount == 0 { watch.continuesCopy = feed.position?.records != nil }
         // A lease covers the dataset's records, not the index that another node has come to.
         if request.ground == .lease, let cursor = feed.position?.cursor, cursor.index > view.state.position.index {
@@ -60,9 +60,9 @@ extension Answering {
     }
 
     /// Nil after an error.
-    private func opened(_ message: Watch, _ seal: PositionSeal) -> Feed? {
+    private func opened(_ message: Watch, _ seal: PositionSeal, _ plan: AccessPlan) -> Feed? {
         var position: FeedPosition?
-        switch seal.open(message.position) {
+        switch seal.open(message.position, rightsNow: plan.rights) {
         case let .position(opened): position = opened
         case .nothing: break
         case .invalid:

@@ -8,16 +8,18 @@ import Wire
 /// Seals positions under the cluster's key. A position holds a key and a place in the log that its bearer may not see, and
 /// is good for one principal, dataset, prefix and choice of fields.
 ///
-///     salt, 16 bytes | AES-GCM under a key of the cluster's and the salt, of:
-///     cluster id, 16 bytes | rights u64 | index u64 | part u16 | change u16 | time i64 | records u8 | key bytes16 | zeros
+///     salt, 10 bytes | AES-GCM under a key of the cluster's and the salt, of:
+///     cluster id, 16 bytes | rights u64 | hash of the fields u64 | index u64 | part u16 | change u16 | time i64 |
+///     records u8 | key bytes16 | zeros
 ///
 /// `records`: 0 the copy has been through them, 1 it goes on at the key, 2 after the key.
 struct PositionSeal {
     private let key: [UInt8]
     private let cluster: ClusterID
     private let bound: [UInt8]
+    private let fields: UInt64
 
-    private static let saltBytes = 16
+    private static let saltBytes = 10
     private static let plainBytes = Limits.positionBytes - saltBytes - AESGCM.nonceBytes - AESGCM.tagBytes
 
     /// - Parameter dataset: its code, so that a copy of one that was deleted and made again begins anew.
@@ -27,10 +29,12 @@ struct PositionSeal {
         out.write(principal.rawValue)
         out.write16(dataset)
         out.write16(message.prefix)
+        bound = out.bytes
         // All fields and none are not the same.
         out.write(message.preamble.fields != nil)
         for field in message.preamble.fields?.fields ?? [] { out.write(field.rawValue) }
-        bound = out.bytes
+        let none: [UInt8] = []
+        fields = UInt64(truncatingIfNeeded: XXH3.hash(out.bytes.span.bytes, none.span.bytes))
     }
 
     private func key(with salt: [UInt8]) -> [UInt8] {
@@ -42,6 +46,7 @@ struct PositionSeal {
         out.write(cluster.high)
         out.write(cluster.low)
         out.write(position.rights)
+        out.write(fields)
         out.write(position.cursor.index.rawValue)
         out.write(position.cursor.part)
         out.write(position.cursor.change)
@@ -63,22 +68,26 @@ struct PositionSeal {
     /// What came with a request.
     enum Opened: Equatable {
         case position(FeedPosition)
-        /// None, or one of the cluster that this one was restored or recovered from.
+        /// None, or one that a new copy takes the place of.
         case nothing
         case invalid
     }
 
-    func open(_ sealed: [UInt8]) -> Opened {
+    /// - Parameter rightsNow: `AccessPlan.rights`.
+    func open(_ sealed: [UInt8], rightsNow: @autoclosure () -> UInt64) -> Opened {
         if sealed.isEmpty { return .nothing }
         guard sealed.count == Limits.positionBytes,
             let plain = AESGCM.open(
                 Array(sealed[Self.saltBytes...]), key: key(with: Array(sealed[..<Self.saltBytes])), associated: bound)
         else { return .invalid }
         let opened: Opened? = try? plain.reading { reader throws(DecodingError) in
+            // Of the cluster that this one was restored or recovered from.
             guard ClusterID(high: try reader.readUInt64(), low: try reader.readUInt64()) == cluster else {
                 return .nothing
             }
             let rights = try reader.readUInt64()
+            // Clients ask by names, and a name has another number after its field was deleted and made again.
+            guard try reader.readUInt64() == fields else { return rights == rightsNow() ? .invalid : .nothing }
             let cursor = ChangeCursor(
                 index: LogIndex(try reader.readUInt64()), part: try reader.readUInt16(),
                 change: try reader.readUInt16(), time: LogTime(milliseconds: try reader.readInt64()))

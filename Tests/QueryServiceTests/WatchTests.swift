@@ -118,6 +118,20 @@ import Wire
         await world.stop()
     }
 
+    @Test func aNameThatPassesToAnotherFieldBeginsACopyOfThatNameAnew() async throws {
+        let world = try await World.watched(houses: 1)
+        let owner = try await Follower(world, as: "own")
+        owner.request.preamble = owner.asker.preamble([4])
+        try await owner.catchUp()
+        let kept: [Document] = [["name": "name"], ["name": "district"], ["name": "owner"]]
+        try await world.change(.dataset, ["code": "houses", "removed": ["capital"]])
+        let again: Document = ["name": "capital", "kind": "int64", "sensitivity": "internal"]
+        try await world.change(.dataset, ["code": "houses", "fields": .array(kept + [again])])
+        owner.request.preamble = owner.asker.preamble([5])
+        #expect(try await owner.catchUp() == ["begins", "h000000"])
+        await world.stop()
+    }
+
     @Test func aPositionHoldsTheLongestKeyAndIsNoneInARestoredCluster() {
         func seal(_ cluster: UInt64) -> PositionSeal {
             PositionSeal(
@@ -128,8 +142,8 @@ import Wire
             rights: 7, cursor: ChangeCursor(index: LogIndex(8), part: 1, change: 2, time: LogTime(milliseconds: 3)),
             records: .after([UInt8](repeating: 65, count: Limits.recordKeyBytes)))
         let sealed = seal(1).seal(position)
-        #expect(sealed.count == Limits.positionBytes && seal(1).open(sealed) == .position(position))
-        #expect(seal(2).open(sealed) == .nothing)
+        #expect(sealed.count == Limits.positionBytes && seal(1).open(sealed, rightsNow: 7) == .position(position))
+        #expect(seal(2).open(sealed, rightsNow: 7) == .nothing)
     }
 
     @Test func anAnswerEndsByBytesAndARecordThatFitsNoFrameIsAnError() async throws {
