@@ -92,7 +92,7 @@ extension Answering {
             state.basis = basis.older(of: state.basis)
             let end = try view.scan(
                 from: ReadView.Start(state.position), to: message.selection.to, prefix: message.selection.prefix, through: plan, for: .count,
-                examinedMax: settings.examinedMax
+                examinedMax: settings.examinedInStep()
             ) { _, record in
                 if filter.map({ record.fulfils($0) }) ?? true { state.total += 1 }
                 return true
@@ -169,7 +169,7 @@ extension Answering {
         do throws(StoreError) {
             end = try view.scan(
                 from: ReadView.Start(scan.position), to: message.selection.to, prefix: message.selection.prefix, through: plan,
-                examinedMax: settings.examinedMax
+                examinedMax: settings.examinedInStep()
             ) { key, record in
                 guard filter.map({ record.fulfils($0) }) ?? true else { return true }
                 let place = connection.out.count

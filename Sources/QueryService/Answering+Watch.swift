@@ -7,9 +7,6 @@ import Store
 import Wire
 
 extension Answering {
-    /// What a first step examines and keeps at most. Most requests need no more, so it passes the queue of the long ones.
-    private static let briefExamined = 64, briefBytes = 8 << 10
-
     /// One step. Rights are those of this snapshot, and the position is judged again by them.
     func step(_ watch: WatchState, isBrief: Bool, _ view: borrowing ReadView, _ plans: inout PlanCache) {
         let message = watch.message
@@ -21,7 +18,7 @@ extension Answering {
             key: view.catalogue.tokenKey, cluster: settings.clusterID, principal: principal, dataset: dataset.code,
             message)
         guard var feed = watch.feed.take() ?? opened(message, seal, plan) else { return }
-        if watch.rowCount == 0 { watch.continuesCopy = feed.position?.records != nil }
+        watch.prepare(&feed, for: plan)
         // A lease covers the dataset's records, not the index that another node has come to.
         if request.ground == .lease, let cursor = feed.position?.cursor, cursor.index > view.state.position.index {
             (watch.feed, request.wantsBarrier) = (feed, true)
@@ -31,7 +28,7 @@ extension Answering {
         var refusal: Lookup?
         let end: Feed.End
         do throws(StoreError) {
-            if try feed.beginAnewIfBroken(through: plan, view) { watch.dropRows() }
+            if try feed.beginAnewIfBroken(through: plan, view) { watch.dropRows(goingOnFrom: feed) }
             if let personal = plan.personal, personal.isShown(by: feed.fields) {
                 // The request may be put off.
                 watch.feed = feed
@@ -98,7 +95,7 @@ extension Answering {
         let most = watch.message.rows == 0 ? 512 : min(Int(watch.message.rows), Limits.scanBatchRecords)
         let soft = min(settings.batchBytes, connection.frameBytesMax / 2)
         let frame = connection.frameBytesMax - Limits.positionBytes - 64
-        let hard = isBrief ? min(frame, Self.briefBytes) : frame
+        let hard = isBrief ? min(frame, WatchState.briefBytes) : frame
         var cause: Lookup?
         defer { refusal = cause }
         /// Of the row that was appended at `place`.
@@ -120,7 +117,7 @@ extension Answering {
             watch.rows.write(raw: key)
             return place
         }
-        let examinedMax = isBrief ? min(Self.briefExamined, settings.examinedMax) : settings.examinedMax
+        let examinedMax = isBrief ? min(WatchState.briefExamined, settings.examinedMax) : settings.examinedInStep()
         return try feed.step(through: plan, view, examinedMax: examinedMax) { key, record in
             let place = append(key)
             watch.rows.write(found: record, fields: fields)

@@ -105,7 +105,9 @@ extension LoopWorker {
         for group in watches.order {
             // First, since the cursor must not pass a change of a member's rights.
             wakeEnded(of: group, view)
-            if group.cursor >= looked, changed?.contains(group.interest.dataset) == false {
+            if group.cursor >= looked, group.cursor.time.isKept(at: end.time),
+                changed?.contains(group.interest.dataset) == false
+            {
                 group.cursor = max(group.cursor, end)
             }
             guard group.cursor < end, let plan = group.members.first?.watch.waitsBy else {

@@ -58,6 +58,13 @@ package struct QuerySettings: Sendable {
         self.clusterID = clusterID
     }
 
+    /// `examinedMax` less a random part. A client that stalls its own request makes it end by time after few steps. With
+    /// steps of a known size, that would count the hidden records for it.
+    func examinedInStep() -> Int {
+        let spread = Limits.scanExaminedRecords / 2
+        return examinedMax > spread ? examinedMax - Int.random(in: 0...spread) : examinedMax
+    }
+
     /// Bytes that may wait to be written to a connection that is its principal's so manieth.
     func outgoingBytesMax(ofConnection number: Int) -> Int {
         min(outgoingBytesMax, max(outgoingBytesMin, outgoingBytesPerPrincipal / max(1, number)))

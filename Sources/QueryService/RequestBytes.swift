@@ -30,7 +30,8 @@ struct RequestBytes {
 
     /// What a request counts for: its body, and what the node keeps beside it.
     static func charge(_ opcode: Opcode, bodyBytes: Int) -> Int {
-        bodyBytes + (opcode == .get ? Limits.getOverheadBytes : Limits.requestOverheadBytes)
+        if opcode == .get { return bodyBytes + Limits.getOverheadBytes }
+        return bodyBytes + Limits.requestOverheadBytes + (opcode == .watch ? WatchState.briefBytes : 0)
     }
 
     /// Counts a request. `stream` has none that is counted.

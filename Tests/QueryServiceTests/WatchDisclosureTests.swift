@@ -43,6 +43,23 @@ import Wire
         await world.stop()
     }
 
+    @Test func rowsThatWereReadBeforeTheirFieldBecamePersonalGetTheirLines() async throws {
+        let world = try await World.watched(houses: 400) { ($0.examinedMax, $0.stepMilliseconds) = (1, .infinity) }
+        let stat = try await Follower(world, as: "stat")
+        let steps = { await world.server.turns().reduce(0) { $0 + $1.behindBarrier } }
+        let (before, stream) = (await steps(), try stat.asker.send(stat.request))
+        while await steps() < before + 3 { await Task.yield() }
+        let fields: Document = [
+            ["name": "name", "sensitivity": "personal"], ["name": "district"], ["name": "owner"], ["name": "capital"],
+        ]
+        try await world.change(.dataset, ["code": "houses", "fields": fields])
+        let answer = try await stat.take(stream)
+        let isAfter = answer.info.policyIndex == world.store.applied.policyIndex
+        #expect(answer.rows.count == 400)
+        #expect(try Set(world.lines().flatMap(\.keys.strings)).count == (isAfter ? 400 : 0))
+        await world.stop()
+    }
+
     @Test func aCopyStopsAtTheDailyLimitAndGoesOnAfterMidnight() async throws {
         let clock = TestClock()
         let world = try await World.watched(settings: clock.set)

@@ -141,5 +141,5 @@ enum Since {
 
 extension LogTime {
     /// Whether changes of this time are still stored. One rule for removing and for reading, or a deletion could be lost.
-    func isKept(at now: LogTime) -> Bool { milliseconds >= now.milliseconds - Limits.changeMilliseconds }
+    package func isKept(at now: LogTime) -> Bool { milliseconds >= now.milliseconds - Limits.changeMilliseconds }
 }
