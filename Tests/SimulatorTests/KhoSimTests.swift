@@ -50,7 +50,8 @@ enum KhoSim {
     @Test func everyCountIsNamed() {
         let counts = World.Counts(), names = World.Counts.named.map(\.name)
         #expect(Mirror(reflecting: counts).children.compactMap(\.label).sorted() == names.sorted())
-        let demanded = names.filter { $0 != "lostSyncs" }
+        let demanded = names.filter { !["lostSyncs", "wholeCopies", "changedRecords", "removedKeys", "gaps"].contains($0) }
+        #expect(counts.missing(withStores: true, withConsumers: true) == names.filter { $0 != "lostSyncs" })
         #expect(counts.missing(withStores: true) == demanded && counts.missing(withStores: false) == demanded.filter { !["looks", "shown", "withheld"].contains($0) })
         var one = counts
         one.putBacks = 3

@@ -45,12 +45,16 @@ import Testing
     @Test(arguments: [13_593, 13_922, 16_277] as [UInt64]) func aKilledNodesStoreIsFree(seed: UInt64) {
         // The worlds of that time had no partner.
         var settings = WorldSettings(seed: seed, usesStore: true)
-        settings.usesRights = false
+        (settings.usesRights, settings.mayHaveConsumers) = (false, false)
         run(settings, events: 10_000)
     }
 
     /// 3619: snapshots to six others at once, a checkpoint and a reader: a state needs room for each of them, and no more.
-    @Test func aStoreHasReadersEnough() { run(WorldSettings(seed: 3_619, usesStore: true), events: 10_000) }
+    @Test func aStoreHasReadersEnough() {
+        var settings = WorldSettings(seed: 3_619, usesStore: true)
+        settings.mayHaveConsumers = false
+        run(settings, events: 10_000)
+    }
 
     @Test func realStoresAgreeWithTheModel() { run(WorldSettings(seed: SystemRandom.uint64(), usesStore: true), events: 2_000) }
 

@@ -66,6 +66,14 @@ extension World {
             let token = UInt64(number) << 32 | clients[number].sequence
             if dice.permille(60) { return wish(number, .command(.write(Workload.partnersWrite(token: token, seen: clients[number].lastWritten, &dice)))) }
         }
+        if settings.hasConsumers {
+            let model = record.model
+            if model.founded == foundation.count, let command = ChangesWorkload.change(of: model.policy, now: model.applied.time.milliseconds, &dice) {
+                return wish(number, .command(command))
+            }
+            clients[number].sequence += 1
+            return wish(number, .write(ChangesWorkload.write(clients[number].session, clients[number].sequence, &dice)))
+        }
         clients[number].sequence += 1 + (dice.permille(10) ? UInt64(dice.below(3)) : 0)
         wish(
             number,

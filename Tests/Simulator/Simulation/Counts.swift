@@ -25,6 +25,8 @@ extension World {
         package var leaseReads = 0, untouchedReads = 0, leaseRefusals = 0
         /// Looks at a real store by the partner, and records that it was shown in whole and in part.
         package var looks = 0, shown = 0, withheld = 0
+        /// Of consumers: copies that were whole, changed records and keys alone that were told, and positions that ended although the rights were the same again.
+        package var wholeCopies = 0, changedRecords = 0, removedKeys = 0, gaps = 0
 
         package init() {}
 
@@ -41,9 +43,12 @@ extension World {
             ("lost", \.lost), ("doubled", \.doubled), ("overflows", \.overflows), ("strayMessages", \.strayMessages), ("leaseReads", \.leaseReads),
             ("untouchedReads", \.untouchedReads), ("leaseRefusals", \.leaseRefusals), ("looks", \.looks), ("shown", \.shown), ("withheld", \.withheld),
             ("drains", \.drains), ("truncations", \.truncations), ("jointChanges", \.jointChanges), ("removedLeaders", \.removedLeaders), ("fences", \.fences),
+            ("wholeCopies", \.wholeCopies), ("changedRecords", \.changedRecords), ("removedKeys", \.removedKeys), ("gaps", \.gaps),
         ]
         /// Only real stores are looked at.
         private static let ofStores = ["looks", "shown", "withheld"]
+        /// Few worlds have consumers, unless all are asked to.
+        private static let ofConsumers = ["wholeCopies", "changedRecords", "removedKeys", "gaps"]
         /// It takes a flipped bit just in what was synced last before a power cut.
         private static let rare = ["lostSyncs"]
 
@@ -60,8 +65,9 @@ extension World {
         }
 
         /// What never happened, and should have in many worlds with all faults.
-        package func missing(withStores: Bool) -> [String] {
-            Self.named.filter { self[keyPath: $0.path] == 0 && !Self.rare.contains($0.name) && (withStores || !Self.ofStores.contains($0.name)) }.map(\.name)
+        package func missing(withStores: Bool, withConsumers: Bool = false) -> [String] {
+            let excused = Self.rare + (withStores ? [] : Self.ofStores) + (withConsumers ? [] : Self.ofConsumers)
+            return Self.named.filter { self[keyPath: $0.path] == 0 && !excused.contains($0.name) }.map(\.name)
         }
 
         package var description: String { Self.named.map { "\($0.name) \(self[keyPath: $0.path])" }.joined(separator: ", ") }

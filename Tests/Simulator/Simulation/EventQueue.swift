@@ -65,6 +65,7 @@ enum Event {
     case lane(LaneSlot, token: UInt64)
     case deliver(Packet)
     case client(Int, step: UInt64)
+    case consumer(Int)
     case administrator
     case fault(Fault)
     case restart(place: Int, life: Int)

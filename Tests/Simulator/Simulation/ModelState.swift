@@ -28,7 +28,7 @@ struct ModelState {
 
     private(set) var applied = AppliedState()
     private(set) var membership = Membership.empty
-    /// Of `Workload.withPartner` or its beginning, how many have taken effect.
+    /// Of `ChangesWorkload.foundation` or its beginning, how many have taken effect.
     private(set) var founded = 0
     private(set) var policy = Policy()
     private(set) var records: [[UInt8]: Record] = [:]
@@ -63,8 +63,11 @@ struct ModelState {
         case let .catalogue(command):
             guard founded > 0 else { return .rejected(Rejection(.unauthenticated)) }
             return change(command.change, entry)
+        case .level:
+            policy.isRaised = true
+            return found(7, entry)
         // The workload has none of these.
-        case .level, .catalogueChanges, .byToken, .mark: return .rejected(Rejection(.invalid, text: "not in the model"))
+        case .catalogueChanges, .byToken, .mark: return .rejected(Rejection(.invalid, text: "not in the model"))
         case let .openSession(principal): return open(principal, entry)
         case let .write(write): return applyOnce(write, entry)
         }

@@ -25,10 +25,12 @@ struct Policy: Equatable {
     }
 
     /// One source of rights, in force.
-    struct Grant {
+    struct Grant: Equatable {
         let actions: Set<String>
         let fields: Set<FieldID>
         let rows: Rows
+        /// Nil for the rights of the owner and of the dataset's class.
+        var agreement: String?
     }
 
     /// Nil before there is a dataset.
@@ -36,6 +38,11 @@ struct Policy: Equatable {
     /// Nil before there is a partner.
     private(set) var isActive: Bool?
     private(set) var agreements: [Agreement] = []
+    /// The level is the newest. Only `ChangesWorkload` raises it, and the oracle knows of its rules only what that needs.
+    var isRaised = false
+    private(set) var keepsChanges = false
+    /// The partner's attribute.
+    private(set) var district: String?
 
     // MARK: Changes
 
@@ -43,8 +50,13 @@ struct Policy: Equatable {
     mutating func apply(_ change: CatalogueChange) -> Bool {
         let document = change.document
         switch (change.verb, change.kind) {
-        case (.apply, .dataset): sharing = document["class"]?.string.flatMap(Sharing.init)
-        case (.apply, .principal): if document["agency"]?.string == "b" { isActive = document["active"]?.bool ?? true }
+        case (.apply, .dataset):
+            sharing = document["class"]?.string.flatMap(Sharing.init) ?? sharing
+            keepsChanges = document["changes"]?.bool ?? keepsChanges
+        case (.apply, .principal) where document["agency"]?.string == "b":
+            if !isRaised { isActive = document["active"]?.bool ?? true }
+            district = document["attributes"]?["district"]?.string ?? district
+        case (.activate, .principal), (.deactivate, .principal): isActive = change.verb == .activate
         case (.apply, .agreement): return agree(document)
         case (let verb, .agreement):
             guard let place = agreements.firstIndex(where: { $0.code == document["code"]?.string }) else { return false }
@@ -64,7 +76,7 @@ struct Policy: Equatable {
         let agreement = Agreement(
             code: code, isOfAgency: document["consumerAgency"] != nil, actions: Set(document["actions"]?.array?.compactMap(\.string) ?? []),
             fields: names.map { Set($0.map { $0 == "name" ? Self.name : Self.count }) } ?? Self.fields,
-            rows: Rows.all.first { $0.text == document["where"]?.string } ?? .every, from: document["from"]?.string.flatMap(TimestampText.parse),
+            rows: (Rows.all + [.nameIsOwn]).first { $0.text == document["where"]?.string } ?? .every, from: document["from"]?.string.flatMap(TimestampText.parse),
             until: document["until"]?.string.flatMap(TimestampText.parse), state: document["state"]?.string.flatMap(State.init) ?? old?.state ?? .approved)
         if let place { agreements[place] = agreement } else { agreements.append(agreement) }
         return true
@@ -85,7 +97,9 @@ struct Policy: Equatable {
         for agreement in agreements where agreement.state == .approved {
             if let from = agreement.from, time < from { continue }
             if let until = agreement.until, time >= until { continue }
-            grants.append(Grant(actions: agreement.actions, fields: agreement.fields, rows: agreement.rows))
+            // No record has an empty name.
+            let rows = agreement.rows == .nameIsOwn ? .nameIs(district ?? "") : agreement.rows
+            grants.append(Grant(actions: agreement.actions, fields: agreement.fields, rows: rows, agreement: agreement.code))
         }
         return grants
     }
@@ -139,6 +153,8 @@ enum Rows: Equatable {
     case nameIsNot(String)
     case nameIsNull
     case nameBegins(String)
+    /// The name is the partner's attribute. A grant has the value in its place.
+    case nameIsOwn
 
     static let all: [Rows] =
         (0..<7).flatMap { [.countAtLeast($0 << 32), .countBelow($0 << 32)] }
@@ -154,6 +170,7 @@ enum Rows: Equatable {
         case let .nameIsNot(text): "NOT name = '\(text)'"
         case .nameIsNull: "name IS NULL"
         case let .nameBegins(text): "name STARTS WITH '\(text)'"
+        case .nameIsOwn: "name = $principal.district"
         }
     }
 
@@ -161,7 +178,7 @@ enum Rows: Equatable {
         switch self {
         case .every: nil
         case .countAtLeast, .countBelow: Policy.count
-        case .nameIs, .nameIsNot, .nameIsNull, .nameBegins: Policy.name
+        case .nameIs, .nameIsNot, .nameIsNull, .nameBegins, .nameIsOwn: Policy.name
         }
     }
 

@@ -11,6 +11,9 @@ struct RightsHistory {
         let policyIndex: LogIndex
         let isKnown: Bool
         let rights: Rights
+        var keepsChanges = false
+        /// The log's, in milliseconds.
+        var time: Int64 = 0
     }
 
     private var policies: [(index: LogIndex, policyIndex: LogIndex, policy: Policy)] = []
@@ -31,9 +34,10 @@ struct RightsHistory {
         guard let at = Self.last(policies, { $0.index }, index), index.rawValue > 0 else {
             return Moment(index: index, policyIndex: LogIndex(0), isKnown: false, rights: Rights(grants: []))
         }
+        let time = times[Int(index.rawValue) - 1]
         return Moment(
             index: index, policyIndex: at.policyIndex, isKnown: at.policy.isActive == true,
-            rights: Rights(grants: at.policy.grants(at: times[Int(index.rawValue) - 1])))
+            rights: Rights(grants: at.policy.grants(at: time)), keepsChanges: at.policy.keepsChanges, time: time)
     }
 
     func record(_ key: [UInt8], at index: LogIndex) -> ModelState.Record? { Self.last(records[key] ?? [], { $0.index }, index)?.record }

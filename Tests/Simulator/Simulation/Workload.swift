@@ -17,12 +17,12 @@ enum Workload {
         foundation + [dataset(isOpen ? "open" : "sharedOnRequest", countIs: "internal"), catalogue(.agency, ["code": "b"]), partner(isActive: true)]
     }
 
-    /// The number of steps done when this one is: of `withPartner`, or of its beginning.
+    /// The number of steps done when this one is: of `ChangesWorkload.foundation`, which begins with `withPartner`.
     static func step(_ change: CatalogueChange) -> Int {
         switch (change.kind, change.document["code"]?.string, change.document["agency"]?.string) {
         case (.agency, "a", _): 2
         case (.principal, _, "a"): 3
-        case (.dataset, _, _): 4
+        case (.dataset, _, _): change.document["changes"] == nil ? 4 : 8
         case (.agency, "b", _): 5
         case (.principal, _, "b"): 6
         default: 0

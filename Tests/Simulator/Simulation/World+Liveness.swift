@@ -35,6 +35,7 @@ extension World {
         run(until: time + 120 * settings.electionNanoseconds) { !isAtRest(&rest) }
         guard violation == nil else { return }
         guard isAtRest(&rest) else { return fail("not everybody has come to the same state in 120 election timeouts: \(states)") }
+        completeCopies()
         checkRest()
     }
 

@@ -5,7 +5,7 @@ import Records
 import Store
 
 /// What a node shows the partner, as the bytes of it tell.
-private struct Shown: Equatable {
+struct Shown: Equatable {
     var fields: [FieldID: Value]
     var modifiedAt: LogIndex
 
@@ -44,7 +44,7 @@ private struct Shown: Equatable {
 extension World {
     /// Whoever reads at the node now. The node's own plans are used again, as a query node's are.
     func checkRights(_ node: SimulatedNode) {
-        guard settings.usesRights, let store = node.machine?.machine as? StateStore, store.damage == nil, violation == nil else { return }
+        guard settings.hasPartner, let store = node.machine?.machine as? StateStore, store.damage == nil, violation == nil else { return }
         let filter = dice.pick(Rows.all)
         do throws(StoreError) {
             try store.withReadView { view throws(StoreError) in try check(view, node, filter) }

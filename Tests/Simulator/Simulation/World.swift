@@ -16,6 +16,8 @@ package final class World: @unchecked Sendable {
     /// The copy of a node's directory that runs beside it, or that did last.
     var twin: SimulatedNode?
     var clients: [Client] = []
+    var consumers: [Consumer] = []
+    var consumerDice: Dice
     var record: Record
     /// The commands that the world begins with.
     let foundation: [Command]
@@ -40,8 +42,13 @@ package final class World: @unchecked Sendable {
     package init(_ settings: WorldSettings, sink: ((String) -> Void)? = nil) {
         self.settings = settings
         dice = Dice(seed: settings.seed)
-        record = Record(keepsRights: settings.usesRights)
-        foundation = settings.usesRights ? Workload.withPartner(isOpen: settings.isOpenAtFirst) : Workload.withOwner
+        consumerDice = Dice(seed: settings.seed ^ 0xFEED)
+        record = Record(keepsRights: settings.hasPartner)
+        if settings.hasConsumers {
+            foundation = ChangesWorkload.foundation(isOpen: consumerDice.permille(150))
+        } else {
+            foundation = settings.usesRights ? Workload.withPartner(isOpen: settings.isOpenAtFirst) : Workload.withOwner
+        }
         trace = Trace(kept: settings.traceLines, sink: sink)
         network = Network(places: settings.voters + settings.learners + settings.spares + 1)
         for place in 0..<settings.voters + settings.learners {
@@ -63,6 +70,7 @@ package final class World: @unchecked Sendable {
         }
         for fault in Fault.allCases where settings.faults.contains(fault.set) { schedule(fault) }
         queue.push(.administrator, at: dice.within(500_000_000...3_000_000_000))
+        if settings.hasConsumers { startConsumers() }
     }
 
     deinit { removeFolders() }
@@ -113,6 +121,7 @@ package final class World: @unchecked Sendable {
         case let .lane(slot, _): run(slot)
         case let .deliver(packet): deliver(packet)
         case let .client(number, step): act(number, step)
+        case let .consumer(number): consume(number)
         case .administrator: administrate()
         case let .fault(fault): strike(fault)
         case let .restart(place, life): restart(place, life)

@@ -16,6 +16,10 @@ package enum Defect: Sendable {
     case leasesShowWhatIsApplied
     /// The partner is shown what the owner is.
     case partnerReadsAsOwner
+    /// Consumers are not told the keys of records that they no longer see.
+    case removalsAreLost
+    /// A consumer's position is good whenever its rights are the same as then.
+    case positionsOutliveGaps
     /// The log of the first node gives its last entry back with another payload.
     case entriesChangeAtRest
     /// The log of the first node says that its disk failed, which it did not.
@@ -39,6 +43,11 @@ package struct WorldSettings: Sendable {
     package var usesSegmentLog: Bool
     /// Whether there is a partner whose rights change, and to whom real stores show what they allow.
     package var usesRights: Bool
+    /// False keeps a world with real stores and without `usesRights` at the first level, with the owner alone.
+    package var mayHaveConsumers = true
+    /// Whether the level is raised, and consumers keep copies by the feed of changes.
+    package var hasConsumers: Bool { usesStore && !usesRights && mayHaveConsumers }
+    var hasPartner: Bool { usesRights || hasConsumers }
     /// Whether the partner is shown a part of every record before anything is agreed on.
     let isOpenAtFirst: Bool
     /// Whether query nodes answer by read leases.
@@ -147,6 +156,6 @@ package struct WorldSettings: Sendable {
     var leaseMilliseconds: UInt64 { promiseMilliseconds * 4 / 5 }
 
     package var summary: String {
-        "\(voters) voters\(votersLeast == 1 ? ", one of them at first" : ""), \(learners) query nodes\(spares > 0 ? ", \(spares) to come" : ""), \(clients) clients, \(usesStore ? "LMDB" : "model")\(usesRights ? " with rights" : ""), \(usesSegmentLog ? "segment log" : "model log"), \(usesLeases ? "leases" : "no leases")\(readsDirectly ? ", direct reads" : ""), promises of \(promiseMilliseconds) ms\(queueMessages.map { ", queues of \($0)" } ?? ""), faults: \(faults.names.isEmpty ? "none" : faults.names)"
+        "\(voters) voters\(votersLeast == 1 ? ", one of them at first" : ""), \(learners) query nodes\(spares > 0 ? ", \(spares) to come" : ""), \(clients) clients, \(usesStore ? "LMDB" : "model")\(usesRights ? " with rights" : hasConsumers ? " with consumers" : ""), \(usesSegmentLog ? "segment log" : "model log"), \(usesLeases ? "leases" : "no leases")\(readsDirectly ? ", direct reads" : ""), promises of \(promiseMilliseconds) ms\(queueMessages.map { ", queues of \($0)" } ?? ""), faults: \(faults.names.isEmpty ? "none" : faults.names)"
     }
 }

@@ -20,6 +20,8 @@ struct Arguments {
     var haste = 1
     /// Query nodes answer by leases in every world, not only in those of which the seed says so.
     var usesLeases = false
+    /// Every world has real stores and consumers.
+    var hasConsumers = false
     var isTraced = false
     var isHelp = false
     /// It is a failure if something never happened that should have.
@@ -41,6 +43,7 @@ struct Arguments {
           --leases            query nodes answer by leases; without it each seed chooses
           --store             real stores on LMDB instead of the model in memory
           --store-permille P  of a thousand seeds, so many with real stores (default 0)
+          --consumers         real stores, and consumers that keep copies; without it a fifth of the worlds with real stores
           --jobs J            processes at a time (default 1)
           --demand-all        fails if something that is counted never happened; by itself from 1,000 seeds of 10,000 events or more
                               on, if nothing was said of faults and haste
@@ -76,6 +79,7 @@ struct Arguments {
             case "--leases": usesLeases = true
             case "--store": storePermille = 1_000
             case "--store-permille": storePermille = try small(word, 1_000)
+            case "--consumers": hasConsumers = true
             case "--trace": isTraced = true
             case "--demand-all": demandsAll = true
             case "--cut-map": cutsMapOf = try number(word)
@@ -115,6 +119,7 @@ struct Arguments {
         if let faults { words += ["--faults", faults.names.isEmpty ? "none" : faults.names] }
         if haste != 1 { words += ["--haste", "\(haste)"] }
         if usesLeases { words.append("--leases") }
+        if hasConsumers { words.append("--consumers") }
         if let cutsMapOf { words += ["--cut-map", "\(cutsMapOf)"] }
         return words
     }
@@ -123,6 +128,7 @@ struct Arguments {
         var settings = WorldSettings(seed: seed, faults: faults, usesStore: usesStore(seed))
         settings.haste = UInt64(haste)
         if usesLeases { settings.usesLeases = true }
+        if hasConsumers { settings.usesRights = false }
         if seed == cutsMapOf { settings.defect = .mapIsCut }
         return settings
     }
@@ -131,7 +137,7 @@ struct Arguments {
     var isCountedUpon: Bool { (seeds ?? 0) >= 1_000 && faults == nil && haste == 1 && events >= 10_000 }
 
     /// Spread evenly, and the same for a seed wherever it is run.
-    func usesStore(_ seed: UInt64) -> Bool { Int(seed &* 0x9E37_79B9_7F4A_7C15 >> 32) % 1_000 < storePermille }
+    func usesStore(_ seed: UInt64) -> Bool { hasConsumers || Int(seed &* 0x9E37_79B9_7F4A_7C15 >> 32) % 1_000 < storePermille }
 }
 
 /// A line on the standard output at once, so that it is there even if the process dies.
