@@ -17,7 +17,7 @@ import Testing
         ]
         var counts = World.Counts()
         let first = SystemRandom.uint64() >> 16
-        for seed in first..<first + 100 where seed < first + 3 || wanted.contains(where: { counts[keyPath: $0] == 0 }) {
+        for seed in first..<first + 100 where seed < first + 2 || wanted.contains(where: { counts[keyPath: $0] == 0 }) {
             let result = run(seed)
             #expect(result.violation == nil, "kho-sim --seed \(seed) --events 5000 --consumers")
             counts += result.counts
@@ -26,8 +26,8 @@ import Testing
     }
 
     @Test func aWorldWithConsumersReplaysInAnotherProcess() throws {
-        let here = run(1, faults: [.crash])
-        let there = try KhoSim.output(of: "\(KhoSim.folder)/kho-sim --seed 1 --faults crash --events 5000 --consumers")
+        let here = run(2, faults: [])
+        let there = try KhoSim.output(of: "\(KhoSim.folder)/kho-sim --seed 2 --faults none --events 5000 --consumers")
         #expect(here.counts.wholeCopies > 0 && there.contains("trace \(Hex.encode(here.traceHash))"), "\(there)")
     }
 

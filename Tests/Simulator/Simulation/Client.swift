@@ -58,7 +58,7 @@ extension World {
             if dice.permille(200) { clients[number].place = settings.voters + dice.below(settings.learners) }
             if time / 1_000_000_000 % 2 == 1, clients[number].session != .none, dice.permille(900) { return wish(number, .read) }
         }
-        if record.model.founded < foundation.count, number == 0 { return wish(number, .found(record.model.founded)) }
+        if record.model.founded < foundation.count, number == 0 || settings.hasConsumers { return wish(number, .found(record.model.founded)) }
         if clients[number].session == .none { return wish(number, .open) }
         if dice.permille(settings.usesLeases ? 600 : 350) { return wish(number, .read) }
         if settings.usesRights, record.model.founded == foundation.count {

@@ -22,7 +22,7 @@ enum ChangesWorkload {
     /// One operation, or a batch of up to five.
     static func write(_ session: SessionID, _ sequence: UInt64, _ dice: inout Dice) -> WriteCommand {
         var keys = Workload.keys
-        let operations = (0..<(dice.permille(700) ? 1 : 2 + dice.below(4))).map { _ in
+        let operations = (0..<(dice.permille(500) ? 1 : 2 + dice.below(4))).map { _ in
             let kind = dice.pick([WriteOperation.Kind.put, .put, .put, .update, .update, .delete])
             let name = WriteOperation.Field(Policy.name, .string(dice.pick(districts)))
             let count = WriteOperation.Field(Policy.count, .int64(Int64(dice.below(3)) << 32))
@@ -42,8 +42,8 @@ enum ChangesWorkload {
     ///
     /// - Parameter now: about the log's time, in milliseconds.
     static func change(of policy: Policy, now: Int64, _ dice: inout Dice) -> Command? {
-        if let repair = repair(of: policy, now: now, &dice) { return dice.permille(200) ? repair : nil }
-        guard dice.permille(60) else { return nil }
+        if let repair = repair(of: policy, now: now, &dice) { return dice.permille(400) ? repair : nil }
+        guard dice.permille(120) else { return nil }
         var agreement = dice.pick(policy.agreements)
         switch dice.below(16) {
         case 0...3: return command(.suspend, .agreement, ["code": .string(agreement.code)])
@@ -53,7 +53,8 @@ enum ChangesWorkload {
         case 10: agreement.fields = dice.pick(fieldSets)
         case 11...12: return district(&dice)
         case 13: return command(.deactivate, .principal, ["agency": "b", "code": "sys"])
-        case 14: return dataset(["class": dice.pick(["open", "sharedByDefault", "sharedOnRequest", "sharedOnRequest"])])
+        case 14:
+            return dataset(["class": dice.pick(["open", "sharedByDefault", "sharedOnRequest", "sharedOnRequest"])])
         default: return dataset(["changes": false])
         }
         return command(for: agreement)

@@ -31,7 +31,9 @@ extension World {
 
     /// In a world at rest every copy becomes whole, unless its consumer has no right.
     func completeCopies() {
-        guard let node = nodes.filter({ $0.isUp && !$0.isRotten }).max(by: { applied($0) < applied($1) }) else { return }
+        guard let node = nodes.filter({ $0.isUp && !$0.isRotten }).max(by: { applied($0) < applied($1) }) else {
+            return
+        }
         for number in consumers.indices {
             consumers[number].answer = nil
             let ends = (0..<Self.lastStepsMax).contains { _ in violation != nil || step(number, at: node) != .goesOn }
