@@ -40,15 +40,14 @@ import Synchronization
         let stage = try Stage(scenario, Set(schedule.occurrences.map(\.kind)), folder: folder, programs: programs)
         defer { stage.tearDown() }
         if !scenario.logFaults.isEmpty { return try await runDisclosures(on: stage, schedule) }
+        if scenario.hasCopies { return try await runCopies(on: stage, schedule) }
         try await stage.form()
         tell("\(scenario.name): the cluster stands; \(seconds) s of load and \(schedule.occurrences.count) faults; seed \(seed)")
 
         let observations = try Observations(path: folder + "/history.jsonl", areReadsInOrder: scenario.readMode != .lease)
         let first = try stage.client(startingAt: 0, deadline: .seconds(20))
         defer { first.close() }
-        guard let description = try await first.describe(code: Register.code),
-            let register = Register(description, scenario.workload)
-        else { throw ScenarioFailure("the dataset \(Register.code) is not there") }
+        let register = try await register(Register.code, by: first)
         let traffic = Traffic(scenario.workload, register, observations)
         let start = MonotonicTime.now()
         let watch = Watch(stage)
@@ -123,11 +122,16 @@ import Synchronization
         return verdict
     }
 
+    func register(_ code: String, by client: KhoClient) async throws -> Register {
+        guard let description = try await client.describe(code: code), let register = Register(description, scenario.workload) else {
+            throw ScenarioFailure("the dataset \(code) is not there")
+        }
+        return register
+    }
+
     /// Whoever reads through an agreement, and who changes it.
     private func rights(_ stage: Stage, _ client: KhoClient, _ traffic: Traffic, _ notes: RightsNotes) async throws -> (Partner, RightsKeeper) {
-        guard let description = try await client.describe(code: Register.privateCode),
-            let register = Register(description, scenario.workload)
-        else { throw ScenarioFailure("the dataset \(Register.privateCode) is not there") }
+        let register = try await register(Register.privateCode, by: client)
         let owner = try stage.client(startingAt: 0)
         return (
             Partner(kho: try stage.client(startingAt: 1, as: "partner"), owner: owner, register: register, traffic: traffic, notes: notes, seed: seed),
@@ -141,7 +145,7 @@ import Synchronization
         case begin(Int), end(Int)
     }
 
-    private func play(
+    func play(
         _ schedule: Schedule, from start: MonotonicTime, _ stage: Stage, _ trouble: Trouble, _ watch: Watch, _ register: Register, _ verdict: inout Verdict
     ) async throws {
         var steps: [(at: Int, step: Step)] = []

@@ -90,6 +90,8 @@ package struct Scenario: Equatable, Sendable {
     package var mix: Mix?
     /// If there are any, the clients read personal data and the disclosure logs are judged (`DisclosureRun`).
     package var logFaults: [LogFault] = []
+    /// Consumers keep copies by WATCH, and those are judged (`CopyRun`).
+    package var hasCopies = false
     package var bounds = Bounds()
 
     /// Bytes that the clients must have written in a run of the whole length, so that a log which was never cut would be twice its bound.

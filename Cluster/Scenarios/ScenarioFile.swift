@@ -6,7 +6,7 @@ extension Scenario {
         "name", "about", "seconds", "storage", "query", "network", "disk", "read_mode", "workload.clients", "workload.keys", "workload.operations_per_key",
         "workload.pause_milliseconds", "workload.value_bytes", "workload.long_texts", "workload.import_records", "mix.kinds", "mix.every_milliseconds",
         "mix.lasts_milliseconds", "mix.together", "bounds.leader_within_milliseconds", "bounds.leader_memory", "bounds.leader_log",
-        "bounds.leader_segments", "bounds.leader_state", "bounds.caught_up_within_milliseconds", "log_faults",
+        "bounds.leader_segments", "bounds.leader_state", "bounds.caught_up_within_milliseconds", "log_faults", "copies",
     ] + CallKind.allCases.map { "weights.\($0.rawValue)" }
     private static let faultKeys = ["kind", "target", "first_milliseconds", "every_milliseconds", "lasts_milliseconds", "amount"]
 
@@ -54,6 +54,7 @@ extension Scenario {
         bounds.leaderState = try reader.size("bounds.leader_state", in: 1 << 20...1 << 40)
         bounds.caughtUpWithinMilliseconds = try reader.integer("bounds.caught_up_within_milliseconds", in: 1...600_000)
         try readLogFaults(reader)
+        try readCopies(reader)
         try check(reader)
     }
 
@@ -106,6 +107,15 @@ extension Scenario {
             logFaults.append(fault)
         }
         guard faults.isEmpty, mix == nil, query > 1 else { throw reader.error(entry, "log_faults needs 2 query nodes or more, and no other faults") }
+    }
+
+    /// Another fault could delay a change of rights whose outcome is unknown until after the next one.
+    private mutating func readCopies(_ reader: ConfigurationReader) throws(ConfigurationError) {
+        hasCopies = try reader.boolean("copies") ?? false
+        guard hasCopies, let entry = reader.file["copies"] else { return }
+        guard query > 1, logFaults.isEmpty, (faults.map(\.kind) + (mix?.kinds ?? [])).allSatisfy({ $0 == .kill || $0 == .stop }) else {
+            throw reader.error(entry, "copies needs 2 query nodes or more, and no faults but kill and stop")
+        }
     }
 
     /// What only the whole can tell.

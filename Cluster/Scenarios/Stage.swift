@@ -240,9 +240,9 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
     }
 
     /// One that asks this node and no other.
-    func client(of name: String, deadline: Duration) throws -> KhoClient {
+    func client(of name: String, deadline: Duration, as identity: String = "client") throws -> KhoClient {
         guard let address = cluster.node(name)?.clientAddress else { throw ScenarioFailure("there is no query node \(name)") }
-        return try client(of: [address], deadline, "client")
+        return try client(of: [address], deadline, identity)
     }
 
     private func client(of endpoints: [String], _ deadline: Duration, _ identity: String) throws -> KhoClient {

@@ -43,14 +43,14 @@ package struct Verdict: Sendable {
     /// Of the log the segments alone; and of the state.
     package var leaderSegmentsMax = 0
     package var leaderStateMax = 0
-    /// Of a scenario with `log_faults`, which has none of the figures above.
-    package var personalReads: (asked: Int, answered: Int, faults: Int)?
+    /// Of a scenario with `log_faults` or `copies`, which has none of the figures above.
+    package var reads: (asked: Int, answered: Int, faults: Int)?
     package var checks: [Check] = []
     package var folder: String?
 
     package var holds: Bool { checks.allSatisfy(\.violations.isEmpty) }
     /// Calls that were answered or acknowledged: what was refused, or of which nobody knows, proves little.
-    package var operations: Int { personalReads?.answered ?? evidence.operations }
+    package var operations: Int { reads?.answered ?? evidence.operations }
 
     package init(_ scenario: Scenario, _ schedule: Schedule, seed: UInt64, seconds: Int) {
         (self.scenario, about, self.seed, self.seconds) = (scenario.name, scenario.about, seed, seconds)
@@ -66,7 +66,11 @@ package struct Verdict: Sendable {
         if let check = catchUpCheck(scenario) { checks.append(check) }
         let missing = evidence.missing(scenario, seconds: seconds, heals: schedule.heals) + [evidence.tooLittleWritten(scenario, seconds: seconds)].compactMap { $0 }
         checks.append(.init(claim: "enough was read and written to be judged", violations: missing))
-        checks.append(.init(claim: "the faults came about: \(tally.text)", violations: tally.violations(scenario, seconds: seconds)))
+        checks.append(faultsCheck(scenario))
+    }
+
+    func faultsCheck(_ scenario: Scenario) -> Check {
+        .init(claim: "the faults came about: \(tally.text)", violations: tally.violations(scenario, seconds: seconds))
     }
 
     /// Whether voters that were away came back while clients went on; nil if the scenario claims nothing of that.
@@ -90,8 +94,8 @@ package struct Verdict: Sendable {
         let history = evidence.history ?? HistoryCounts()
         var lines = ["\(scenario): \(storage) storage and \(query) query nodes, \(seconds) s, seed \(seed), network \(network)\(disks.map { ", disks: \($0)" } ?? "")"]
         if !about.isEmpty { lines.append(line("about", about)) }
-        if let personalReads {
-            lines.append(line("load", "\(HumanText.grouped(personalReads.asked)) reads, of which \(HumanText.grouped(operations)) were answered"))
+        if let reads {
+            lines.append(line("load", "\(HumanText.grouped(reads.asked)) reads, of which \(HumanText.grouped(operations)) were answered"))
         } else {
             let counts = calls.map { "\(HumanText.grouped($0.done)) \($0.kind)" }.joined(separator: ", ")
             let asked = calls.reduce(0) { $0 + $1.asked }
@@ -107,7 +111,7 @@ package struct Verdict: Sendable {
             lines.append(line(check.violations.isEmpty ? "✔" : "✘", check.claim))
             for violation in check.violations { lines.append("      " + violation) }
         }
-        if personalReads == nil {
+        if reads == nil {
             lines.append(line("figures", "a leader after a heal: \(times(leaderAfterHeal)); a write: \(times(writeAfterHeal))"))
             if !catchUps.isEmpty { lines.append(line("", "all voters follow after a heal: \(times(catchUps.compactMap(\.milliseconds)))")) }
             lines.append(line("", "the leader's memory at most \(size(leaderMemoryMax)), its log \(size(leaderLogMax)), of which segments \(size(leaderSegmentsMax)), its state \(size(leaderStateMax))"))
@@ -125,9 +129,9 @@ package struct Verdict: Sendable {
         return [
             "schema": "kho.scenario/1", "scenario": .string(scenario), "seed": .string(String(seed)), "seconds": .int(Int64(seconds)),
             "storage": .int(Int64(storage)), "query": .int(Int64(query)), "network": .string(network), "disks": disks.map { .string($0) } ?? .null, "holds": .bool(holds),
-            "operations": .int(Int64(operations)), "calls": .int(Int64(personalReads?.asked ?? calls.reduce(0) { $0 + $1.asked })), "unknown": .int(Int64(unknown)),
+            "operations": .int(Int64(operations)), "calls": .int(Int64(reads?.asked ?? calls.reduce(0) { $0 + $1.asked })), "unknown": .int(Int64(unknown)),
             "conflicts": .int(Int64(conflicts)), "refused": .int(Int64(refused)), "evidence": evidence.document,
-            "faults": .int(Int64(personalReads?.faults ?? tally.begunCount)), "faultsPlanned": .int(Int64(tally.plannedCount)), "faultKinds": tally.document, "leaderAfterHealMilliseconds": figures(leaderAfterHeal),
+            "faults": .int(Int64(reads?.faults ?? tally.begunCount)), "faultsPlanned": .int(Int64(tally.plannedCount)), "faultKinds": tally.document, "leaderAfterHealMilliseconds": figures(leaderAfterHeal),
             "writeAfterHealMilliseconds": figures(writeAfterHeal), "leaderMemoryMax": .int(Int64(leaderMemoryMax)),
             "caughtUpAfterHealMilliseconds": figures(catchUps.compactMap(\.milliseconds)), "snapshotsUnderLoad": .int(Int64(catchUps.reduce(0) { $0 + $1.snapshots })),
             "healsWithoutWrite": .int(Int64(healsWithoutWrite)), "leaderLogMax": .int(Int64(leaderLogMax)),

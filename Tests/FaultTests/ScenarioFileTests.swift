@@ -41,6 +41,7 @@ import Testing
         #expect(error(head + CallKind.allCases.reduce("[weights]\n") { $0 + "\($1.rawValue) = 0\n" })?.contains("every weight is 0") == true)
         #expect(error(head + "log_faults = [\"flood\"]\n")?.hasPrefix("s.toml:3: there is no fault \"flood\" of a log") == true)
         #expect(error(head + "query = 1\nlog_faults = [\"kill\"]\n")?.hasPrefix("s.toml:4: log_faults needs 2 query nodes") == true)
+        #expect(error(head + "copies = true\n[fault.x]\nkind = \"pause\"\n")?.hasPrefix("s.toml:3: copies needs 2 query nodes") == true)
         #expect(error("about = \"x\"\n") == "s.toml: name is missing")
     }
 

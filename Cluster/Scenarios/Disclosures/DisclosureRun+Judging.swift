@@ -88,7 +88,7 @@ extension DisclosureRun {
                     + "\(phase.unsyncedBytes) bytes were not synced"
             }
         }
-        verdict.personalReads = (reads.count, reads.count { $0.records != nil }, struck.count)
+        verdict.reads = (reads.count, reads.count { $0.records != nil }, struck.count)
     }
 
     /// Leaves a copy of each log in the run's folder, since the disks go with the run.
