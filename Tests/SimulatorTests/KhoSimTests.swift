@@ -51,7 +51,7 @@ enum KhoSim {
         let counts = World.Counts(), names = World.Counts.named.map(\.name)
         #expect(Mirror(reflecting: counts).children.compactMap(\.label).sorted() == names.sorted())
         let demanded = names.filter { !["lostSyncs", "wholeCopies", "changedRecords", "removedKeys", "gaps"].contains($0) }
-        #expect(counts.missing(withStores: true, withConsumers: true) == names.filter { $0 != "lostSyncs" })
+        #expect(counts.missing(withStores: true, withConsumers: true) == names.filter { !["lostSyncs", "putBacks", "twins", "twinRefusals"].contains($0) })
         #expect(counts.missing(withStores: true) == demanded && counts.missing(withStores: false) == demanded.filter { !["looks", "shown", "withheld"].contains($0) })
         var one = counts
         one.putBacks = 3

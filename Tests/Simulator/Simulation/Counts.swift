@@ -49,6 +49,8 @@ extension World {
         private static let ofStores = ["looks", "shown", "withheld"]
         /// Few worlds have consumers, unless all are asked to.
         private static let ofConsumers = ["wholeCopies", "changedRecords", "removedKeys", "gaps"]
+        /// A real store is never put back or copied.
+        private static let ofModels = ["putBacks", "twins", "twinRefusals"]
         /// It takes a flipped bit just in what was synced last before a power cut.
         private static let rare = ["lostSyncs"]
 
@@ -66,7 +68,7 @@ extension World {
 
         /// What never happened, and should have in many worlds with all faults.
         package func missing(withStores: Bool, withConsumers: Bool = false) -> [String] {
-            let excused = Self.rare + (withStores ? [] : Self.ofStores) + (withConsumers ? [] : Self.ofConsumers)
+            let excused = Self.rare + (withStores ? [] : Self.ofStores) + (withConsumers ? Self.ofModels : Self.ofConsumers)
             return Self.named.filter { self[keyPath: $0.path] == 0 && !excused.contains($0.name) }.map(\.name)
         }
 
