@@ -103,6 +103,8 @@ package struct Dataset: Equatable, Sendable {
     package var person: Person?
     /// Its changes are kept, so that consumers can follow it by WATCH.
     package var keepsChanges = false
+    /// Its secondary indexes, built or not.
+    package var indexes: [IndexDefinition] = []
     package var schema: Schema
     /// The number that the next new field gets.
     package var nextField: UInt16
@@ -136,6 +138,8 @@ package struct Dataset: Equatable, Sendable {
     package static let watch = Actions(rawValue: 8)
     package static let export = Actions(rawValue: 16)
     package static let write = Actions(rawValue: 32)
+    /// To write values of unique columns, and so to learn whether they are taken.
+    package static let probe = Actions(rawValue: 64)
     package static let read: Actions = [.get, .scan, .count, .watch, .export]
     /// The reading actions that KHO/1 has requests for; the others are reserved.
     package static let served: [Actions] = [.get, .scan, .count]

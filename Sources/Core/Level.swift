@@ -33,6 +33,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - A dataset's key has a title (`knowsKeyTitles`).
     /// - Reads are logged and counted; datasets name their person, and agreements have a daily limit (`logsDisclosures`).
     /// - Datasets can keep their changes for WATCH (`keepsChanges`).
+    /// - Datasets can have indexes, and agreements the action `probe` (`knowsIndexes`).
     package static let withdrawals = Level(rawValue: 3)
 
     /// The newest level that this build knows.
@@ -89,6 +90,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether a dataset can say `changes: true`, and the state notes since when rights have held.
     package var keepsChanges: Bool { self >= .withdrawals }
+
+    /// Whether a dataset can have secondary indexes, and an agreement the action `probe`.
+    package var knowsIndexes: Bool { self >= .withdrawals }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }

@@ -24,10 +24,10 @@ extension ClientConnection {
             let message = try MultiGetBody(of: &body)
             submit(message.head.handle, stream, .multiGet(message))
         case .count:
-            let message = try Count(from: &body)
+            let message = try Count(from: &body, features: state.features)
             submit(message.preamble.handle, stream, .count(message))
         case .scan:
-            let message = try Scan(from: &body)
+            let message = try Scan(from: &body, features: state.features)
             if let caller = caller(message.preamble.handle) {
                 scans[stream] = ScanState(message: message, caller: caller, isDownload: flags & FrameHeader.download != 0)
             }

@@ -36,6 +36,8 @@ package struct Condition: Equatable, Sendable {
         case among(FieldID, [Operand])
         case startsWith(FieldID, Operand)
         case isNull(FieldID)
+        /// One of the four above on `fold(field)`, with folded literals. In filters only, so never stored.
+        case folded(Node)
         case and([Node])
         case or([Node])
         case not(Node)
@@ -49,7 +51,7 @@ package struct Condition: Equatable, Sendable {
     var depth: Int {
         func depth(_ node: Node) -> Int {
             switch node {
-            case .compare, .among, .startsWith, .isNull: 1
+            case .compare, .among, .startsWith, .isNull, .folded: 1
             case let .and(nodes), let .or(nodes): 1 + (nodes.map(depth).max() ?? 0)
             case let .not(node): 1 + depth(node)
             }
@@ -64,7 +66,7 @@ package struct Condition: Equatable, Sendable {
             switch node {
             case let .compare(field, _, _), let .among(field, _), let .startsWith(field, _), let .isNull(field): mask.insert(field)
             case let .and(nodes), let .or(nodes): nodes.forEach(visit)
-            case let .not(node): visit(node)
+            case let .not(node), let .folded(node): visit(node)
             }
         }
         visit(root)
@@ -81,7 +83,7 @@ package struct Condition: Equatable, Sendable {
                 if operands.contains(where: { if case .attribute = $0 { true } else { false } }) { mask.insert(field) }
             case .compare, .startsWith, .isNull: break
             case let .and(nodes), let .or(nodes): nodes.forEach(visit)
-            case let .not(node): visit(node)
+            case let .not(node), let .folded(node): visit(node)
             }
         }
         visit(root)
@@ -98,7 +100,7 @@ package struct Condition: Equatable, Sendable {
             case let .among(_, operands): operands.forEach(take)
             case .isNull: break
             case let .and(nodes), let .or(nodes): nodes.forEach(visit)
-            case let .not(node): visit(node)
+            case let .not(node), let .folded(node): visit(node)
             }
         }
         visit(root)
@@ -118,7 +120,7 @@ package struct Condition: Equatable, Sendable {
             case let .compare(field, comparison, operand): .compare(field, comparison, put(operand))
             case let .among(field, operands): .among(field, operands.map(put))
             case let .startsWith(field, operand): .startsWith(field, put(operand))
-            case .isNull: node
+            case .isNull, .folded: node
             case let .and(nodes): .and(nodes.map(visit))
             case let .or(nodes): .or(nodes.map(visit))
             case let .not(node): .not(visit(node))
@@ -147,6 +149,7 @@ package struct Condition: Equatable, Sendable {
             case let .isNull(field): "\(name(field)) IS NULL"
             case let .and(nodes): "(" + nodes.map(visit).joined(separator: " AND ") + ")"
             case let .or(nodes): "(" + nodes.map(visit).joined(separator: " OR ") + ")"
+            case let .folded(node): Condition(node).text { "fold(\(name($0)))" }
             case let .not(node): "NOT (\(visit(node)))"
             }
         }

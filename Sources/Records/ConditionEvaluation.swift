@@ -13,14 +13,8 @@ extension Condition {
         switch node {
         case let .compare(field, comparison, .literal(value)):
             guard let order = order(of: field, against: value, in: record, shown) else { return .unknown }
-            return switch comparison {
-            case .equal: Truth(order == 0)
-            case .notEqual: Truth(order != 0)
-            case .less: Truth(order < 0)
-            case .lessOrEqual: Truth(order <= 0)
-            case .greater: Truth(order > 0)
-            case .greaterOrEqual: Truth(order >= 0)
-            }
+            return Truth(comparison.holds(order))
+        case let .folded(node): return evaluate(folded: node, record, shown)
         case let .among(field, operands):
             var result = Truth.false
             for operand in operands {
@@ -65,6 +59,30 @@ extension Condition {
         }
     }
 
+    @inline(never)
+    private static func evaluate(folded node: Node, _ record: borrowing RecordView, _ shown: FieldMask) -> Truth {
+        func test(_ field: FieldID, _ body: (RawSpan) -> Bool) -> Truth {
+            guard shown.contains(field), let slot = record.slot(of: field), slot.kind == .string, slot.length >= 0 else {
+                return .unknown
+            }
+            var text: [UInt8] = []
+            text.reserveCapacity(Int(slot.length))
+            record.content(slot).withUnsafeBytes { Fold.append($0, to: &text) }
+            return Truth(body(text.span.bytes))
+        }
+        switch node {
+        case let .compare(field, comparison, .literal(.string(value))):
+            return test(field) { comparison.holds($0.order(against: value)) }
+        case let .startsWith(field, .literal(.string(prefix))): return test(field) { $0.starts(with: prefix) }
+        case let .among(field, operands):
+            return test(field) { text in
+                for case let .literal(.string(value)) in operands where text.order(against: value) == 0 { return true }
+                return false
+            }
+        default: return evaluate(node, record, shown)
+        }
+    }
+
     /// Below, at or above zero as the field's value is below, at or above the literal; nil where that is unknown.
     private static func order(of field: FieldID, against value: Value, in record: borrowing RecordView, _ shown: FieldMask) -> Int? {
         guard shown.contains(field), let slot = record.slot(of: field), slot.length >= 0, slot.kind == value.kind else { return nil }
@@ -84,6 +102,21 @@ extension Condition {
     }
 
     private static func compare<T: Comparable>(_ a: T, _ b: T) -> Int { a < b ? -1 : a > b ? 1 : 0 }
+}
+
+extension Condition.Comparison {
+    /// - Parameter order: below, at or above zero as the left side is below, at or above the right one.
+    @inline(__always)
+    package func holds(_ order: Int) -> Bool {
+        switch self {
+        case .equal: order == 0
+        case .notEqual: order != 0
+        case .less: order < 0
+        case .lessOrEqual: order <= 0
+        case .greater: order > 0
+        case .greaterOrEqual: order >= 0
+        }
+    }
 }
 
 extension RawSpan {

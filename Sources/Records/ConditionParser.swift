@@ -106,8 +106,36 @@ private struct ConditionParser {
     mutating func comparison() throws(ConditionError) -> Condition.Node {
         try count()
         guard case let .word(name) = token.kind else { throw fail("expected a field's name") }
-        guard let field = resolve(name) else { throw fail("unknown field \"\(name)\"") }
+        // Only a filter has a reader of literals. A field may be called `fold` too.
+        guard literal != nil, case .symbol("(") = tokens[next + 1].kind, take(word: "FOLD") else {
+            guard let field = resolve(name) else { throw fail("unknown field \"\(name)\"") }
+            next += 1
+            return try comparison(of: field)
+        }
         next += 1
+        guard case let .word(inner) = token.kind else { throw fail("expected a field's name") }
+        guard let field = resolve(inner) else { throw fail("unknown field \"\(inner)\"") }
+        guard field.kind == .string else { throw fail("only a string can be folded") }
+        next += 1
+        guard take(symbol: ")") else { throw fail("expected )") }
+        return Self.folded(try comparison(of: field))
+    }
+
+    private static func folded(_ node: Condition.Node) -> Condition.Node {
+        func fold(_ operand: Condition.Operand) -> Condition.Operand {
+            if case let .literal(.string(text)) = operand { .literal(.string(Fold.text(text))) } else { operand }
+        }
+        return switch node {
+        case let .not(inner): .not(folded(inner))
+        case let .compare(field, comparison, operand): .folded(.compare(field, comparison, fold(operand)))
+        case let .among(field, operands): .folded(.among(field, operands.map(fold)))
+        case let .startsWith(field, operand): .folded(.startsWith(field, fold(operand)))
+        default: .folded(node)
+        }
+    }
+
+    /// What follows the field.
+    private mutating func comparison(of field: FieldDefinition) throws(ConditionError) -> Condition.Node {
         if take(word: "IS") {
             let negated = take(word: "NOT")
             guard take(word: "NULL") else { throw fail("expected NULL") }

@@ -80,6 +80,8 @@ public struct DatasetSummary: Equatable, Sendable {
     public var about: AboutDataset?
     /// The dataset keeps its changes, so that WATCH can follow it.
     public var keepsChanges = false
+    /// The columns by which this principal can order a scan without a filter, as `licence_date` or `fold(owner)`.
+    public var orders: [String] = []
 
     /// A summary without what is not known.
     public init(ownerName: String, figures: Figures? = nil, about: AboutDataset? = nil) {
@@ -88,7 +90,7 @@ public struct DatasetSummary: Equatable, Sendable {
 
     // Layout: owner's name string16 · records u64, digest 16, last change i64, all 0 where they are not told · whether they
     // are u8 · whether the owner says more u8, and then what `AboutDataset` writes ·
-    // changes bool, left out if it is false.
+    // changes bool · count u8, order string16 …; both left out where they say nothing.
 
     package func encode(into out: inout ByteWriter) {
         out.write16(ownerName)
@@ -99,7 +101,10 @@ public struct DatasetSummary: Equatable, Sendable {
         out.write(figures != nil)
         out.write(about != nil)
         about?.encode(into: &out)
-        if keepsChanges { out.write(true) }
+        if keepsChanges || !orders.isEmpty { out.write(keepsChanges) }
+        guard !orders.isEmpty else { return }
+        out.write(UInt8(orders.count))
+        for order in orders { out.write16(order) }
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
@@ -112,5 +117,7 @@ public struct DatasetSummary: Equatable, Sendable {
             hasFigures ? Figures(records: records, digest: digest, changedAt: changedAt == 0 ? nil : changedAt) : nil
         about = try reader.readBool() ? try AboutDataset(from: &reader) : nil
         if !reader.isAtEnd { keepsChanges = try reader.readBool() }
+        guard !reader.isAtEnd else { return }
+        for _ in 0..<(try reader.readUInt8()) { orders.append(try reader.readString16()) }
     }
 }

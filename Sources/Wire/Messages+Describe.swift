@@ -49,6 +49,7 @@ public struct DatasetActions: OptionSet, Hashable, Sendable {
     public static let watch = DatasetActions(rawValue: 8)
     public static let export = DatasetActions(rawValue: 16)
     public static let write = DatasetActions(rawValue: 32)
+    public static let probe = DatasetActions(rawValue: 64)
 }
 
 /// A dataset as the principal sees it: fields that it never sees are not there.

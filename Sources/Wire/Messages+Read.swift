@@ -105,62 +105,6 @@ package struct RecordsReply: WireMessage {
     }
 }
 
-/// A bounded step of counting: `preamble | selection | token bytes16`.
-package struct Count: WireMessage {
-    package var preamble: RequestPreamble
-    package var selection: Selection
-    /// Where to go on, from the answer before; empty: from the beginning.
-    package var token: [UInt8]
-
-    package init(preamble: RequestPreamble, selection: Selection, token: [UInt8] = []) {
-        self.preamble = preamble
-        self.selection = selection
-        self.token = token
-    }
-
-    package var opcode: Opcode { .count }
-
-    package func encode(into out: inout ByteWriter) {
-        preamble.encode(into: &out)
-        selection.encode(into: &out)
-        out.write16(token)
-    }
-
-    package init(from reader: inout ByteReader) throws(DecodingError) {
-        preamble = try RequestPreamble(from: &reader)
-        selection = try Selection(from: &reader)
-        token = try reader.copiedBytes16(max: Limits.pageTokenBytes)
-    }
-}
-
-/// The answer to COUNT: `info | records u64 | token bytes16`. The number is that of this step; an empty token says that the count
-/// is complete.
-package struct Counted: WireMessage {
-    package var info: ReplyInfo
-    package var records: UInt64
-    package var token: [UInt8]
-
-    package init(info: ReplyInfo, records: UInt64, token: [UInt8] = []) {
-        self.info = info
-        self.records = records
-        self.token = token
-    }
-
-    package var opcode: Opcode { .counted }
-
-    package func encode(into out: inout ByteWriter) {
-        info.encode(into: &out)
-        out.write(records)
-        out.write16(token)
-    }
-
-    package init(from reader: inout ByteReader) throws(DecodingError) {
-        info = try ReplyInfo(from: &reader)
-        records = try reader.readUInt64()
-        token = try reader.copiedBytes16(max: Limits.pageTokenBytes)
-    }
-}
-
 extension ByteWriter {
     /// `found u8`, then the record with its length where there is one.
     mutating func writeFound(_ record: [UInt8]?) {

@@ -40,6 +40,7 @@ public struct Selection: Equatable, Sendable {
 }
 
 /// Reads many records in the order of their keys: `preamble | selection | limit u32 | batch records u16 | credit u16 | token bytes16`.
+/// With `Feature.orderAndGroups`, `order string16` may follow.
 package struct Scan: WireMessage {
     package var preamble: RequestPreamble
     package var selection: Selection
@@ -51,11 +52,14 @@ package struct Scan: WireMessage {
     package var credit: UInt16
     /// Where to go on, from an earlier batch of the same scan; empty: from the beginning.
     package var token: [UInt8]
+    /// As `licence_date DESC` or `fold(owner)`; empty: by key.
+    package var order: String
 
     package init(
         preamble: RequestPreamble, selection: Selection, limit: UInt32 = 0, batchRecords: UInt16 = 0, credit: UInt16 = 4,
-        token: [UInt8] = []
+        token: [UInt8] = [], order: String = ""
     ) {
+        self.order = order
         self.preamble = preamble
         self.selection = selection
         self.limit = limit
@@ -73,9 +77,13 @@ package struct Scan: WireMessage {
         out.write(batchRecords)
         out.write(credit)
         out.write16(token)
+        if !order.isEmpty { out.write16(order) }
     }
 
-    package init(from reader: inout ByteReader) throws(DecodingError) {
+    package init(from reader: inout ByteReader) throws(DecodingError) { try self.init(from: &reader, features: Feature.all) }
+
+    /// - Parameter features: of the connection. Without them, bytes after the token are ignored.
+    package init(from reader: inout ByteReader, features: UInt64) throws(DecodingError) {
         preamble = try RequestPreamble(from: &reader)
         selection = try Selection(from: &reader)
         limit = try reader.readUInt32()
@@ -83,6 +91,7 @@ package struct Scan: WireMessage {
         credit = try reader.readUInt16()
         guard credit > 0 else { throw .invalid(at: reader.position - 2, "a scan begins with a credit of one batch or more") }
         token = try reader.copiedBytes16(max: Limits.pageTokenBytes)
+        order = features & Feature.orderAndGroups == 0 || reader.isAtEnd ? "" : try reader.readString16(max: Limits.nameBytes)
     }
 }
 

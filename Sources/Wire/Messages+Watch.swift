@@ -1,13 +1,5 @@
 import Core
 
-/// Bits of `features` in HELLO and WELCOME. A connection has those that both sides name.
-package enum Feature {
-    /// WATCH and CHANGES.
-    package static let watch: UInt64 = 1
-    /// All that this build knows.
-    package static let all = watch
-}
-
 /// Asks what has changed since a position:
 /// `preamble | prefix bytes16 | from now bool | wait u16 | rows u16 | position bytes16`.
 package struct Watch: WireMessage {

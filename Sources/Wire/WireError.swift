@@ -154,6 +154,25 @@ extension WireError {
         return error
     }()
 
+    /// `NO_INDEX`, 3009: the order needs an index that the caller may use. Its `code` is `invalidRequest`.
+    public static let noIndex: WireError = {
+        var error = WireError(.invalidRequest)
+        error.number = 3009
+        error.english = "no index serves this order"
+        error.vietnamese = "không có chỉ mục cho thứ tự này"
+        return error
+    }()
+
+    /// `DUPLICATE`, 3010: another record has these unique values. Its `code` is `invalidRequest`, since clients try
+    /// conflicts again.
+    public static let duplicate: WireError = {
+        var error = WireError(.invalidRequest)
+        error.number = 3010
+        error.english = "another record has this value, which must be unique"
+        error.vietnamese = "một bản ghi khác đã có giá trị này, trong khi giá trị phải là duy nhất"
+        return error
+    }()
+
     /// `LIMIT_REACHED`, 4002: the agreement has shown all the personal data that it allows in a day. Its `code` is
     /// `throttled`, but it is not to be sent again; `retryAfterMilliseconds` says when the day ends.
     public static let limitReached: WireError = {

@@ -1,0 +1,9 @@
+/// Bits of `features` in HELLO and WELCOME. A connection has those that both sides name.
+package enum Feature {
+    /// WATCH and CHANGES.
+    package static let watch: UInt64 = 1
+    /// The order of SCAN, and the groups of COUNT and COUNTED.
+    package static let orderAndGroups: UInt64 = 2
+    /// All that this build knows.
+    package static let all = watch | orderAndGroups
+}
