@@ -178,7 +178,7 @@ let package = Package(
         .executableTarget(name: "kho-sim", dependencies: ["Simulation", "Core"], path: "Tests/Simulator/kho-sim", swiftSettings: common),
         .target(
             name: "Simulation",
-            dependencies: ["SimulatedDisk", "Admission", "Replica", "Raft", "SegmentLog", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"],
+            dependencies: ["SimulatedDisk", "Admission", "Reads", "Replica", "Raft", "SegmentLog", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"],
             path: "Tests/Simulator/Simulation", swiftSettings: common),
 
         // What tests and the simulator put in the place of the world, and what tests of several rooms use.
