@@ -59,6 +59,7 @@ struct DatasetOpenAPI: AsyncParsableCommand {
         }
         return OpenAPIDocument(
             code: code, name: object["name"]?.string ?? "", keyName: object["key"]?.string ?? "key",
-            keyTitle: object["keyTitle"]?.string, fields: fields, codeLists: codes, url: url, tokenHeader: tokenHeader)
+            keyTitle: object["keyTitle"]?.string, fields: fields, codeLists: codes,
+            actions: .init(changes: object["changes"]?.bool == true), url: url, tokenHeader: tokenHeader)
     }
 }
