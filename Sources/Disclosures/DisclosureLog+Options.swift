@@ -18,6 +18,9 @@ extension DisclosureLog {
         package var markSumsMax = Limits.disclosureMarkSums
         /// Asked once, at the opening, what the node's state has of the log in the folder. It may be out of date.
         package var marked: @Sendable (_ log: UInt64, _ today: LocalDay) -> Marked = { _, _ in Marked() }
+        /// Whether a log's last mark is of another node that is still a member. The folder then has a copy of that
+        /// node's log, which is not continued.
+        package var isOfOtherMember: @Sendable (DisclosureMark) -> Bool = { _ in false }
         /// Told that files of a log are not what was written, with a sentence that says how. Must not block.
         package var broken: @Sendable (_ log: UInt64, _ what: String) -> Void = { _, _ in }
 

@@ -9,7 +9,8 @@ extension DisclosureLog {
     /// The next marks to propose, in order: from memory, or else from the files. To be called again once the cluster
     /// has them, until there are none. One call at a time.
     ///
-    /// If the files do not fit `last`, `Options.broken` is told and a new log begins.
+    /// If the files do not fit `last`, `Options.broken` is told and a new log begins. One also begins if `last` is of
+    /// another member.
     ///
     /// - Parameter last: the log's last mark in a state that is up to date.
     package func missingMarks(ofLog log: UInt64, after last: DisclosureMark?) throws(DiskError) -> [DisclosureMark] {
@@ -17,6 +18,12 @@ extension DisclosureLog {
         guard queue.first.log == log, queue.lacksMarks else { return [] }
         func update(_ body: (inout MarkQueue) -> Void) {
             progress.withLock { if $0.queue.first == queue.first { body(&$0.queue) } }
+        }
+        if let last, options.isOfOtherMember(last) {
+            update { $0.abandon() }
+            progress.withLock { $0.numbers.removeAll { $0 == log } }
+            submit { $0.leftLog = log }
+            return []
         }
         var place = last?.place ?? .zero
         var (held, start) = queue.held(after: place)
@@ -35,7 +42,7 @@ extension DisclosureLog {
             case .disk(let error): throw error
             case .misfit(let what):
                 update { $0.abandon() }
-                submit { $0.brokenLog = log }
+                submit { $0.leftLog = log }
                 tellBroken(log, what)
                 return []
             }

@@ -8,11 +8,11 @@ package final class DisclosureLog: Sendable {
         var appends: [(lines: [DisclosureLine], done: @Sendable (Bool) -> Void)] = []
         /// Those who wait for `counts` and a mark.
         var cuts: [@Sendable (Bool) -> Void] = []
-        /// A log whose files do not fit its marks.
-        var brokenLog: UInt64?
+        /// A log whose files do not fit its marks, or that another member writes.
+        var leftLog: UInt64?
         var isLast = false
 
-        var isEmpty: Bool { appends.isEmpty && cuts.isEmpty && brokenLog == nil && !isLast }
+        var isEmpty: Bool { appends.isEmpty && cuts.isEmpty && leftLog == nil && !isLast }
     }
 
     struct Inbox {

@@ -5,7 +5,7 @@ import Glibc
 package struct LogFolder: Sendable {
     package let path: String
     /// By log and number, each once.
-    package let files: [LogFile]
+    package private(set) var files: [LogFile]
     private let disk: any Disk
 
     /// A folder that does not exist is empty: a node makes it for its first line.
@@ -16,6 +16,16 @@ package struct LogFolder: Sendable {
 
     /// Ascending.
     package var logs: [UInt64] { Set(files.map(\.log)).sorted() }
+
+    /// The folder as if it had no file of these logs.
+    package func without(_ logs: Set<UInt64>) -> LogFolder {
+        var rest = self
+        rest.files.removeAll { logs.contains($0.log) }
+        return rest
+    }
+
+    /// The day of the file's lines; nil if it has none that can be read.
+    func day(of file: LogFile) -> LocalDay? { (try? disk.firstTime(of: file, in: path)).map { LocalDay(at: $0) } }
 
     /// Whether the file exists by now, in either form.
     func hasNow(_ file: LogFile) -> Bool {
@@ -34,8 +44,10 @@ package struct LogFolder: Sendable {
 final class FileLines {
     private var reader: LogFileReader
     private var twin: LogFileReader?
-    /// The forms have different lines.
+    /// The forms have different lines, or the compressed one is finished and lacks some.
     private(set) var formsDiffer = false
+    /// The plain form has ended before the compressed one.
+    private(set) var isPlainShort = false
 
     init(_ reader: LogFileReader, twin: LogFileReader?) { (self.reader, self.twin) = (reader, twin) }
 
@@ -48,10 +60,12 @@ final class FileLines {
         let plain = try reader.next { [UInt8]($0) }
         var (other, isTwinSound): ([UInt8]?, Bool) = (nil, true)
         do throws(DiskError) { other = try twin.next { [UInt8]($0) } } catch { isTwinSound = false }
-        if let plain, let other { formsDiffer = formsDiffer || plain != other } else { self.twin = nil }
+        if plain != nil, isTwinSound, plain != other { formsDiffer = true }
+        if plain == nil || other == nil { self.twin = nil }
+        isPlainShort = plain == nil && other != nil
         // Compression cuts off a torn line, which a copy of the plain form still has.
         let endsCleanly = isTwinSound && twin.restBytes == 0 && twin.offset == reader.offset
-        if plain == nil, other != nil || endsCleanly { reader = twin }
+        if isPlainShort || plain == nil && endsCleanly { reader = twin }
         return (plain ?? other)?.withUnsafeBytes(body)
     }
 }

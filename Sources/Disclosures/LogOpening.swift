@@ -13,10 +13,16 @@ struct LogOpening {
         else { return }
         let (now, files) = (options.wallClock(), all.filter { $0.log == last.log })
         let today = LocalDay(at: now)
-        if files.count < all.count, files[0].number == 1 {
+        if let before = all.dropLast(files.count).last, files[0].number == 1,
+            options.marked(before.log, today).last.map(options.isOfOtherMember) != true
+        {
             brokenAt = try? options.disk.firstTime(of: files[0], in: options.folder)
         }
         let marked = options.marked(last.log, today)
+        if let mark = marked.last, options.isOfOtherMember(mark) {
+            writer.beginNewLog()
+            return
+        }
         var records = marked.charges
         do throws(FileMarks.Failure) {
             let marks = FileMarks(options: options, log: last.log, files: files)

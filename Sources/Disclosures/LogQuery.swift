@@ -15,6 +15,16 @@ package struct LogQuery: Sendable {
 
     package init() {}
 
+    /// A key or a number as it is compared: without white space and invisible marks at its ends.
+    package static func bare(_ text: String) -> String {
+        func isBlank(_ scalar: Unicode.Scalar) -> Bool {
+            scalar.value <= 0x20 || scalar.properties.isWhitespace || [0x200B, 0x2060, 0xFEFF].contains(scalar.value)
+        }
+        var rest = text.unicodeScalars.drop(while: isBlank)
+        while let last = rest.last, isBlank(last) { rest.removeLast() }
+        return String(rest)
+    }
+
     /// The line that records this search.
     package func line(by principal: String) -> DisclosureLine {
         var line = DisclosureLine(.searched, principal: principal)
@@ -51,11 +61,9 @@ struct LineMatcher {
             return typed == composed ? [typed] : [composed, typed]
         }
         (self.query, self.showsAll) = (query, showsAll)
-        (persons, keys) = (spellings(query.person), spellings(query.key))
-        let texts = [
-            query.person, query.key, query.id.map { Hex.encode($0) }, query.agreement, query.consumer, query.dataset,
-        ]
-        groups = texts.map(spellings).filter { !$0.isEmpty }.map { group in
+        (persons, keys) = (spellings(query.person.map(LogQuery.bare)), spellings(query.key.map(LogQuery.bare)))
+        let codes = [query.id.map { Hex.encode($0) }, query.agreement, query.consumer, query.dataset]
+        groups = ([persons, keys] + codes.map(spellings)).filter { !$0.isEmpty }.map { group in
             group.map { text in
                 var quoted: [UInt8] = []
                 text.withUnsafeBytes { JSONEscaping.audit.quote($0, into: &quoted) }
@@ -105,7 +113,7 @@ struct LineMatcher {
     private static func has(_ spellings: [[UInt8]], _ texts: [String?], at place: Int) -> Bool {
         guard !spellings.isEmpty else { return true }
         guard place < texts.count, let text = texts[place] else { return false }
-        return spellings.contains { $0.elementsEqual(text.utf8) }
+        return spellings.contains { $0.elementsEqual(LogQuery.bare(text).utf8) }
     }
 
     /// Whether a value has the text as a whole word. A part would let a search guess a number digit by digit.

@@ -9,6 +9,7 @@ package final class LogSearch: LogWalk {
     private let days: ClosedRange<LocalDay>
     private let began: Int64
     private let marked: [LogFile: UInt64]
+    private let copied: (logs: Set<UInt64>, node: String)
     private var waiting: ArraySlice<LogFile>
     private var open: OpenLines?
     private var found = WalkStep()
@@ -24,15 +25,16 @@ package final class LogSearch: LogWalk {
 
     /// - Parameters:
     ///   - showsAll: false hides every key, number and filter value but those of the query.
-    ///   - marked: the files that must exist, by their plain names, with the bytes that have a mark. Nil where the marks
-    ///     are unknown: then only a file between two others is missed.
+    ///   - marked: the files that must exist, by their plain names, with the bytes that have a mark. Nil if the marks
+    ///     are unknown: then only files before the last one are missed.
     ///   - began: searches from this time on are not found, so that this one does not find itself.
     ///   - keptFrom: the first day that is kept, if files of the period have expired.
+    ///   - copied: logs that other members write and answer for. Only this node's lines of them are found.
     package init(
         _ query: LogQuery, in folder: LogFolder, showsAll: Bool, marked: [LogFile: UInt64]?, began: Int64 = .max,
-        keptFrom: LocalDay? = nil
+        keptFrom: LocalDay? = nil, copied: (logs: Set<UInt64>, node: String) = ([], "")
     ) {
-        (self.folder, self.began, self.marked) = (folder, began, marked ?? [:])
+        (self.folder, self.began, self.marked, self.copied) = (folder, began, marked ?? [:], copied)
         (matcher, days, waiting) = (LineMatcher(query, showsAll: showsAll), query.days, folder.files[...])
         var missing: [LogFile] = []
         if let marked {
@@ -43,7 +45,22 @@ package final class LogSearch: LogWalk {
                 missing.append(LogFile(log: a.log, number: a.number + 1))
             }
         }
-        found.gaps = missing.map(\.name).sorted().map { "the file \($0) is missing" }
+        for log in folder.logs {
+            guard let first = folder.files.first(where: { $0.log == log }), first.number > 1 else { continue }
+            func isEarlier(_ file: LogFile) -> Bool { file.log == log && file.number < first.number }
+            guard marked == nil || missing.contains(where: isEarlier) else { continue }
+            guard var day = folder.files.lazy.filter({ $0.log == log }).compactMap(folder.day).first else {
+                if marked == nil { missing.append(LogFile(log: log, number: first.number - 1)) }
+                continue
+            }
+            // Without marks nothing says that no missing file is of the same day.
+            if marked == nil || day <= days.lowerBound { day = LocalDay(rawValue: day.rawValue + 1) }
+            guard days.lowerBound < day else { continue }
+            missing.removeAll(where: isEarlier)
+            let since = CalendarDate(day: day.rawValue).text
+            found.gaps.append("the files before \(first.name) are missing: if they have expired, add --since \(since)")
+        }
+        found.gaps += missing.map(\.name).sorted().map { "the file \($0) is missing" }
         guard let day = keptFrom.map({ CalendarDate(day: $0.rawValue).text }) else { return }
         found.gaps.append("the log is kept from \(day) on: add --since \(day), or search an older copy with --files")
     }
@@ -78,7 +95,7 @@ package final class LogSearch: LogWalk {
             current = OpenLines(file: file, lines: try folder.lines(of: file))
         }
         for _ in 0..<256 where !isFull {
-            guard let isReadable = try current.lines.next(take) else { return close(current) }
+            guard let isReadable = try current.lines.next({ take($0, of: file.log) }) else { return close(current) }
             current.count += 1
             guard !isReadable else { continue }
             if current.unreadable == 0 { current.firstUnreadable = current.count }
@@ -98,13 +115,14 @@ package final class LogSearch: LogWalk {
     private static let opening = Array(#"{"time":""#.utf8)
 
     /// False for bytes that are no line of the log.
-    private func take(_ bytes: UnsafeRawBufferPointer) -> Bool {
+    private func take(_ bytes: UnsafeRawBufferPointer, of log: UInt64) -> Bool {
         guard let base = bytes.baseAddress, bytes.count > Self.opening.count,
             memcmp(base, Self.opening, Self.opening.count) == 0, bytes[bytes.count - 2] == UInt8(ascii: "}"),
             memchr(base, 0, bytes.count) == nil
         else { return false }
         guard matcher.mayMatch(bytes) else { return true }
         guard let line = DisclosureLine(parsing: [UInt8](bytes)) else { return false }
+        guard !copied.logs.contains(log) || line.node == copied.node else { return true }
         if line.event != .searched || line.time < began, let row = matcher.row(of: line) {
             found.rows.append(row)
             foundBytes += bytes.count

@@ -13,6 +13,8 @@ final class LogThread {
     private var bytesSinceLook = 0
     /// Whether a `counts` line can be written without the risk of failing the log.
     private var hasRoomForCounts = false
+    /// The last file whose first lines have got a mark at once.
+    private var announced: LogFile?
 
     init(_ log: DisclosureLog, _ writer: LogWriter) {
         (self.log, self.writer, options) = (log, writer, log.options)
@@ -37,7 +39,7 @@ final class LogThread {
             }
             turn(work, looks: untilLook == 0 || !work.cuts.isEmpty || bytesSinceLook >= Limits.disclosureLookBytes)
             work.appends.removeAll(keepingCapacity: true)
-            (work.cuts, work.brokenLog) = ([], nil)
+            (work.cuts, work.leftLog) = ([], nil)
         }
         // The folder stays locked until `tidy` has left it.
         watched { log.tidied.withLock { _ in writer.end() } }
@@ -55,7 +57,7 @@ final class LogThread {
     }
 
     private func turn(_ work: DisclosureLog.Work, looks: Bool) {
-        if work.brokenLog == writer.name.log { writer.beginNewLog() }
+        if work.leftLog == writer.name.log { writer.beginNewLog() }
         if looks || writer.isUnlinked { look() }
         let time = options.wallClock()
         let isDue = period != time / Limits.disclosureCountsMilliseconds || !work.cuts.isEmpty || work.isLast
@@ -69,8 +71,11 @@ final class LogThread {
         }
         for append in work.appends { append.done(isDurable) }
         if isDurable {
+            // Only by a mark does the cluster know that it must ask for this file, should the node be lost.
+            let isFirst = !work.appends.isEmpty && announced != writer.name
+            if isFirst { announced = writer.name }
             writer.digest()
-            if isDue { writer.cut() }
+            if isDue || isFirst { writer.cut() }
         }
         publish(at: time)
         for done in work.cuts { done(isDurable && (hasRoomForCounts || log.reads.withLock { $0.isEmpty })) }

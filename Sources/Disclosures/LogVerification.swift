@@ -3,7 +3,8 @@ import Cryptography
 import Records
 
 /// Compares the logs of a folder with their marks. Gives a row for each log, with its first stretch that does not fit.
-/// A log of which no mark could be checked is not `ok` either, and its row names no file.
+/// A log of which no mark could be checked is not `ok` either, and its row names no file. Files that are missing at
+/// a log's beginning may have expired under a lower `keep_days`, so the check goes on after them.
 package final class LogVerification: LogWalk {
     private let folder: LogFolder
     private let keptFrom: LocalDay
@@ -20,6 +21,7 @@ package final class LogVerification: LogWalk {
         var files: ArraySlice<LogFile>
         var marks: ArraySlice<KeptMark> = []
         var hasAllMarks = false
+        var hasOpened = false
         /// Of the last mark that is done with.
         var place = DisclosureMark.Place.zero
         var open: (file: LogFile, lines: FileLines)?
@@ -30,13 +32,17 @@ package final class LogVerification: LogWalk {
         var time: Int64?
         /// The marks that lie beyond the end of a copy.
         var later: Int64 = 0
+        /// The first file that is missing at the beginning without having expired, and the day after the last such.
+        var lost: (file: LogFile, before: LocalDay)?
+        /// The first file of a copy whose plain form is only the beginning of the compressed one.
+        var partial: LogFile?
         var (fitting, expired): (Int64, Int64) = (0, 0)
         var (markedBytes, unmarkedBytes): (UInt64, UInt64) = (0, 0)
 
         init(_ log: UInt64, files: [LogFile]) { (self.log, self.files) = (log, files.filter { $0.log == log }[...]) }
     }
 
-    private struct Fault: Error {
+    fileprivate struct Fault: Error {
         let file: LogFile
         var from: UInt64 = 0
         var to: UInt64?
@@ -72,8 +78,8 @@ package final class LogVerification: LogWalk {
                 continue
             }
             do throws(Fault) {
-                if try advance(current) { course = current } else { step.rows.append(row(current, nil)) }
-            } catch { step.rows.append(row(current, error)) }
+                if try advance(current) { course = current } else { finish(current, nil, &step) }
+            } catch { finish(current, error, &step) }
         }
         return step
     }
@@ -100,17 +106,21 @@ package final class LogVerification: LogWalk {
         } else if let open = course.open.take() {
             // A later file has a mark, so this one is closed, and its last mark was at its end.
             let end = open.lines.offset
-            guard try next(open.lines, of: open.file, { _ in true }) == nil, open.lines.restBytes == 0 else {
+            guard try next(open.lines, of: open.file, course, { _ in true }) == nil, open.lines.restBytes == 0 else {
                 throw Fault(file: open.file, from: end, problem: "lines were added after the last mark of the file")
             }
         } else if let file = course.files.first, file.number <= kept.file.number {
             course.files.removeFirst()
-            (course.open, course.hash) = ((file, try lines(of: file)), SHA256())
+            (course.open, course.hash, course.hasOpened) = ((file, try lines(of: file)), SHA256(), true)
         } else {
-            guard kept.hasExpired(keptFrom: keptFrom) else {
-                throw Fault(file: kept.file, problem: "the file is missing")
+            if kept.hasExpired(keptFrom: keptFrom) {
+                course.expired += 1
+            } else if !course.hasOpened {
+                let next = LocalDay(rawValue: kept.days.upperBound.rawValue &+ 1)
+                course.lost = (course.lost?.file ?? kept.file, max(next, course.lost?.before ?? next))
+            } else {
+                throw Fault(missing: kept.file)
             }
-            course.expired += 1
             course.place = course.marks.removeFirst().mark.place
         }
         return true
@@ -121,12 +131,11 @@ package final class LogVerification: LogWalk {
         let from = course.place.file == file.number ? course.place.bytes : 0, to = kept.mark.place.bytes
         func fault(_ problem: String) -> Fault { Fault(file: file, from: from, to: to, problem: problem) }
         for _ in 0..<64 where lines.offset < to {
-            guard let bytes = try next(lines, of: file, from: from, { [UInt8]($0) }) else {
+            guard let bytes = try next(lines, of: file, from: from, course, { [UInt8]($0) }) else {
                 // Only a log's last file can have been open when it was copied, and an open one is plain.
                 guard isCopy, course.files.isEmpty, !file.isCompressed else {
                     throw fault("the file ends before its mark")
                 }
-                guard !lines.formsDiffer else { throw fault("the plain and the compressed form differ") }
                 course.unmarkedBytes += lines.offset - from + UInt64(lines.restBytes)
                 course.open = nil
                 return
@@ -141,7 +150,6 @@ package final class LogVerification: LogWalk {
         guard lines.offset == to, course.hash.digestSoFar().bytes == kept.mark.hash else {
             throw fault("the hash differs from the mark")
         }
-        guard !lines.formsDiffer else { throw fault("the plain and the compressed form differ") }
         var whole = kept.mark
         (whole.usage, whole.agreements) = (course.sums.usage, course.sums.agreements)
         guard sumsHash(whole) == kept.sumsHash else { throw fault("the sums differ from the mark") }
@@ -156,7 +164,7 @@ package final class LogVerification: LogWalk {
             course.open = (file, try lines(of: file))
             return true
         }
-        if let count = try next(open.lines, of: open.file, { $0.count }) {
+        if let count = try next(open.lines, of: open.file, course, { $0.count }) {
             course.unmarkedBytes += UInt64(count)
         } else {
             course.unmarkedBytes += UInt64(open.lines.restBytes)
@@ -172,29 +180,49 @@ package final class LogVerification: LogWalk {
     }
 
     private func next<T>(
-        _ lines: FileLines, of file: LogFile, from: UInt64? = nil, _ body: (UnsafeRawBufferPointer) -> T
+        _ lines: FileLines, of file: LogFile, from: UInt64? = nil, _ course: Course,
+        _ body: (UnsafeRawBufferPointer) -> T
     ) throws(Fault) -> T? {
-        do throws(DiskError) { return try lines.next(body) } catch {
-            throw Fault(file: file, from: from ?? lines.offset, problem: "the file cannot be read: \(error.reason)")
+        let from = from ?? lines.offset
+        let line: T?
+        do throws(DiskError) { line = try lines.next(body) } catch {
+            throw Fault(file: file, from: from, problem: "the file cannot be read: \(error.reason)")
         }
+        // A node compresses only closed files. A copy may still have the file as it was while open.
+        guard !lines.formsDiffer, isCopy || !lines.isPlainShort else {
+            throw Fault(file: file, from: from, problem: "the plain and the compressed form differ")
+        }
+        if lines.isPlainShort { course.partial = course.partial ?? file }
+        return line
     }
 
-    private func row(_ course: Course, _ fault: Fault?) -> Document {
+    /// Adds the log's row. It has `missingBefore` if nothing else is wrong than that the first files are missing.
+    private func finish(_ course: Course, _ found: Fault?, _ step: inout WalkStep) {
         func number(_ value: UInt64?) -> Document { value.map { .int(Int64(clamping: $0)) } ?? .null }
         func text(_ value: String?) -> Document { value.map(Document.string) ?? .null }
         let firstDay = course.expired > 0 ? CalendarDate(day: keptFrom.rawValue).text : nil
         let end = course.later > 0 ? course.time.map { TimestampText.write($0, alwaysInMilliseconds: true) } : nil
         // A node's log may be empty, or have expired wholly. A copy of such a log proves nothing.
         let isUnchecked = course.fitting == 0 && (isCopy || course.unmarkedBytes > 0)
+        let lost = found == nil && !isUnchecked ? course.lost : nil
+        if lost == nil, let file = course.lost?.file { step.gaps.append("the file \(file.name) is missing") }
+        let fault = found ?? lost.map { Fault(missing: $0.file) }
         let problem = fault?.problem ?? (isUnchecked ? "no mark covers its lines, so nothing was checked" : nil)
-        return .object([
+        let members: [Document.Member] = [
             .init("log", text(Hex.encode(course.log))), .init("node", text(course.node)),
             .init("ok", .bool(problem == nil)), .init("marks", .int(course.fitting)),
             .init("expiredMarks", .int(course.expired)), .init("markedBytes", number(course.markedBytes)),
-            .init("unmarkedBytes", number(fault == nil ? course.unmarkedBytes : nil)),
+            .init("unmarkedBytes", number(found == nil ? course.unmarkedBytes : nil)),
             .init("file", text(fault?.file.name)), .init("from", number(fault?.from)), .init("to", number(fault?.to)),
             .init("problem", text(problem)), .init("keptFrom", text(firstDay)),
             .init("laterMarks", .int(course.later)), .init("copyEnds", text(end)),
-        ])
+            .init("missingBefore", text(lost.map { CalendarDate(day: $0.before.rawValue).text })),
+            .init("partialFile", text(course.partial?.name)),
+        ]
+        step.rows.append(.object(members))
     }
+}
+
+extension LogVerification.Fault {
+    fileprivate init(missing file: LogFile) { self.init(file: file, problem: "the file is missing") }
 }

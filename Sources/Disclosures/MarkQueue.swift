@@ -56,7 +56,7 @@ struct MarkQueue {
         return place < start && emptyStretch != place...start
     }
 
-    /// The log is broken, and gets no more marks.
+    /// The log is left, and gets no more marks.
     mutating func abandon() { (held, lacksMarks, isAbandoned) = ([], false, true) }
 
     /// Notes that the files have no line from one place to the other.

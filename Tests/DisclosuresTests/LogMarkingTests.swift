@@ -8,13 +8,14 @@ import Testing
 @Suite struct LogMarkingTests {
     private let disk = SharedDisk(seed: 3)
 
-    /// A stopped log of three files, one a day, with two marks in each.
+    /// A stopped log of three files, one a day, with three marks in each.
     private func marked() throws -> LogRig {
         let rig = LogRig(disk), log = rig.open()
         for step in 0..<6 {
             if step == 2 || step == 4 { rig.pass(days: 1) }
+            #expect(try log.shows("k\(step)"))
             log.count(LogRig.reads(10))
-            #expect(try log.shows("k\(step)") && log.cuts())
+            #expect(try log.cuts())
         }
         try rig.propose(from: log)
         try rig.tidy(log)
@@ -28,7 +29,6 @@ import Testing
 
     @Test func aRunningLogMarksFromMemoryAndAMarkThatIsLostOrSentTwiceCountsOnce() throws {
         let rig = LogRig(disk), log = rig.open(), number = log.numbers[0]
-        log.count(LogRig.reads(10))
         #expect(try log.shows("1") && log.cuts() && log.figures.unmarkedSince != nil)
         let lost = try log.missingMarks(ofLog: number, after: nil)
         #expect(try lost.count == 1 && log.missingMarks(ofLog: number, after: nil) == lost)
@@ -37,12 +37,47 @@ import Testing
         let bytes = try rig.bytes(of: rig.files[0])
         let path = rig.folder + "/" + rig.files[0].name
         #expect(try disk.with { $0.flip(path, byte: 9, bit: 0) })
+        log.count(LogRig.reads(10))
         #expect(try log.shows("2") && log.cuts())
         try rig.propose(from: log)
         #expect(requests(rig) == 10 && log.figures.unmarkedSince == nil && rig.breaks.withLock { $0.isEmpty })
         log.stop()
         try rig.replace(rig.files[0], by: bytes + rig.bytes(of: rig.files[0])[bytes.count...])
         try rig.expectMarksEqualLines()
+    }
+
+    @Test func theFirstLineOfEachFileGetsAMarkAtOnce() throws {
+        let rig = LogRig(disk), log = rig.open()
+        for day in 1...2 {
+            #expect(try log.shows("first") && log.shows("second") && log.shows("third"))
+            try rig.propose(from: log)
+            let last = try #require(rig.marks.withLock { $0.last })
+            #expect(last.place.file == UInt32(day) && last.agreements.map(\.records) == [1])
+            rig.pass(days: 1)
+        }
+        log.stop()
+    }
+
+    @Test(arguments: [true, false], [true, false])
+    func aLogIsContinuedUnlessAnotherMemberWritesIt(_ isMember: Bool, _ isStateCurrent: Bool) throws {
+        let rig = try marked(), old = rig.files[0].log
+        func open(knowing: Bool) -> DisclosureLog {
+            rig.open { options in
+                options.node = "q5"
+                options.isOfOtherMember = { isMember && $0.node == "q1" }
+                if !knowing { options.marked = { _, _ in .init() } }
+            }
+        }
+        let log = open(knowing: isStateCurrent)
+        try rig.propose(from: log)
+        #expect(try log.shows("after") && log.cuts())
+        try rig.propose(from: log)
+        log.stop()
+        #expect(rig.marks(of: old).count == (isMember ? 9 : 10) && rig.marks.withLock { $0.count } == 10)
+        #expect(log.numbers.contains(old) == !isMember, "another member's charges count as those of others")
+        let next = open(knowing: true)
+        #expect(next.numbers == log.numbers && !next.figures.wasBroken && rig.breaks.withLock { $0.isEmpty })
+        next.stop()
     }
 
     @Test func withoutAQuorumFewMarksWaitInMemoryAndTheOthersComeFromTheFiles() throws {
@@ -69,10 +104,10 @@ import Testing
         try rig.expectMarksEqualLines()
     }
 
-    @Test(arguments: 0...6)
+    @Test(arguments: 0...9)
     func aRestoredClusterGetsTheMarksThatItLacksAndItsSumsEqualTheLines(_ kept: Int) throws {
         let rig = try marked()
-        rig.marks.withLock { $0.removeLast(6 - kept) }
+        rig.marks.withLock { $0.removeLast(9 - kept) }
         let log = rig.open()
         #expect(try log.shows("after") && log.cuts())
         try rig.propose(from: log)

@@ -72,7 +72,9 @@ import Testing
         let log = rig.open(), eve = rig.today
         log.count(LogRig.reads(2))
         log.count(LogRig.reads(3))
-        #expect(try log.shows("1") && rig.lines().count == 1 && log.logThatLacksMarks == nil)
+        #expect(try log.shows("1") && log.shows("2"))
+        try rig.propose(from: log)
+        #expect(try rig.lines().count == 2 && log.logThatLacksMarks == nil)
         rig.pass(minutes: 1)
         try LogRig.wait("the timer cuts marks") { log.logThatLacksMarks != nil }
         log.count(LogRig.reads(4))

@@ -52,7 +52,7 @@ final class WrittenLog {
         gzclose(out)
     }
 
-    private func finish(_ walk: any LogWalk) -> WalkStep {
+    func finish(_ walk: any LogWalk) -> WalkStep {
         var all = WalkStep()
         while !all.isLast {
             let step = walk.step()
@@ -62,10 +62,12 @@ final class WrittenLog {
         return all
     }
 
-    func search(showsAll: Bool = false, keptFrom: LocalDay? = nil, _ ask: (inout LogQuery) -> Void) throws -> WalkStep {
+    func search(
+        showsAll: Bool = false, keptFrom: LocalDay? = nil, knowsMarks: Bool = true, _ ask: (inout LogQuery) -> Void
+    ) throws -> WalkStep {
         var query = LogQuery()
         ask(&query)
-        let marked = Dictionary(marks.map { ($0.file, $0.mark.place.bytes) }) { $1 }
+        let marked = knowsMarks ? Dictionary(marks.map { ($0.file, $0.mark.place.bytes) }) { $1 } : nil
         return finish(LogSearch(query, in: try LogFolder(path), showsAll: showsAll, marked: marked, keptFrom: keptFrom))
     }
 
@@ -112,6 +114,33 @@ final class WrittenLog {
     @Test func aKeyTypedInNFDIsFound() throws {
         let rows = try log.search { ($0.dataset, $0.key) = ("ho", "Ho\u{300}a") }.rows
         #expect(rows.count == 1 && rows.first?["keys"] == ["Hòa"] && rows.first?["persons"] == .null)
+    }
+
+    @Test(arguments: ["", " ", "\u{A0}", "\t\u{200B}"], ["", " "])
+    func outerBlanksCountOnNeitherSide(_ stored: String, _ typed: String) throws {
+        try log.add([WrittenLog.read([stored + "k 7"], [stored + "0247" + stored])], to: 3)
+        #expect(try log.search { $0.person = typed + "0247" }.rows.count == 1)
+        #expect(try log.search { ($0.dataset, $0.key) = ("ho", "k 7" + typed) }.rows.count == 1)
+        #expect(try log.search { ($0.dataset, $0.key) = ("ho", "k7") }.rows.isEmpty)
+    }
+
+    @Test(arguments: [true, false])
+    func missingFirstFilesAreNamedWithADayFromWhichNoneIsMissing(knowsMarks: Bool) throws {
+        try log.remove(1)
+        let day = knowsMarks ? "2026-12-23" : "2026-12-24"
+        let gaps = try log.search(knowsMarks: knowsMarks) { _ in }.gaps
+        #expect(gaps.count == 1 && gaps[0].contains("000002.jsonl are missing") && gaps[0].hasSuffix(day), "\(gaps)")
+        let later = try log.search(knowsMarks: false) { $0.days = LocalDay(rawValue: 20_811)...$0.days.upperBound }
+        #expect(later.gaps.isEmpty)
+    }
+
+    @Test func ofAnotherMembersLogOnlyTheNodesOwnLinesAreFound() throws {
+        var own = WrittenLog.read(["k"])
+        own.node = "q5"
+        try log.add([own], to: 3, isMarked: false)
+        let search = LogSearch(
+            LogQuery(), in: try LogFolder(log.path), showsAll: false, marked: [:], copied: ([7], "q5"))
+        #expect(log.finish(search).rows.map { $0["node"] } == ["q5"])
     }
 
     @Test func idAgreementAndPeriodNarrowASearch() throws {
@@ -168,8 +197,10 @@ final class WrittenLog {
         log.compress(try #require(log.contents[2]), 2)
         try log.remove(2)
         try Data([0x1F, 0x8B]).write(to: URL(filePath: log.name(3) + ".gz"))
-        let row = try log.verify()
+        let row = try log.verify(isCopy: true)
         #expect(row["ok"] == true && row["marks"] == 6 && row["unmarkedBytes"]?.int == Int64(line), "\(row)")
+        #expect(row["partialFile"]?.string == LogFile(log: 7, number: 1).name)
+        #expect(try log.verify()["problem"] == "the plain and the compressed form differ", "a node leaves no such file")
     }
 
     @Test(arguments: ["changed", "removed", "added"], [false, true])
@@ -195,6 +226,28 @@ final class WrittenLog {
     @Test func aChangeInOneOfBothFormsIsNamed() throws {
         log.compress(Array(first[line...]), 1)
         #expect(try log.verify()["problem"] == "the plain and the compressed form differ")
+    }
+
+    @Test(arguments: 0..<5)
+    func aFinishedCompressedFormLacksNoLineAndAnInterruptedOneMay(_ removed: Int) throws {
+        try log.add([WrittenLog.read(["c3"])], to: 3, isMarked: false)
+        var bytes = try #require(log.contents[3])
+        bytes.removeSubrange(removed * line..<(removed + 1) * line)
+        log.compress(bytes, 3)
+        #expect(try log.verify(isCopy: true)["problem"] == "the plain and the compressed form differ")
+        #expect(try log.search { _ in }.gaps.count == 1)
+        let compressed = URL(filePath: log.name(3) + ".gz")
+        try Data(contentsOf: compressed).dropLast(8).write(to: compressed)
+        #expect(try log.verify(isCopy: true)["ok"] == .bool(removed == 4))
+    }
+
+    @Test func theCheckGoesOnAfterMissingFirstFiles() throws {
+        try log.remove(1)
+        let row = try log.verify()
+        #expect(row["ok"] == false && row["marks"] == 4 && row["missingBefore"] == "2026-12-19", "\(row)")
+        try log.write(first, 3)
+        let changed = try log.verify()
+        #expect(changed["problem"] == "the hash differs from the mark" && changed["missingBefore"] == .null)
     }
 
     @Test(arguments: [1, 2, 3] as [UInt32])
@@ -231,6 +284,7 @@ final class WrittenLog {
         try log.write(Array(first[..<line]), 1)
         #expect(try log.verify(isCopy: true)["file"]?.string == LogFile(log: 7, number: 1).name)
         try log.remove(1)
+        log.compress(try #require(log.contents[2]), 2)
         #expect(try log.verify(isCopy: true)["problem"] == "the file is missing")
     }
 

@@ -78,6 +78,16 @@ import Wire
         #expect(try Files.text(node.auditFile).ranges(of: "disclosure.search").count == 1)
     }
 
+    @Test func theLastMarkOfEachLogIsOnePage() async throws {
+        let node = try LoggingNode()
+        for days: Int64 in [2, 1] { try await node.addFile(keys: ["k"], daysAgo: days, markedDaysAgo: days) }
+        try await node.run {
+            let answer = try await node.succeed("disclosure.marks", MarksRequest.lastOfEachLog.document)
+            let page = try MarksPage(document: answer)
+            #expect(page.marks.map { $0.file.dropFirst(17) } == ["000002.jsonl"] && page.next == nil)
+        }
+    }
+
     /// With the 400 days of the default. All lines are older than that.
     @Test func aFileIsRemovedWhenItsMarkHasExpiredAndNoOtherIs() async throws {
         let node = try LoggingNode()

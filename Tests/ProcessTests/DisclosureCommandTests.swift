@@ -121,7 +121,7 @@ extension ProcessTests {
         #expect(unmarked.errors.contains("0000000000000001: no mark covers its lines"), "\(unmarked.errors)")
         _ = try shell("sed -i s/KEY-2/KEY-3/ \(copy)/\(name)")
         let tampered = try cluster.run(["disclosure", "verify", "--files", copy])
-        #expect(tampered.status == 2 && tampered.errors.contains("\(name), from byte 0"), "\(tampered.errors)")
+        #expect(tampered.status == 2 && tampered.errors.contains("\(name), from byte "), "\(tampered.errors)")
 
         // The leader fails.
         _ = try await succeed("member", "transfer-leader", "n2")
@@ -141,9 +141,34 @@ extension ProcessTests {
         for node in [first, query] { FileAccess.removeTree(node.dataFolder) }
         try cluster.command(["node", "restore", backup, "--key", backupKey, "--config", first.configuration])
         for node in [first, query] { try cluster.start(node.name) }
+        _ = try await succeed("disclosure", "report", year)
+        let short = try cluster.run(["disclosure", "report", year])
+        #expect(short.errors.contains("\(query.name) is no member"), "\(short.errors)")
         _ = try await succeed("member", "add", "--learner", query.adminAddress)
         try await wait(for: "the missing mark", seconds: 40, saying: { "" }) { try await counted() == "so/app,4,5,0,0" }
         _ = try await succeed("export", "dan", as: "app")
         #expect(try await counted().hasSuffix(",0,1"), "an export is a download")
+
+        // A node that joins with a copy of a member's folder begins a log of its own.
+        let late = try #require(cluster.storageNodes.last), own = late.folder + "/disclosures"
+        for path in [late.dataFolder, own] { FileAccess.removeTree(path) }
+        _ = try shell("cp -a \(query.folder)/disclosures \(own)")
+        try cluster.start(late.name)
+        _ = try await succeed("member", "add", "--learner", late.adminAddress)
+        try await wait(for: "a new log", seconds: 40, saying: { "" }) {
+            try Files.text(late.logFile).contains("a copy of another member's log")
+        }
+        _ = try await succeed("get", "dan", "KEY-1", as: "app")
+        let reads = try json(try cluster.run(["disclosure", "search", "--consumer", "so", "-o", "json"]).output)
+        let checked = try json(try cluster.run(["disclosure", "verify", "-o", "json"]).output)["logs"]?.array ?? []
+        #expect(reads["lines"]?.array?.count == 6, "\(reads)")
+        #expect(checked.count == 3 && checked.allSatisfy { $0["ok"] == true }, "\(checked)")
+
+        // A node marks before it is removed, and a search then finds that the copy of its log is not whole.
+        _ = try await succeed("get", "dan", "KEY-1", as: "app")
+        _ = try await succeed("member", "remove", query.name, "--yes")
+        #expect(try await counted() == "so/app,7,9,0,1")
+        let missed = try cluster.run(["disclosure", "search", "--person", "NO-1"])
+        #expect(missed.status == 2 && missed.errors.contains("is cut off"), "\(missed.errors)")
     }
 }

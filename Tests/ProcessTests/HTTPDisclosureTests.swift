@@ -102,19 +102,28 @@ extension ProcessTests {
             #expect(!Files.exists(file))
         }
 
-        @Test func aDownloadThatMeetsTheLimitIsCut() async throws {
+        @Test func aWorkbookThatMeetsTheLimitIsRefused() async throws {
             let http = try await HTTPWorld.ready()
-            let reader = try await register("cut", keys: "public", limit: 120).reader
+            let reader = try await register("book", keys: "public", limit: 120).reader
+            let refused = try http.ask("/v1/datasets/book/records.xlsx", as: reader)
+            #expect(refused.status == 429 && refused["Kho-Disclosure"] != nil)
+        }
+
+        @Test(arguments: ["csv", "ndjson"])
+        func aDownloadThatMeetsTheLimitIsCutAfterItsRecords(kind: String) async throws {
+            let http = try await HTTPWorld.ready()
+            let reader = try await register("cut-\(kind)", keys: "public", limit: 120).reader
+            let base = "/v1/datasets/cut-\(kind)"
             let curl = try ChildProcess.run(
                 "/bin/sh",
                 [
-                    "-c", #"curl -s --noproxy '*' -o /dev/null -H "X-JWT-Assertion: $0" "$1""#, reader,
-                    "http://127.0.0.1:\(http.bus.port)/v1/datasets/cut/records.csv",
+                    "-c", #"curl -s --noproxy '*' -H "X-JWT-Assertion: $0" "$1""#, reader,
+                    "http://127.0.0.1:\(http.bus.port)\(base)/records.\(kind)",
                 ])
-            #expect(curl.status != 0)
-            #expect(try http.ask("/v1/datasets/cut/records/100", as: reader).status == 429)
+            #expect(curl.status == 18 && curl.output.utf8.count { $0 == 0x0A } == (kind == "csv" ? 121 : 120))
+            #expect(try http.ask(base + "/records/100", as: reader).status == 429)
             // What is not personal is still shown, and there the last page is known.
-            let page = try http.ask("/v1/datasets/cut/records?fields=ward&limit=150", as: reader)
+            let page = try http.ask(base + "/records?fields=ward&limit=150", as: reader)
             #expect(try page.json["records"]?.array?.count == 150)
             #expect(try page.json["next"] == nil)
             #expect(page["Kho-Disclosure"] == nil)

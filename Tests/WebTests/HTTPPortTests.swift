@@ -6,6 +6,7 @@ import NIOHTTP1
 import Synchronization
 import TestSupport
 import Testing
+import Wire
 
 @testable import Web
 
@@ -118,11 +119,20 @@ import Testing
             !old.text.contains("Transfer-Encoding")
                 && old.text.hasSuffix("\r\n\r\n" + String(repeating: "a", count: bytes)))
         #expect(old.error == 0)
-        let cut = await exchange(number, "GET /2/cut HTTP/1.1\r\nHost: a\r\n\r\n")
-        #expect(!cut.text.hasSuffix("0\r\n\r\n"))
+        // More than the reader's buffer takes, so that a reset would discard some.
+        let cut = await exchange(number, "GET /40/cut HTTP/1.1\r\nHost: a\r\n\r\n")
+        #expect(!cut.text.hasSuffix("0\r\n\r\n") && cut.text.utf8.count > 20 * bytes && cut.error == 0)
         #expect(await exchange(number, "GET /2/cut HTTP/1.0\r\n\r\n").error == ECONNRESET)
         await port.stop()
         #expect(streams.ends.withLock { $0 } == [true, true, false, false])
+    }
+
+    @Test func aFailingDisclosureLogIsNamedAndNoOtherDetailOfANode() {
+        func detail(_ text: String) -> String? {
+            Problem(.node(WireError(.unavailable, detail: text)), hasToken: true).detail
+        }
+        let said = "the node cannot write its disclosure log, and shows no personal data until it can"
+        #expect(detail(said)?.hasPrefix(said) == true && detail("s1 is silent") == nil)
     }
 
     /// Java's client asks for HTTP/2 with its first requests.

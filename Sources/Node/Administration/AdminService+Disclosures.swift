@@ -17,7 +17,7 @@ extension AdminService {
             let found = try await inventory(of: query.days, stack)
             let search = LogSearch(
                 query, in: found.folder, showsAll: false, marked: found.marked, began: began,
-                keptFrom: found.expired.isEmpty ? nil : found.keptFrom)
+                keptFrom: found.expired.isEmpty ? nil : found.keptFrom, copied: (found.copied, runtime.identity.name))
             return DisclosureJob.Course(search, logs: found.logs + found.expiredElsewhere)
         }
     }
@@ -28,7 +28,7 @@ extension AdminService {
         return try await disclosureJob.begin(for: caller.description) { () async throws(Failure) in
             let found = try await inventory(of: LogQuery().days, stack)
             let verification = LogVerification.of(
-                found.folder, keptFrom: found.keptFrom, isCopy: false, expiredLogs: found.expired
+                found.folder.without(found.copied), keptFrom: found.keptFrom, isCopy: false, expiredLogs: found.expired
             ) { log, place in
                 (try? storedMarks(of: log, after: place, stack))?.map { KeptMark($0) }
             }
@@ -59,13 +59,19 @@ extension AdminService {
     /// A page of one log's marks. It goes on from `log/file/bytes`.
     func marks(_ request: MarksRequest, _ caller: AdminCaller) async throws(Failure) -> MarksPage {
         let stack = try await loggingStack(for: caller, needsQuorum: true)
-        let from = (request.from ?? "0/0/0").split(separator: "/").compactMap { UInt64($0) }
-        guard from.count == 3 else { throw Failure(.invalidRequest, path: "from", "expected `next` of a page") }
         var page = MarksPage()
         page.keptFrom = Int64(keptFrom.rawValue)
+        let newest = try view(stack) { view throws(StoreError) in try view.lastMarks() }
+        guard request.from != MarksRequest.lastOfEachLog.from else {
+            page.marks = newest.map { MarksPage.Mark($0) }
+            return page
+        }
+        let from = (request.from ?? "0/0/0").split(separator: "/").compactMap { UInt64($0) }
+        guard from.count == 3 else { throw Failure(.invalidRequest, path: "from", "expected `next` of a page") }
         let after = DisclosureMark.Place(file: UInt32(clamping: from[1]), bytes: from[2])
-        let newest = try view(stack) { view throws(StoreError) in try view.lastMarks() }.map(\.mark)
-        guard let log = newest.first(where: { ($0.log, $0.place) > (from[0], after) })?.log else { return page }
+        guard let log = newest.map(\.mark).first(where: { ($0.log, $0.place) > (from[0], after) })?.log else {
+            return page
+        }
         let marks = try storedMarks(of: log, after: log == from[0] ? after : .zero, stack)
         page.marks = marks.map { MarksPage.Mark($0) }
             .filter { $0.time >= request.since ?? .min && $0.time < request.until ?? .max }
@@ -146,6 +152,8 @@ extension AdminService {
         var marked: [LogFile: UInt64]
         var logs: [LogPiece.Log]
         var keptFrom: LocalDay
+        /// Logs that another member has marked last. Files of them in this folder are copies.
+        var copied: Set<UInt64>
         /// This node's logs that have lost files of these days to `keep_days`.
         var expired: [UInt64] = []
         /// Other nodes' logs whose marks of these days have all expired.
@@ -161,8 +169,12 @@ extension AdminService {
         var marked: [LogFile: UInt64] = [:]
         var nodes: [UInt64: String] = [:]
         var old: [UInt64: (node: String, files: Set<LogFile>)] = [:]
+        var copied: Set<UInt64> = []
         let keptFrom = keptFrom
+        let others = try view(stack) { view throws(StoreError) in try view.membership().members }
+            .map(\.name).filter { $0 != runtime.identity.name }
         for newest in try view(stack, { view throws(StoreError) in try view.lastMarks() }) {
+            if others.contains(newest.mark.node) { copied.insert(newest.mark.log) }
             var page = try storedMarks(of: newest.mark.log, after: .zero, stack)
             while let last = page.last?.mark {
                 for kept in page.map({ KeptMark($0) }) where kept.days.overlaps(days) {
@@ -179,11 +191,12 @@ extension AdminService {
         do throws(DiskError) { folder = try LogFolder(runtime.configuration.disclosures.folder) } catch {
             throw Failure(.refused, "the folder \(error.path) cannot be read: \(error.reason)")
         }
-        let here = folder.logs
+        let here = folder.without(copied).logs
+        marked = marked.filter { !copied.contains($0.key.log) }
         let logs = Set(here + nodes.keys).sorted().map {
             LogPiece.Log(log: Hex.encode($0), node: nodes[$0] ?? runtime.identity.name, isHere: here.contains($0))
         }
-        var found = Inventory(folder: folder, marked: marked, logs: logs, keptFrom: keptFrom)
+        var found = Inventory(folder: folder, marked: marked, logs: logs, keptFrom: keptFrom, copied: copied)
         let present = Set(folder.files.map { LogFile(log: $0.log, number: $0.number) })
         for (log, (node, files)) in old.sorted(by: { $0.key < $1.key }) where !files.isSubset(of: present) {
             if here.contains(log) {

@@ -17,7 +17,7 @@ extension LogQuery {
             return LocalDay(rawValue: date.day)
         }
         self.init()
-        (person, dataset, key) = (request.person, request.dataset, request.key)
+        (person, dataset, key) = (request.person.map(Self.bare), request.dataset, request.key.map(Self.bare))
         (consumer, agreement) = (request.consumer, request.agreement)
         let texts = [
             ("person", person), ("dataset", dataset), ("key", key), ("consumer", consumer), ("agreement", agreement),
@@ -29,12 +29,22 @@ extension LogQuery {
         }
         guard key == nil || dataset != nil else { throw invalid("key", "a key needs its dataset") }
         if let text = request.id {
-            id = UInt64(text, radix: 16)
+            // The log writes 16 hexadecimal digits, and the clients give a number.
+            id = (text.utf8.count == 16 ? nil : UInt64(text)) ?? UInt64(text, radix: 16)
             guard let id, id != 0 else { throw invalid("id", "expected an id such as 5f0c6e1b42a09d37") }
         }
         let (first, last) = (try day(request.since, "since", else: .min), try day(request.until, "until", else: .max))
         guard first <= last else { throw invalid("until", "the period ends before it begins") }
         days = first...last
+    }
+}
+
+extension MarksRequest {
+    /// Asks for one page with the last mark of every log.
+    package static var lastOfEachLog: MarksRequest {
+        var request = MarksRequest()
+        request.from = "last"
+        return request
     }
 }
 

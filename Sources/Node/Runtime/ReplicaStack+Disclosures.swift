@@ -27,6 +27,15 @@ extension ReplicaStack {
             }
             return marked ?? .init()
         }
+        options.isOfOtherMember = { mark in
+            guard mark.node != configuration.name, store.damage == nil else { return false }
+            let members = try? store.withReadView { view throws(StoreError) in try view.membership().members }
+            guard members?.contains(where: { $0.name == mark.node }) == true else { return false }
+            logger.warning(
+                "the disclosure folder has a copy of another member's log: this node writes a log of its own",
+                metadata: ["log": "\(Hex.encode(mark.log))", "member": "\(mark.node)"])
+            return true
+        }
         options.broken = { log, what in
             audit.write("disclosuresBroken", [("log", .string(Hex.encode(log))), ("what", .string(what))])
             logger.error(

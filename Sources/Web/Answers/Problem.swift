@@ -137,6 +137,14 @@ extension Problem {
                     "ask for fewer keys or without personal fields, wait for midnight in Vietnam (Retry-After), "
                     + "or ask the dataset's owner to raise recordsADay of the agreement"
             }
+            // The title of this number speaks of the cluster. Nodes' other details are not for callers.
+            if error.code == .unavailable, error.detail.contains("disclosure log") {
+                self = saying(
+                    "the node cannot write its disclosure log, and shows no personal data until it can: "
+                        + "ask without personal fields, or tell the operator",
+                    vietnamese: "nút không ghi được nhật ký khai thác, nên không trả về dữ liệu cá nhân cho đến khi "
+                        + "ghi được: hãy bỏ các trường cá nhân khỏi yêu cầu, hoặc báo cho đơn vị vận hành")
+            }
         case .unreachable, .timedOut, .brokenAnswer: self.init(.unavailable)
         case .outcomeUnknown:
             self.init(

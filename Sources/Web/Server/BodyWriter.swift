@@ -29,4 +29,10 @@ package final class BodyWriter: Sendable {
         try await last.withLock { $0 }?.get()
         connection.eventLoop.execute { [connection] in connection.value.endAnswer() }
     }
+
+    /// Ends the answer as an incomplete one, after what was written.
+    func breakOff() async {
+        try? await last.withLock { $0 }?.get()
+        connection.eventLoop.execute { [connection] in connection.value.breakOff() }
+    }
 }

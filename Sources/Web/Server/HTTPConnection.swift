@@ -12,26 +12,6 @@ final class HTTPConnection: ChannelDuplexHandler {
     typealias OutboundIn = HTTPServerResponsePart
     typealias OutboundOut = HTTPServerResponsePart
 
-    private enum Phase {
-        /// No request is there, or not its whole head.
-        case idle
-        /// The body is coming.
-        case receiving
-        /// Somebody works on the answer, or it goes out.
-        case answering
-        /// The last answer went out, or nothing more is said. What comes is not looked at.
-        case closing
-    }
-
-    private struct Outgoing {
-        /// Without its body, which the channel has.
-        let response: WebResponse
-        let began: MonotonicTime
-        /// The connection ends with it.
-        let closes: Bool
-        var bytes = 0
-    }
-
     private let responder: any Responder
     private let settings: PortSettings
     private var context: ChannelHandlerContext?
@@ -177,7 +157,7 @@ final class HTTPConnection: ChannelDuplexHandler {
                 try await body(writer)
                 try await writer.finish()
             } catch {
-                own.eventLoop.execute { own.value.abandon() }
+                await writer.breakOff()
             }
         }
     }
@@ -322,9 +302,19 @@ final class HTTPConnection: ChannelDuplexHandler {
                 isWhole: isWhole))
     }
 
-    /// A stream broke off, and its reader must not take it for the whole. There is no last chunk; HTTP/1.0 has none at any
-    /// time, so the connection is reset, and TLS says no goodbye.
-    func abandon() {
+    /// A stream broke off, and its reader must not take it for the whole: there is no last chunk. A reset would discard
+    /// what is still on its way, but HTTP/1.0 has no other sign.
+    func breakOff() {
+        guard phase == .answering, let current, head?.version.minor != 0 else { return abandon() }
+        resetsAtEnd(false)
+        tell(current, isWhole: false)
+        (self.current, task) = (nil, nil)
+        enter(.closing)
+        closeSoon()
+    }
+
+    /// Resets the connection, and TLS says no goodbye.
+    private func abandon() {
         guard let context else { return }
         resetsAtEnd(true)
         let tls = try? context.pipeline.syncOperations.context(handlerType: NIOSSLServerHandler.self)

@@ -25,8 +25,8 @@ extension WebService {
         let (view, download) = try await caller.consistent(code) { view throws(Problem) in
             try await FileDownload.begin(query, view, caller, context, isDownload: request.method != .HEAD)
         }
+        let end = request.began.adding(milliseconds: UInt64(patience.pageMilliseconds))
         if kind == .xlsx, view.description.actions.contains(.count), request.method != .HEAD {
-            let end = request.began.adding(milliseconds: UInt64(patience.pageMilliseconds))
             let count = try await caller.lasting.count(code, query.selection, context: context, until: end).records
             guard count <= WorkbookLimits.records else {
                 throw Problem(
@@ -34,7 +34,16 @@ extension WebService {
                 ).disclosing(download.disclosure)
             }
         }
-        var response = WebResponse(type: kind.type) { body in try await download.write(as: kind, to: body) }
+        let stream = FileStream(
+            download.format(kind), download.columns, first: download.first,
+            rest: download.token.isEmpty ? nil : download.scan.steadyBatches(behind: download.token))
+        // A part of a workbook is of no use, so an error should come as a status.
+        if kind == .xlsx, request.method != .HEAD {
+            do { try await stream.prepare(until: end) } catch {
+                throw caller.problem(ofFile: error, view).disclosing(download.disclosure)
+            }
+        }
+        var response = WebResponse(type: kind.type) { body in try await stream.write(to: body) }
         response.headers.add(
             name: "Content-Disposition", value: #"attachment; filename="\#(view.description.code).\#(kind.rawValue)""#)
         // Records that change from here on are in the file, and the tag is of the state before: no later state has it.
@@ -47,6 +56,18 @@ extension WebService {
 }
 
 extension Caller {
+    /// What it is for this caller that a file cannot be made.
+    fileprivate func problem(ofFile error: any Error, _ view: DatasetView) -> Problem {
+        if case .limit(let text)? = error as? RecordWriterError {
+            return Problem(.tooLarge, detail: "\(text): narrow the condition, or take records.csv")
+        }
+        guard let error = error as? KhoError else { return Problem(.internal) }
+        if case .node(let wire) = error, wire.code == .invalidToken {
+            return Problem(.unavailable, detail: "rights are being changed")
+        }
+        return problem(error, view)
+    }
+
     /// The tag that the file has now. Costs a question to the cluster, if there can be one.
     fileprivate func tagNow(
         of code: String, _ kind: Route.FileKind, _ query: PageQuery, _ now: Int64, _ patience: Patience
@@ -78,9 +99,7 @@ private struct FileDownload: Sendable {
     /// Of the first records.
     let disclosure: UInt64
 
-    /// Bytes of a piece, of which a slow reader costs two.
-    private static let pieceBytes = 1 << 17
-    /// Records of a batch, of which it costs two as well.
+    /// Records of a batch, of which a slow reader costs two.
     private static let batchRecords: UInt16 = 1_024
 
     /// Finds the first records, and the rights that they were found under.
@@ -111,31 +130,7 @@ private struct FileDownload: Sendable {
         return (batches.info?.policyIndex ?? view.policy, download)
     }
 
-    /// Writes the file. Throws where it cannot be whole: also if the caller's rights change, since what follows would have
-    /// other fields or records, and at a daily limit.
-    func write(as kind: Route.FileKind, to body: BodyWriter) async throws {
-        var writer = RecordWriter(format(kind), columns)
-        var piece: [UInt8] = []
-        try writer.begin(into: &piece)
-        var batches = scan.steadyBatches(behind: token).makeAsyncIterator()
-        var rows: [ScanBatch.Row]? = first
-        while var batch = rows?[...] {
-            while !batch.isEmpty {
-                try writer.write(&batch, into: &piece, until: Self.pieceBytes)
-                if piece.count >= Self.pieceBytes { try await Self.hand(&piece, to: body) }
-            }
-            rows = token.isEmpty ? nil : try await batches.next()
-        }
-        while try writer.end(into: &piece) { try await Self.hand(&piece, to: body) }
-        try await Self.hand(&piece, to: body)
-    }
-
-    private static func hand(_ piece: inout [UInt8], to body: BodyWriter) async throws {
-        try await body.write(piece)
-        piece.removeAll(keepingCapacity: true)
-    }
-
-    private func format(_ kind: Route.FileKind) -> RecordFormat {
+    func format(_ kind: Route.FileKind) -> RecordFormat {
         let dataset = view.description
         return switch kind {
         case .csv: .csv(dialect)

@@ -3,6 +3,8 @@ import Console
 import Core
 import KhoClient
 import Messages
+import Node
+import Records
 
 /// Why a search or a verification has not seen everything.
 struct LogGap: Sendable {
@@ -54,20 +56,11 @@ struct ClusterLogs {
 
     /// Has the nodes mark what they have logged and counted, and warns of query nodes that do not.
     func markNow() async {
-        let asked = nodes.filter { $0.trouble == nil && $0.endpoint != nil }
         var marked: Set<String> = []
         await withTaskGroup(of: String?.self) { group in
-            for node in asked {
-                guard let endpoint = node.endpoint else { continue }
+            for node in nodes {
                 group.addTask { [administration] in
-                    let limit = administration.settings.deadline
-                    switch await administration.ask(endpoint, .disclosureMark, NoBody(), within: limit) {
-                    case .success(let answer): return answer.isMarked ? node.name : nil
-                    // The request that follows is refused too, and says why.
-                    case .failure(.node(let error)) where [.unsupported, .refused].contains(error.code):
-                        return node.name
-                    case .failure: return nil
-                    }
+                    await Self.mark(node, administration, within: administration.settings.deadline) ? node.name : nil
                 }
             }
             for await case let name? in group { marked.insert(name) }
@@ -75,6 +68,42 @@ struct ClusterLogs {
         for node in nodes where node.servesClients && !marked.contains(node.name) {
             StandardStreams.warn("the newest reads of \(node.name) may have no mark yet")
         }
+    }
+
+    /// Has one node mark what it has logged and counted. False if something may still lack its mark.
+    static func mark(_ node: ClusterLook.Node, _ administration: Administration, within limit: Duration) async -> Bool {
+        guard node.trouble == nil, let endpoint = node.endpoint else { return false }
+        switch await administration.ask(endpoint, .disclosureMark, NoBody(), within: limit) {
+        case .success(let answer): return answer.isMarked
+        // It keeps no log.
+        case .failure(.node(let error)): return [.unsupported, .refused].contains(error.code)
+        case .failure: return false
+        }
+    }
+
+    /// A restored cluster has lost its members, and their marks since the backup. Nothing tells them from nodes that
+    /// were removed, so both are named for about a month after their last mark.
+    ///
+    /// - Parameter last: the last mark of each log.
+    static func absences(
+        of last: [MarksPage.Mark], among nodes: [ClusterLook.Node], in period: Range<Int64>
+    ) -> [Message] {
+        let newest = Dictionary(last.map { ($0.node, $0.time) }, uniquingKeysWith: max)
+        let gone = newest.sorted { $0.key < $1.key }.filter { name, time in
+            (period.lowerBound - 31 * 86_400_000..<period.upperBound).contains(time)
+                && !nodes.contains { $0.name == name }
+        }
+        let named = gone.map { name, time -> Message in
+            "\(name) is no member: any reads that it answered after \(TimestampText.write(time)) are not counted"
+        }
+        guard !nodes.contains(where: \.servesClients) else { return named }
+        return named + ["the cluster has no query node: reads of a former one are counted when it is added again"]
+    }
+
+    /// Warns of nodes outside the cluster whose reads the statistics of the period may lack.
+    func warnOfAbsences(in period: Range<Int64>) async throws(CommandError) {
+        let last = try await call(.disclosureMarks, .lastOfEachLog).marks
+        for warning in Self.absences(of: last, among: nodes, in: period) { StandardStreams.warn(warning) }
     }
 
     /// All pages as one.

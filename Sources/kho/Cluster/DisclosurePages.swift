@@ -10,6 +10,10 @@ struct DisclosurePages {
     private let terminal = Terminal.current()
     private var widths: [Int]?
     private var isEmpty = true
+    /// CSV begins with a byte order mark, and no text in it is a formula.
+    private let isForSpreadsheet: Bool
+    /// Cells of other CSV that a spreadsheet would take for formulas.
+    private(set) var formulas = 0
 
     private static let schema = "kho.disclosure.search/1"
 
@@ -19,8 +23,8 @@ struct DisclosurePages {
         "purpose", "case", "endUser", "signed", "selection", "records", "keysNotFound", "keys", "persons",
     ]
 
-    init(format: OutputFormat, showsKeys: Bool) {
-        self.format = format
+    init(format: OutputFormat, showsKeys: Bool, isForSpreadsheet: Bool) {
+        (self.format, self.isForSpreadsheet) = (format, isForSpreadsheet)
         let always: [Table.Column] = [
             .init("TIME", "time", .time), .init("NODE", "node"), .init("EVENT", "event"), .init("BY", "by"),
             .init("DATASET", "dataset"), .init("RIGHT", "right"), .init("FIELD", "fields"),
@@ -45,8 +49,13 @@ struct DisclosurePages {
             return Table(columns: columns, rows: rows.map(Self.shown)).page(&widths, colours: terminal.coloursOutput)
         case .csv:
             let records = rows.map { row in
-                CSVWriter.record(
-                    Self.members.map { CSVWriter.cell(row[$0] ?? .null) }, escaping: terminal.outputIsTerminal)
+                var cells = Self.members.map { CSVWriter.cell(row[$0] ?? .null) }
+                if isForSpreadsheet {
+                    cells = cells.map { $0.map(CSVWriter.forSpreadsheet) }
+                } else {
+                    formulas += cells.count { $0.map(CSVWriter.isFormula) == true }
+                }
+                return CSVWriter.record(cells, escaping: terminal.outputIsTerminal)
             }
             return (isEmpty ? opening : "") + records.joined()
         case .json:
@@ -73,7 +82,8 @@ struct DisclosurePages {
     private var opening: String {
         switch format {
         case .table: ""
-        case .csv: CSVWriter.record(Self.members, escaping: terminal.outputIsTerminal)
+        case .csv:
+            (isForSpreadsheet ? "\u{FEFF}" : "") + CSVWriter.record(Self.members, escaping: terminal.outputIsTerminal)
         case .json: "{\n  \"schema\": \"\(Self.schema)\",\n  \"lines\": ["
         case .yaml: YAMLWriter.text(["schema": .string(Self.schema)])
         }

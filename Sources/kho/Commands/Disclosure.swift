@@ -70,27 +70,30 @@ struct DisclosureCommand: ParsableCommand {
         var until: String?
         @Option(help: DisclosureCommand.filesHelp, completion: .directory)
         var files: String?
+        @Flag(help: "Write CSV for a spreadsheet: with a byte order mark, and no text as a formula.")
+        var bom = false
         @OptionGroup var nodes: Nodes
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
+            guard !bom || output.output == .csv else {
+                throw CommandError.usage("--bom is for CSV", remedy: "the command with -o csv")
+            }
             try DisclosureCommand.refuseRepeats(of: [
                 "--person", "--dataset", "--key", "--consumer", "--agreement", "--id", "--since", "--until", "--files",
             ])
             var request = LogSearchRequest()
-            // A pasted number often has a blank at an end.
-            request.person = person.map {
-                String(String($0.reversed().drop(while: \.isWhitespace).reversed()).drop(while: \.isWhitespace))
-            }
-            (request.dataset, request.key, request.id) = (dataset, key, id)
+            (request.person, request.dataset, request.key, request.id) = (person, dataset, key, id)
             (request.consumer, request.agreement) = (consumer, agreement)
-            (request.since, request.until) = (try Self.day(since, of: "--since"), try Self.day(until, of: "--until"))
+            (request.since, request.until) = (
+                try DisclosureCommand.day(since, of: "--since"), try DisclosureCommand.day(until, of: "--until")
+            )
             let query: LogQuery
             do throws(WireError) { query = try LogQuery(request) } catch {
                 throw CommandError.usage(
                     "--\(error.path): \(Message.relayed(error.detail))", remedy: "kho disclosure search --help")
             }
-            var pages = DisclosurePages(format: output.output, showsKeys: files != nil)
+            var pages = DisclosurePages(format: output.output, showsKeys: files != nil, isForSpreadsheet: bom)
             let gaps: [LogGap]
             if let files {
                 let search = LogSearch(query, in: try DisclosureCommand.folder(files), showsAll: true, marked: nil)
@@ -101,6 +104,12 @@ struct DisclosureCommand: ParsableCommand {
                 await warnOfUnknownCodes(logs)
             }
             StandardStreams.write(pages.end(gaps: gaps))
+            if pages.formulas > 0 {
+                let count = HumanText.grouped(pages.formulas)
+                StandardStreams.warn(
+                    "texts that a spreadsheet would take for formulas, as they begin with =, +, - or @: \(count)")
+                StandardStreams.note("for a spreadsheet add --bom")
+            }
             if person != nil {
                 StandardStreams.note(
                     "--person finds only reads made while a dataset named its person; for others give --dataset and --key"
@@ -128,16 +137,16 @@ struct DisclosureCommand: ParsableCommand {
                     NearestName.of(code, among: known).map { "\(warning); did you mean \"\($0)\"?" } ?? warning)
             }
         }
+    }
 
-        /// Takes a day as `kho audit` does.
-        private static func day(_ text: String?, of option: String) throws(CommandError) -> String? {
-            guard text?.contains(":") != true else {
-                throw .usage(
-                    "\(option) takes a day such as 2026-12-01, without a time", remedy: "kho disclosure search --help")
-            }
-            return try AuditCommand.moment(text, of: option, isEnd: false).map {
-                CalendarDate(day: LocalDay(at: $0).rawValue).text
-            }
+    /// Takes a day as `kho audit` does.
+    private static func day(_ text: String?, of option: String) throws(CommandError) -> String? {
+        guard text?.contains(":") != true else {
+            throw .usage(
+                "\(option) takes a day such as 2026-12-01, without a time", remedy: "kho disclosure search --help")
+        }
+        return try AuditCommand.moment(text, of: option, isEnd: false).map {
+            CalendarDate(day: LocalDay(at: $0).rawValue).text
         }
     }
 
@@ -149,13 +158,16 @@ struct DisclosureCommand: ParsableCommand {
                 Names the first stretch of each log that does not fit its mark. The exit status is then 2, as it is \
                 when a log cannot be checked.
                 """)
+        @Option(help: ArgumentHelp("Accept that a log's first files are missing before this day.", valueName: "day"))
+        var since: String?
         @Option(help: DisclosureCommand.filesHelp, completion: .directory)
         var files: String?
         @OptionGroup var nodes: Nodes
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            try DisclosureCommand.refuseRepeats(of: ["--files"])
+            try DisclosureCommand.refuseRepeats(of: ["--files", "--since"])
+            let since = try DisclosureCommand.day(since, of: "--since")
             let copy = try files.map(DisclosureCommand.folder)
             let logs = try await nodes.logs()
             await logs.markNow()
@@ -166,11 +178,21 @@ struct DisclosureCommand: ParsableCommand {
             } else {
                 gaps = try await logs.verify { rows += $0 }
             }
+            if let since { rows = rows.map { Self.excused($0, before: since) } }
             output.print(Self.report(rows, gaps))
-            for row in rows { Self.warnOfEnd(row) }
+            for row in rows { Self.warnOfCopy(row) }
             let faults = rows.filter { $0["ok"] != true }
             guard !faults.isEmpty || !gaps.isEmpty else { return }
             let details = faults.map(Self.fault) + gaps.map(\.message)
+            let days = faults.compactMap { $0["missingBefore"]?.string }
+            if days.count == faults.count, let day = days.max() {
+                let command: Message =
+                    files.map { "kho disclosure verify --since \(day) --files \(shell: $0)" }
+                    ?? "kho disclosure verify --since \(day)"
+                throw CommandError.checkFailed(
+                    "files before \(day) are missing, as when they have expired under a lower keep_days",
+                    details: details, remedy: command)
+            }
             guard faults.contains(where: { $0["file"]?.string != nil }) else {
                 throw CommandError.checkFailed(
                     "not every log was checked", details: details,
@@ -196,7 +218,20 @@ struct DisclosureCommand: ParsableCommand {
             }
         }
 
-        private static func warnOfEnd(_ row: Document) {
+        /// The row without its fault, if that is only that files before the day are missing.
+        static func excused(_ row: Document, before day: String) -> Document {
+            guard let kept = row["missingBefore"]?.string, kept <= day else { return row }
+            let mended: Document = [
+                "ok": true, "file": .null, "from": .null, "problem": .null, "keptFrom": .string(kept),
+            ]
+            return .object((row.members ?? []).map { .init($0.name, mended[$0.name] ?? $0.value) })
+        }
+
+        private static func warnOfCopy(_ row: Document) {
+            if let file = row["partialFile"]?.string {
+                StandardStreams.warn(
+                    "\(file) lacks lines that its compressed form has: read only the .gz of such files")
+            }
             guard let later = row["laterMarks"]?.int, later > 0, let log = row["log"]?.string else { return }
             if let end = row["copyEnds"]?.string {
                 StandardStreams.warn("the copy of the log \(log) ends at \(end); later marks not in it: \(later)")

@@ -26,8 +26,10 @@ extension DisclosureCommand {
                 throw CommandError.usage("--by must be some of owner,consumer,dataset, not \"\(by)\"")
             }
             let logs = try await nodes.logs()
-            if period.includesToday { await logs.markNow() }
+            // After a restoration or an outage, lines of any period may lack their marks.
+            await logs.markNow()
             let sums = try await logs.call(.disclosureUsage, UsageRequest(year: period.year, month: period.month))
+            try await logs.warnOfAbsences(in: period.start..<period.end)
             let columns: [Table.Column] = [
                 .init("REQUESTS", "requests", .count), .init("RECORDS", "records", .count),
                 .init("NOT FOUND", "keysNotFound", .count), .init("DOWNLOADS", "downloads", .count),

@@ -125,6 +125,12 @@ enum MemberChange {
         _ member: String, _ call: AdminCall<Request, MembersAnswer>, _ request: Request, _ look: ClusterLook,
         _ administration: Administration
     ) async throws(CommandError) -> Report {
+        // Only a member can give the cluster its marks.
+        var lacksMarks = false
+        if ClusterLook.logsDisclosures(at: look.level) {
+            let node = try look.member(member)
+            lacksMarks = await !ClusterLogs.mark(node, administration, within: administration.lookLimit) && node.servesClients
+        }
         if look.canHandOver(member) {
             // If this fails, the leader can still take itself out.
             _ = try? await administration.call(.memberTransfer, TransferRequest(name: nil))
@@ -135,6 +141,10 @@ enum MemberChange {
         StandardStreams.note("keep the audit files of \(member): kho audit no longer lists the acts that it answered")
         StandardStreams.note(
             "keep the disclosure folder of \(member) too: only kho disclosure search --files can still read it")
+        if lacksMarks {
+            StandardStreams.warn("the newest reads of \(member) may have no mark, and kho disclosure report then lacks them")
+            StandardStreams.note("to have them counted, start a new node with the disclosure folder of \(member)")
+        }
         return report
     }
 
