@@ -22,6 +22,10 @@ enum ReplicaMessage: Equatable, Sendable {
     case snapshotWanted(atLeast: LogIndex)
     /// What the sender's state is, of a voter. `scheme`: of what the digest is made (`StateDigest.scheme`); others are not comparable.
     case stateDigest(scheme: UInt8, StateDigest)
+    /// The leader has applied this step of a long job, and asks to be told when the receiver has.
+    case stepQuestion(LogPosition)
+    /// The sender has applied the step at this index.
+    case stepReport(LogIndex)
 
     /// Whether it is one of many large ones, which must not delay a heartbeat.
     var isBulk: Bool {
@@ -87,6 +91,13 @@ enum ReplicaMessage: Equatable, Sendable {
             out.write(scheme)
             out.write(digest.index.rawValue)
             out.write(raw: digest.value.bytes)
+        case let .stepQuestion(position):
+            out.write(UInt8(12))
+            out.write(position.index.rawValue)
+            out.write(position.term.rawValue)
+        case let .stepReport(index):
+            out.write(UInt8(13))
+            out.write(index.rawValue)
         }
         return out.bytes
     }
@@ -116,6 +127,10 @@ enum ReplicaMessage: Equatable, Sendable {
                 let index = LogIndex(try reader.readUInt64())
                 let words = (try reader.readUInt64(), try reader.readUInt64(), try reader.readUInt64(), try reader.readUInt64())
                 return .stateDigest(scheme: scheme, StateDigest(index: index, value: Digest(words: words)))
+            case 12:
+                let index = LogIndex(try reader.readUInt64())
+                return .stepQuestion(LogPosition(index: index, term: Term(try reader.readUInt64())))
+            case 13: return .stepReport(LogIndex(try reader.readUInt64()))
             default: throw .invalid(at: 0, "unknown kind of message between replicas")
             }
         }

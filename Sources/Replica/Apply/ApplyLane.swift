@@ -188,15 +188,21 @@ final class ApplyLane: LaneWork {
         waiters.value.passed(appliedIndex)
     }
 
-    /// Those who read are not to wait for an import.
+    /// Those who read are not to wait for an import, nor for the steps that build an index.
     private func noteImport(_ entries: [LogEntry]) {
         let bytes = entries.reduce(0) { $0 + ($1.payload.count >= Self.largeEntryBytes ? $1.payload.count : 0) }
-        guard bytes > 0 else { return }
+        guard bytes > 0 || options.isWaitedFor && entries.contains(where: Self.isIndexStep) else { return }
         imports.value.last = host.now()
         imports.value.bytes += bytes
         guard options.isWaitedFor, !imports.value.isBack else { return }
         imports.value.isBack = true
         host.stand(.backForNow)
+    }
+
+    private static func isIndexStep(_ entry: LogEntry) -> Bool {
+        // No write is so short, so none is decoded here.
+        guard entry.kind == .command, entry.payload.count < 16, case .indexStep? = try? Command(decoding: entry.payload) else { return false }
+        return true
     }
 
     /// Nor is who writes little to wait for a processor that others have, once none comes any more.

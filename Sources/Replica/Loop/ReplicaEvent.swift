@@ -8,6 +8,7 @@ enum ReplicaEvent: Sendable {
 
     case propose([UInt8], @Sendable (ProposalResult) -> Void)
     case proposeMembership(Membership, @Sendable (ProposalResult) -> Void)
+    case proposeStep([UInt8], @Sendable (ProposalResult) -> Void)
     case transferLeadership(NodeID?, @Sendable (TransferResult) -> Void)
     case drain(Bool)
     /// A read barrier, and when it was asked for.
@@ -25,6 +26,9 @@ enum ReplicaEvent: Sendable {
     case compacted(LogIndex)
     /// Readers see the log through this index.
     case applied(LogIndex)
+    /// A step of a long job is applied here: one that this node has proposed, or one that the leader has asked about.
+    case stepApplied(LogPosition)
+    case stepReached(LogIndex)
     /// What the state is at a mark of the log's time.
     case digested(StateDigest)
     case checkpointed(LogPosition)
@@ -50,7 +54,8 @@ enum ReplicaEvent: Sendable {
     /// Answers who waits for an event that the loop will never take.
     func refuse() {
         switch self {
-        case let .propose(_, completion), let .proposeMembership(_, completion): completion(.refused(.notLeader))
+        case let .propose(_, completion), let .proposeMembership(_, completion), let .proposeStep(_, completion):
+            completion(.refused(.notLeader))
         case let .transferLeadership(_, completion): completion(.refused(.notLeader))
         case let .read(_, completion): completion(.noQuorum)
         case let .snapshotReceived(_, completion): completion(false)

@@ -30,6 +30,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     var askers: [ProposalID: Asker] = [:]
     var forwarded: [UInt64: Forwarded] = [:]
     var scarceSessions = ScarceSessions()
+    var steps = Steps()
 
     // Reads.
     var reads: [ReadID: Round] = [:]
@@ -113,6 +114,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         for sender in senders { sender.hear(.cancel) }
         installing?(false)
         for event in putOff { event.refuse() }
+        steps.next?.completion(.refused(.notLeader))
         giveUpForwarded { _ in true }
         for id in reads.keys.sorted() { fail(id) }
         for id in askers.keys.sorted() { refuse(id, .notLeader) }
@@ -123,6 +125,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     func forget() {
         (askers, forwarded, reads, senders, putOff) = ([:], [:], [:], [], [])
         installing = nil
+        steps.next = nil
         _ = barriers.close()
     }
 
@@ -134,6 +137,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         giveUpForwarded { $0.deadline < now }
         keepFresh(now)
         mend(now)
+        tendSteps(now)
     }
 
     /// Takes an event, or puts it off while a snapshot is being installed.
@@ -150,6 +154,9 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         switch event {
         case let .propose(payload, completion): propose(payload, completion)
         case let .proposeMembership(membership, completion): propose(membership, completion)
+        case let .proposeStep(payload, completion): propose(step: payload, completion)
+        case let .stepApplied(position): applied(step: position)
+        case let .stepReached(index): reached(step: index)
         case let .transferLeadership(node, completion): transferLeadership(to: node, completion)
         case let .drain(draining):
             flushProposals(always: true)
@@ -187,6 +194,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .snapshotDone(transfer, installed): sender(of: transfer, to: node)?.hear(.done(installed: installed))
         case let .snapshotWanted(index): sendWantedSnapshot(to: node, atLeast: index)
         case let .stateDigest(scheme, digest): compare(digest, scheme: scheme, from: node)
+        case let .stepQuestion(position): answer(stepQuestion: position)
+        case let .stepReport(index): hear(stepApplied: index, from: node)
         case .snapshotBegin, .snapshotChunk, .snapshotEnd: break
         }
     }

@@ -1,0 +1,107 @@
+import Core
+import Raft
+import Synchronization
+
+/// What the loop keeps for the steps of a long job.
+struct Steps {
+    var pace = StepPace()
+    /// The step that waits for slow members.
+    var next: (payload: [UInt8], completion: @Sendable (ProposalResult) -> Void)?
+    var askedAt = MonotonicTime(nanoseconds: 0)
+    var reports = StepReports()
+}
+
+/// The leader asks every member after each step that it has applied, and a member answers when it has applied it too.
+extension ReplicaLoop {
+    /// After so long a question or its answer is taken for lost.
+    private static let askAgainMilliseconds: UInt64 = 500
+
+    func propose(step payload: [UInt8], _ completion: @escaping @Sendable (ProposalResult) -> Void) {
+        guard steps.next == nil else { return completion(.refused(.busy)) }
+        steps.next = (payload, completion)
+        proposeNextStep()
+    }
+
+    /// With each tick: members fall silent, leaders change, and pauses end.
+    func tendSteps(_ now: MonotonicTime) {
+        reportSteps(now)
+        proposeNextStep()
+        guard steps.next != nil, now >= steps.askedAt.adding(milliseconds: Self.askAgainMilliseconds) else { return }
+        ask(steps.pace.laggards(among: core.followers))
+    }
+
+    // MARK: The leader
+
+    func applied(step: LogPosition) {
+        steps.pace.note(applied: step)
+        ask(core.followers.filter(\.isActive).map(\.id))
+    }
+
+    func hear(stepApplied index: LogIndex, from node: NodeID) {
+        steps.pace.hear(applied: index, from: node)
+        proposeNextStep()
+    }
+
+    private func ask(_ nodes: [NodeID]) {
+        guard let step = steps.pace.newest else { return }
+        steps.askedAt = host.now()
+        for node in nodes { context.send(.stepQuestion(step), to: node) }
+    }
+
+    private func proposeNextStep() {
+        guard let (payload, completion) = steps.next else { return }
+        let leads = core.status.role == .leader
+        guard !leads || steps.pace.laggards(among: core.followers).isEmpty else { return }
+        steps.next = nil
+        guard leads else { return completion(.refused(.notLeader)) }
+        propose(payload) { [context] result in
+            // Before the caller can bring the next one.
+            if case .applied(_, let position) = result { context.report(.stepApplied(position)) }
+            completion(result)
+        }
+    }
+
+    // MARK: A member
+
+    func answer(stepQuestion step: LogPosition) {
+        // A damaged state applies nothing, and gets the steps with another node's state.
+        if repair.isUnderWay || applyLane.appliedIndex >= step.index { return reached(step: step.index) }
+        // Applied is enough: the lane may keep many steps in one transaction.
+        expect(step) { [context] result in
+            if case .applied = result { context.report(.stepReached(step.index)) }
+        }
+    }
+
+    func reached(step index: LogIndex) {
+        if steps.reports.note(applied: index) { return report(step: index) }
+        reportSteps(host.now())
+    }
+
+    private func reportSteps(_ now: MonotonicTime) {
+        guard !steps.reports.isEmpty else { return }
+        let pause = context.stepPauseMilliseconds.load(ordering: .relaxed)
+        let slack = UInt64(options.tickMilliseconds)
+        if let index = steps.reports.due(at: now, pauseMilliseconds: pause, slackMilliseconds: slack) {
+            report(step: index)
+        }
+    }
+
+    private func report(step index: LogIndex) {
+        let leader = core.status.leader
+        if leader != .none, leader != options.node { context.send(.stepReport(index), to: leader) }
+    }
+}
+
+extension Replica {
+    /// Replicates one step of a long job, and answers once it is applied here. The step waits while a member that
+    /// answers is `StepPace.aheadMax` steps behind. Only the leader can, and one step at a time; others are refused.
+    package func propose(step payload: [UInt8], _ completion: @escaping @Sendable (ProposalResult) -> Void) {
+        guard !isDamaged else { return completion(.refused(.notLeader)) }
+        context.report(.proposeStep(payload, completion))
+    }
+
+    /// From now on this member reports steps at least so far apart, which slows the leader's job to that pace.
+    package func pauseBetweenSteps(milliseconds: UInt64) {
+        context.stepPauseMilliseconds.store(milliseconds, ordering: .relaxed)
+    }
+}

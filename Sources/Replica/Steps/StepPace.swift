@@ -1,0 +1,69 @@
+import Core
+import Raft
+
+/// Keeps a leader's steps of a long job, such as building an index, close to the members that must apply them too.
+///
+/// A step is a few bytes in the log and milliseconds in the state, so no bound on the log's bytes would hold it back.
+struct StepPace {
+    /// Steps that the leader may have applied and a member has not reported.
+    static let aheadMax = 8
+
+    /// The last `aheadMax` steps, ascending.
+    private var steps: [LogPosition] = []
+    private var reports: [(node: NodeID, index: LogIndex)] = []
+
+    /// The last step that the leader has applied.
+    var newest: LogPosition? { steps.last }
+
+    mutating func note(applied step: LogPosition) {
+        steps.append(step)
+        if steps.count > Self.aheadMax { steps.removeFirst() }
+    }
+
+    mutating func hear(applied index: LogIndex, from node: NodeID) {
+        let before = reported(by: node)
+        reports.removeAll { $0.node == node }
+        reports.append((node, max(before, index)))
+    }
+
+    /// The members that the next step waits for. One that does not answer the leader holds nothing up.
+    func laggards(among followers: [FollowerStatus]) -> [NodeID] {
+        guard steps.count == Self.aheadMax else { return [] }
+        return followers.filter { $0.isActive && reported(by: $0.id) < steps[0].index }.map(\.id)
+    }
+
+    private func reported(by node: NodeID) -> LogIndex { reports.first { $0.node == node }?.index ?? LogIndex(0) }
+}
+
+/// A member's reports of the steps that it has applied. A pause between two of them is one between the leader's steps.
+struct StepReports {
+    /// Ascending.
+    private var waiting: [LogIndex] = []
+    private var last: (index: LogIndex, at: MonotonicTime)?
+
+    var isEmpty: Bool { waiting.isEmpty }
+
+    /// True if the step was reported before, so that the leader may hear of it again at once.
+    mutating func note(applied index: LogIndex) -> Bool {
+        if let last, index <= last.index { return true }
+        if waiting.last.map({ $0 < index }) ?? true { waiting.append(index) }
+        if waiting.count > StepPace.aheadMax { waiting.removeFirst() }
+        return false
+    }
+
+    /// The newest step whose report is due now; a report covers those before it.
+    ///
+    /// - Parameter slack: how late the caller may come without making the pauses longer.
+    mutating func due(at now: MonotonicTime, pauseMilliseconds pause: UInt64, slackMilliseconds slack: UInt64)
+        -> LogIndex?
+    {
+        var found: LogIndex?
+        while let index = waiting.first {
+            let due = last?.at.adding(milliseconds: pause) ?? now
+            guard due <= now else { break }
+            last = (index, due.adding(milliseconds: slack) < now ? now : due)
+            found = waiting.removeFirst()
+        }
+        return found
+    }
+}

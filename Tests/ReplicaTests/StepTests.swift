@@ -1,0 +1,100 @@
+import Core
+import Raft
+import Store
+import Testing
+
+@testable import Replica
+
+/// The pace of a long job's steps. A step for an index that does not exist does nothing, and is paced like any other.
+@Suite(.serialized) struct StepTests {
+    private let query = NodeID(4)
+    private let step = Command.indexStep(index: 4_000).encoded()
+
+    private func cluster() throws -> (ReplicaCluster, leader: NodeID) {
+        let cluster = try ReplicaCluster()
+        // Members report steps that their readers do not see yet.
+        cluster.commitPauseMilliseconds = 1_000
+        try cluster.startAll()
+        let leader = try cluster.leader()
+        try cluster.makeWorld(at: leader)
+        try cluster.apply(.level(.newest, actor: PrincipalID(2)), at: leader)
+        try cluster.add(query, incarnation: 4, at: leader)
+        try cluster.start(query, membership: Membership.empty)
+        try cluster.passBarrier(at: query)
+        return (cluster, leader)
+    }
+
+    private func begin(at node: NodeID, of cluster: ReplicaCluster) throws -> Mailbox<ProposalResult> {
+        let answer = Mailbox<ProposalResult>()
+        try #require(cluster.replicas[node]).propose(step: step) { answer.post($0) }
+        return answer
+    }
+
+    private func end(_ answer: Mailbox<ProposalResult>) -> ProposalResult? {
+        answer.take(atMostNanoseconds: 20_000_000_000)?.first
+    }
+
+    private func isApplied(_ answer: Mailbox<ProposalResult>) -> Bool {
+        if case .applied? = end(answer) { true } else { false }
+    }
+
+    /// Slows the query node to one report, and returns the first step that has to wait for its second.
+    private func stall(_ cluster: ReplicaCluster, _ leader: NodeID) throws -> Mailbox<ProposalResult> {
+        try #require(cluster.replicas[query]).pauseBetweenSteps(milliseconds: 3_600_000)
+        try #require(isApplied(try begin(at: leader, of: cluster)))
+        try cluster.apply(try cluster.put("after the first report", at: leader), at: query)
+        for _ in 0..<StepPace.aheadMax { try #require(isApplied(try begin(at: leader, of: cluster))) }
+        let waiting = try begin(at: leader, of: cluster)
+        for number in 0..<20 { try cluster.apply(try cluster.put("k\(number)", at: leader), at: query) }
+        #expect(end(try begin(at: leader, of: cluster)) == .refused(.busy), "the step before still waits")
+        return waiting
+    }
+
+    @Test func aSlowQueryNodeMakesTheBuildWaitWhileWritesGoOn() throws {
+        let (cluster, leader) = try cluster()
+        let waiting = try stall(cluster, leader)
+        cluster.replicas[query]?.pauseBetweenSteps(milliseconds: 0)
+        #expect(isApplied(waiting))
+        for _ in 0..<30 { try #require(isApplied(try begin(at: leader, of: cluster))) }
+        #expect(end(try begin(at: query, of: cluster)) == .refused(.notLeader))
+    }
+
+    @Test func aMemberThatIsDownHoldsNothingUpAndIsAskedAgainWhenItIsBack() throws {
+        let (cluster, leader) = try cluster()
+        let waiting = try stall(cluster, leader)
+        cluster.stop(query)
+        #expect(isApplied(waiting))
+        for _ in 0..<10 { try #require(isApplied(try begin(at: leader, of: cluster))) }
+        try cluster.start(query, membership: Membership.empty)
+        try cluster.passBarrier(at: query)
+        for _ in 0..<10 { try #require(isApplied(try begin(at: leader, of: cluster))) }
+    }
+
+    @Test func aStepThatWaitsIsRefusedWhenItsLeaderStops() throws {
+        let (cluster, leader) = try cluster()
+        let waiting = try stall(cluster, leader)
+        cluster.stop(leader)
+        #expect(end(waiting) == .refused(.notLeader))
+    }
+
+    @Test func reportsAreAPauseApartHoweverLateTheTicksCome() {
+        var reports = StepReports()
+        for index in 1...5 { _ = reports.note(applied: LogIndex(UInt64(index))) }
+        func due(at milliseconds: UInt64) -> UInt64? {
+            let now = MonotonicTime(nanoseconds: milliseconds * 1_000_000)
+            return reports.due(at: now, pauseMilliseconds: 40, slackMilliseconds: 10)?.rawValue
+        }
+        let found = [0, 39, 48, 80, 500, 501].map(due)
+        #expect(found == [1, nil, 2, 3, 4, nil])
+        let again = [4, 5].map { reports.note(applied: LogIndex($0)) }
+        #expect(again == [true, false])
+    }
+
+    @Test func questionsAndReportsKeepTheirBytes() throws {
+        let question = ReplicaMessage.stepQuestion(LogPosition(index: LogIndex(7), term: Term(2)))
+        for (message, kind) in [(question, UInt8(12)), (.stepReport(LogIndex(7)), 13)] {
+            #expect(message.encoded().first == kind)
+            #expect(try ReplicaMessage(decoding: message.encoded()) == message)
+        }
+    }
+}
