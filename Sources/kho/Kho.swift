@@ -36,7 +36,7 @@ struct Kho: ParsableCommand {
         ]),
         ("Catalogue", [
             ("apply", ApplyCommand.self), ("diff", DiffCommand.self), ("agency", AgencyCommand.self), ("principal", PrincipalCommand.self), ("dataset", DatasetCommand.self),
-            ("agreement", AgreementCommand.self), ("issuer", IssuerCommand.self), ("access", AccessCommand.self),
+            ("agreement", AgreementCommand.self), ("issuer", IssuerCommand.self), ("index", IndexCommand.self), ("access", AccessCommand.self),
             ("disclosure", DisclosureCommand.self), ("token", TokenCommand.self), ("catalogue", CatalogueCommand.self),
         ]),
         ("Record", [

@@ -3,13 +3,15 @@ import Foundation
 import Harness
 import Testing
 
-/// The examples of the catalogue, the clients and changes run as their pages have them, on the cluster of Cluster/README.md.
+/// The examples of the manual run as their pages have them, on the cluster of Cluster/README.md.
 ///
 /// A block whose first line is a comment with a file's name is saved as that file. A `text` or `json` block is the
 /// output of the `sh` block before it, apart from white space.
 @Suite struct ExampleTests {
     /// The pages, in the order in which they run.
-    static let pages = ["docs/catalogue.md", "docs/disclosures.md", "docs/clients.md", "docs/changes.md"]
+    static let pages = [
+        "docs/catalogue.md", "docs/disclosures.md", "docs/clients.md", "docs/changes.md", "docs/indexes.md",
+    ]
 
     /// The blocks of other pages that start `kho-http` and make a token for it, each by a text that it contains.
     private static let serviceBlocks = ["-keyout bus.key", "cat > bus.yaml", "> cong-bo.jwt", "cat > http.toml"]

@@ -5,6 +5,7 @@ import Raft
 import Reads
 import TestSupport
 import Testing
+import Wire
 
 @testable import Node
 @testable import Replica
@@ -48,6 +49,8 @@ import Testing
         requests.look(MonotonicTime(nanoseconds: 3_000_000))
         var log = DisclosureLog.Figures()
         (log.records, log.freeBytes, log.syncs) = (15, 16, syncs)
+        var index = IndexFigures()
+        (index.entries, index.duplicates) = (10, 11)
         let file = try TOMLFile(parsing: NodeConfigurationTests.query + NodeConfigurationTests.tls, name: "khod.toml")
         return MetricsPage(
             configuration: try NodeConfiguration(file), clusterName: "a \"b\\c\nd",
@@ -58,7 +61,8 @@ import Testing
             expiries: Expiries(
                 authorities: (1...9).map { .init(fingerprint: "0000000\($0)ff", start: 0, end: $0 * 1_000) },
                 clients: [("consumer", 11), ("gateway", 12), ("administrator", 13)], issuers: 14),
-            disclosures: DisclosureMetrics(figures: log, markSeconds: 17), waitingWatches: 18, changeBytes: 19)
+            disclosures: DisclosureMetrics(figures: log, markSeconds: 17), waitingWatches: 18, changeBytes: 19,
+            indexes: IndexMetrics(indexes: [index, index]))
     }
 
     @Test func theTextIsWhatPrometheusReads() throws {
@@ -92,6 +96,7 @@ import Testing
             "kho_disclosed_records_total": 15, "kho_disclosure_free_bytes": 16,
             "kho_disclosure_mark_timestamp_seconds": 17, "kho_disclosure_sync_seconds_count": 5,
             "kho_watches_waiting": 18, "kho_changes_bytes": 19,
+            "kho_indexes{state=\"building\"}": 2, "kho_index_entries": 20, "kho_index_duplicates": 22,
             "kho_requests_total{operation=\"watch\",outcome=\"ok\"}": 0,
         ]
         for (series, value) in expected { #expect(metrics[series] == value, "\(series) \(metrics[series] ?? .nan)") }

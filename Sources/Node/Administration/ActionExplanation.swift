@@ -24,7 +24,7 @@ struct ActionExplanation {
         let plan = AccessPlan.compile(for: principal, dataset: dataset, in: view.catalogue, at: view.state.time)
         // What a record allows can be said of one that is there.
         var allowed: FieldMask?
-        if let key, whole["record"] != "absent" {
+        if let key, whole["record"] != "absent", action != .probe {
             allowed = try view.get(key, through: plan, for: action) { $0.mask } ?? FieldMask.none
         }
         let rows = dataset.schema.fields.map { row($0, plan, dataset, allowed) }
@@ -44,6 +44,13 @@ struct ActionExplanation {
         if grants.isEmpty {
             access = "denied"
             reason = "nothing grants it"
+        } else if action == .write, plan.needsProbe.contains(field.id) {
+            access = "denied"
+            reason = "it is unique, and needs the action probe"
+        } else if action == .probe {
+            // Any record may have taken a value, so no row condition bounds it.
+            access = "allowed"
+            reason = grants.map { Self.source(of: $0) }.joined(separator: "; ")
         } else if let allowed {
             access = allowed.contains(field.id) ? "allowed" : "denied"
             if !allowed.contains(field.id) { reason += ", which this record does not fulfil" }
@@ -56,13 +63,16 @@ struct ActionExplanation {
         ]
     }
 
+    private static func source(of grant: AccessPlan.Grant) -> String {
+        switch grant.source {
+        case .owner: "the dataset's owner"
+        case let .datasetClass(sharing): "class \(sharing.rawValue)"
+        case let .agreement(code): "agreement \(code)"
+        }
+    }
+
     private static func text(_ grant: AccessPlan.Grant, _ dataset: Dataset) -> String {
-        let source =
-            switch grant.source {
-            case .owner: "the dataset's owner"
-            case let .datasetClass(sharing): "class \(sharing.rawValue)"
-            case let .agreement(code): "agreement \(code)"
-            }
+        let source = source(of: grant)
         guard let condition = grant.condition else { return source }
         return source + " where " + condition.text { dataset.schema.field($0)?.name ?? "deleted_\($0)" }
     }

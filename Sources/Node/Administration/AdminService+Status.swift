@@ -61,6 +61,8 @@ extension AdminService {
         replica.endingKeys = try view(stack) { view throws(StoreError) in
             Self.endingKeys(view.catalogue, at: view.state.time)
         }
+        // A state that cannot be read is reported as damage.
+        replica.indexes = IndexSummary((try? view(stack) { view throws(StoreError) in try view.indexFigures() }) ?? [])
         replica.peers = Self.peers(stack)
         let copied = stack.adapter.copiedMembers.map { Int64($0.rawValue) }
         replica.copiedMembers = copied.isEmpty ? nil : copied

@@ -26,6 +26,8 @@ struct MetricsPage {
     var waitingWatches = 0
     /// Bytes of the state that stored changes take. Nil if the node has no state to read.
     var changeBytes: Int?
+    /// Nil if the node has no state to read.
+    var indexes: IndexMetrics?
 
     var text: String {
         var page = MetricsText()
@@ -35,6 +37,7 @@ struct MetricsPage {
         addFiles(to: &page)
         expiries.add(to: &page)
         disclosures?.add(to: &page)
+        indexes?.add(to: &page)
         addProcess(to: &page)
         return page.text
     }

@@ -36,7 +36,8 @@ struct MetricsSource: Sendable {
             newestBackup: stack?.backups.newest().map { $0 / 1_000 }, process: .now(),
             freeBytes: DiskSpace(at: runtime.configuration.data)?.freeBytes, expiries: .take(runtime),
             disclosures: stack.map(DisclosureMetrics.take), waitingWatches: stack?.query?.waitingWatches ?? 0,
-            changeBytes: try? stack?.store.withReadView { view throws(StoreError) in try view.changeBytes() })
+            changeBytes: try? stack?.store.withReadView { view throws(StoreError) in try view.changeBytes() },
+            indexes: try? stack?.store.withReadView { view throws(StoreError) in IndexMetrics(indexes: try view.indexFigures()) })
     }
 }
 

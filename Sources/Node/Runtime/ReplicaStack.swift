@@ -22,6 +22,7 @@ final class ReplicaStack: Sendable {
     let queryAudit: QueryAudit?
     let disclosures: DisclosureLog
     let disclosureUpkeep: DisclosureUpkeep
+    private let indexBuilder: IndexBuilder
     let rescan = RescanJob()
     let backup = BackupJob()
     let backups: BackupLedger
@@ -111,6 +112,7 @@ final class ReplicaStack: Sendable {
         } else {
             (query, queryAudit) = (nil, nil)
         }
+        indexBuilder = IndexBuilder(store: store, replica: replica, query: query, loops: Array(loops.clients.makeIterator()))
         self.store = store
         logger.info(
             "files opened",
@@ -141,6 +143,7 @@ final class ReplicaStack: Sendable {
         do throws(PeerError) { try await peers.start() } catch { throw .peers(error) }
         adapter.connect(network: peers, replica: replica)
         replica.start()
+        indexBuilder.start()
         disclosureUpkeep.start()
         if let query, let address = configuration.listen.client {
             guard let listen = Endpoint(address) else { throw .listen(service: "clients", address: address, reason: "not host:port") }
@@ -152,6 +155,7 @@ final class ReplicaStack: Sendable {
 
     /// Clients first, then the disclosure log, then the replica with a last checkpoint, then the peers.
     func stop() async {
+        await indexBuilder.stop()
         await query?.stop()
         queryAudit?.end()
         await stopDisclosures()

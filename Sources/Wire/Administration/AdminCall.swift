@@ -40,6 +40,10 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var accessExplain: AdminCall<ExplainRequest, AccessExplanation> { .init(.accessExplain) }
     package static var tokenCheck: AdminCall<TokenCheckRequest, TokenCheckAnswer> { .init(.tokenCheck) }
 
+    package static var indexList: AdminCall<IndexListRequest, [IndexFigures]> { .init(.indexList) }
+    package static var indexExplain: AdminCall<IndexQuestion, IndexExplanation> { .init(.indexExplain) }
+    package static var indexAdvise: AdminCall<NoBody, [CostlyQuestion]> { .init(.indexAdvise) }
+
     package static var disclosureSearch: AdminCall<LogSearchRequest, LogPiece> { .init(.disclosureSearch) }
     package static var disclosureUsage: AdminCall<UsageRequest, [UsageSum]> { .init(.disclosureUsage) }
     package static var disclosureMarks: AdminCall<MarksRequest, MarksPage> { .init(.disclosureMarks) }

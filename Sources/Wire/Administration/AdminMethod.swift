@@ -30,6 +30,9 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case catalogueChange = "catalogue.change"
     case accessExplain = "access.explain"
     case tokenCheck = "token.check"
+    case indexList = "index.list"
+    case indexExplain = "index.explain"
+    case indexAdvise = "index.advise"
     case disclosureSearch = "disclosure.search"
     case disclosureUsage = "disclosure.usage"
     case disclosureMarks = "disclosure.marks"
@@ -49,7 +52,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
         switch self {
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeAudit, .clusterFigures, .memberList, .catalogueList,
             .catalogueShow, .tokenCheck, .nodePosition, .disclosureUsage, .disclosureMarks, .disclosureVerify,
-            .disclosureMark:
+            .disclosureMark, .indexList, .indexExplain, .indexAdvise:
             .reads
         case .nodeBackupPiece, .accessExplain, .disclosureSearch:
             .discloses
@@ -81,7 +84,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
             .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
             .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage, .disclosureMarks,
-            .disclosureVerify, .disclosureMark:
+            .disclosureVerify, .disclosureMark, .indexList, .indexExplain, .indexAdvise:
             false
         }
     }

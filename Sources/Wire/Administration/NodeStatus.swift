@@ -87,6 +87,8 @@ extension NodeStatus {
         package var backups: BackupStatus?
         /// Releases up to 0.3.0 do not say.
         package var disclosures: Disclosures?
+        /// Nil from a release that knows no indexes.
+        package var indexes: IndexSummary?
         package var damage: String?
         /// Of clients.
         package var connections: Int64 = 0
@@ -138,6 +140,7 @@ extension NodeStatus {
             coder.optional("backups", &backups)
             coder.optional("copiedMembers", &copiedMembers)
             coder.optional("disclosures", &disclosures)
+            coder.optional("indexes", &indexes)
         }
     }
 }

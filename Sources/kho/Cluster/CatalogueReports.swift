@@ -32,13 +32,18 @@ enum CatalogueReports {
         func text(_ name: String) -> String { document[name]?.string ?? "" }
         let title = document["keyTitle"] == nil ? "" : "\ntitle of the key: \(text("keyTitle"))"
         let changes = document["changes"] == true ? "\nchanges are kept for kho watch" : ""
+        let indexes = (document["indexes"]?.array ?? []).map { index in
+            let (fields, unique) = (try? [String](document: index["fields"] ?? []), try? [String](document: index["unique"] ?? []))
+            return "\nindex: " + IndexCommand.line(fields: fields ?? [], unique: unique ?? [])
+        }
+        let builds = indexes.isEmpty ? "" : indexes.joined() + "\nkho index list \(text("code")) shows whether they are built"
         return Report(
             schema: "kho.dataset/1", body: document, rows: "fields",
             columns: [
                 .init("FIELD", "name"), .init("KIND", "kind"), .init("REQUIRED", "required"), .init("SENSITIVITY", "sensitivity"),
                 .init("CODE LIST", "codeList"), .init("TITLE", "title"),
             ],
-            heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))\(title)\(changes)")
+            heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))\(title)\(changes)\(builds)")
     }
 
     /// What changes did: `{kind, code, effect, index}` each, with `place` where it came from a file.

@@ -139,7 +139,7 @@ extension ClusterLook {
             maintenance,
             backup,
             oneCluster,
-        ] + [disclosures].compactMap(\.self)
+        ] + [disclosures, indexes].compactMap(\.self)
     }
 
     private func detail(of alarm: String, _ node: Node) -> String {

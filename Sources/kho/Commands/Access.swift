@@ -79,6 +79,6 @@ struct AccessCommand: ParsableCommand {
         }
 
         /// The actions that agreements name.
-        enum Action: String, ExpressibleByArgument, CaseIterable { case get, scan, count, watch, export, write }
+        enum Action: String, ExpressibleByArgument, CaseIterable { case get, scan, count, watch, export, write, probe }
     }
 }

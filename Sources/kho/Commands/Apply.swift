@@ -56,9 +56,12 @@ struct ApplyOptions: ParsableArguments {
     func run(only kind: ObjectKind?, _ cluster: ClusterOptions, _ output: OutputOptions) async throws {
         let changes = try files.changes(only: kind)
         guard !dryRun else { return try await preview(changes, cluster, output) }
-        let outcome = await ChangeRun(try cluster.administration()).apply(changes)
+        let administration = try cluster.administration()
+        if changes.contains(where: \.needsIndexes), let look = try? await ClusterLook.take(administration) { try look.checkIndexesAreKnown() }
+        let outcome = await ChangeRun(administration).apply(changes)
         if outcome.failure == nil || outcome.changed > 0 { output.print(outcome) }
         outcome.tellWidened(by: changes)
+        outcome.tellBuilds()
         if let failure = outcome.failure { throw failure }
     }
 

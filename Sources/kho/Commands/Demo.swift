@@ -99,6 +99,7 @@ struct DemoScript {
             DemoCatalogue.households, count)
         try await compare()
         try await listDisclosures()
+        try await findByName(among: all[..<count])
 
         let failover = try await DemoFailover(cluster: cluster, report: report, more: all[count...]).run()
         try await verify(all[..<(count + failover.written)], without: failover.killed)

@@ -35,6 +35,8 @@ struct DemoPrompt {
             ". \(folder)/statistics.env; kho get \(households) \(key)",
             ". \(folder)/tax.env; kho get \(households) \(key); kho get \(households) \(otherKey)",
             ". \(folder)/tax.env; kho scan \(households) --where \"capital >= 1900000000\" --limit 5",
+            ". \(folder)/tax.env; kho scan \(households) --where \"fold(owner) STARTS WITH 'Nguyen Van'\" --order 'fold(owner)' --limit 5",
+            ". \(folder)/admin.env; kho index list; kho index advise",
             ". \(folder)/statistics.env; kho scan \(households) --where \"personal_id = '0'\"",
             ". \(folder)/admin.env; kho access explain --as \(DemoCatalogue.tax.path) --dataset \(households) --key \(key)",
             ". \(folder)/publisher.env; kho count \(households) --where \"district = '\(district)'\"",

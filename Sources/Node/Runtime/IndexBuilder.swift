@@ -1,0 +1,93 @@
+import Core
+import NIOCore
+import QueryService
+import Replica
+import Store
+import Synchronization
+
+/// Builds new indexes and clears dropped ones: the leader proposes the steps, and a query node slows them while its
+/// reads are late. How far the work is, is in the replicated state alone, so any leader goes on from there.
+final class IndexBuilder: Sendable {
+    private let store: StateStore
+    private let replica: Replica
+    private let query: QueryServer?
+    private let loops: [any EventLoop]
+    private let task = Mutex<Task<Void, Never>?>(nil)
+
+    /// Between two looks at the state, where there is nothing to do or a step was refused.
+    private static let pause = Duration.milliseconds(100)
+    /// Steps, and samples of the reads, between two looks at the state. Steps after the last one do nothing.
+    private static let roundSteps = 8, roundSamples = 20
+
+    /// - Parameter loops: those of `query`.
+    init(store: StateStore, replica: Replica, query: QueryServer?, loops: [any EventLoop]) {
+        (self.store, self.replica, self.query, self.loops) = (store, replica, query, loops)
+    }
+
+    func start() {
+        let started = Task { await run() }
+        task.withLock { $0 = started }
+    }
+
+    /// Waits for a sample, which needs the event loops, but not for a step, which may wait for other members.
+    func stop() async {
+        let running = task.withLock { $0.take() }
+        running?.cancel()
+        if query != nil { await running?.value }
+    }
+
+    private func run() async {
+        var pace = BuildPace()
+        var idleAt: LogIndex?
+        while !Task.isCancelled {
+            if hasWork(idleAt: &idleAt) {
+                if let query {
+                    await slowDown(for: query, &pace)
+                    continue
+                }
+                if replica.raftStatus.role == .leader, await proposeRound() { continue }
+            }
+            try? await Task.sleep(for: Self.pause)
+        }
+    }
+
+    /// - Parameter idleAt: the policy index of the last look that found nothing. Only a change of the catalogue makes work.
+    private func hasWork(idleAt: inout LogIndex?) -> Bool {
+        guard !replica.isDamaged, store.applied.policyIndex != idleAt else { return false }
+        let found = try? store.withReadView { view throws(StoreError) in
+            (policy: view.state.policyIndex, work: try view.nextIndexWork(isLowOnSpace: false))
+        }
+        guard let found else { return false }
+        if found.work == nil { idleAt = found.policy }
+        return found.work != nil
+    }
+
+    /// False if there is nothing that may be done now, or a step was not applied.
+    private func proposeRound() async -> Bool {
+        let status: ReplicaStatus = await withCheckedContinuation { continuation in
+            replica.status { continuation.resume(returning: $0) }
+        }
+        let index = try? store.withReadView { view throws(StoreError) in
+            try view.nextIndexWork(isLowOnSpace: status.isLowOnSpace)
+        }
+        guard let index else { return false }
+        let step = Command.indexStep(index: index).encoded()
+        for _ in 0..<Self.roundSteps {
+            let result = await withCheckedContinuation { continuation in
+                replica.propose(step: step) { continuation.resume(returning: $0) }
+            }
+            guard case .applied = result else { return false }
+        }
+        // A storage node shows readers what it has applied only when one of them asks.
+        return await withCheckedContinuation { continuation in
+            replica.readBarrier { continuation.resume(returning: $0 == .passed) }
+        }
+    }
+
+    private func slowDown(for query: QueryServer, _ pace: inout BuildPace) async {
+        for _ in 0..<Self.roundSamples where !Task.isCancelled {
+            await pace.sample(query, loops: loops)
+            replica.pauseBetweenSteps(milliseconds: pace.pauseMilliseconds)
+        }
+    }
+}

@@ -1,0 +1,135 @@
+import ArgumentParser
+import Console
+import KhoClient
+import Messages
+
+/// `kho index`
+struct IndexCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "index", abstract: "Inspect the indexes of datasets.",
+        discussion: "Indexes are listed in a dataset's file, under indexes, and are added or dropped by kho apply.",
+        subcommands: [List.self, Explain.self, Advise.self, Duplicates.self])
+
+    /// An index as a dataset's file has it: `{fields: [licence_no, commune], unique: [licence_no]}`.
+    static func line(fields: [String], unique: [String] = []) -> String {
+        let more = unique.isEmpty ? "" : ", unique: [\(unique.joined(separator: ", "))]"
+        return "{fields: [\(fields.joined(separator: ", "))]\(more)}"
+    }
+
+    /// Says a node's refusal with the way on.
+    static func told(_ refusal: WireError) -> CommandError? {
+        if refusal.code == .unsupported { return .olderNodes("use indexes") }
+        guard refusal.code == .notFound else { return nil }
+        var error = CommandError(refusal)
+        error.remedy = refusal.path == "dataset" ? "kho dataset list" : "kho principal list"
+        return error
+    }
+
+    /// What each query node answers. One that does not is left out with a warning, since its requests are missing.
+    private static func askQueryNodes<Request, Row>(
+        _ call: AdminCall<Request, [Row]>, _ request: Request, _ administration: Administration
+    ) async throws(CommandError) -> [Row] {
+        let nodes = try await ClusterLook.take(administration, isBrief: true).nodes
+            .filter { $0.servesClients && $0.endpoint != nil }
+        var rows: [Row] = []
+        for (node, answer) in zip(nodes, await administration.askAll(nodes.compactMap(\.endpoint), call, request)) {
+            switch answer {
+            case .success(let own): rows += own
+            case .failure(let error):
+                StandardStreams.warn("the requests of \(node.name) are not counted: \(CommandError(error).headline)")
+            }
+        }
+        return rows
+    }
+
+    /// `kho index list`
+    struct List: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Show how far indexes are built, and how often they are used.",
+            discussion: """
+                STATE is building, ready, or unused while records have keys that are too long for an index. USES \
+                counts the requests since the start of each query node.
+                """)
+        @Argument(help: "Dataset code; without it, all datasets.") var dataset: String?
+        @OptionGroup var cluster: ClusterOptions
+        @OptionGroup var output: OutputOptions
+
+        func run() async throws {
+            let (administration, request) = (try cluster.administration(), IndexListRequest(dataset: dataset))
+            let indexes = try await administration.call(.indexList, request, told: IndexCommand.told)
+            let served = try await IndexCommand.askQueryNodes(.indexList, request, administration)
+            output.print(Self.report(indexes, served: served))
+            for finding in indexes.flatMap(\.findings) { StandardStreams.warn(.relayed(finding)) }
+        }
+
+        /// - Parameter served: what all query nodes say.
+        static func report(_ indexes: [IndexFigures], served: [IndexFigures]) -> Report {
+            let rows = indexes.map { index -> Document in
+                var index = index
+                index.uses = served.reduce(0) { $0 + ($1.number == index.number ? $1.uses ?? 0 : 0) }
+                // Below 100 until the build has ended.
+                let passed = min(99, (index.entries + index.longKeys) * 100 / max(1, index.records))
+                let built = Document.Member("percentBuilt", .int(index.state == .building ? passed : 100))
+                return .object((index.document.members ?? []) + [built])
+            }
+            return Report(
+                schema: "kho.index.list/1", body: ["indexes": .array(rows)], rows: "indexes",
+                columns: [
+                    .init("DATASET", "dataset"), .init("NUMBER", "number"), .init("FIELDS", "fields"),
+                    .init("UNIQUE", "unique"), .init("STATE", "state", .words), .init("% BUILT", "percentBuilt"),
+                    .init("ENTRIES", "entries", .count), .init("DUPLICATES", "duplicates", .count),
+                    .init("USES", "uses", .count),
+                ],
+                emphasis: { member, value in member != "state" ? nil : value == "ready" ? .good : .warning })
+        }
+    }
+
+    /// `kho index advise`
+    struct Advise: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Show the costliest questions without an index, and the index that each needs.",
+            discussion: """
+                Counts since the start of each query node. Paste a line under indexes in the dataset's file, beside \
+                those that are there, and run kho apply. It has the fields of the caller's row condition too, which \
+                follows UNDER. No value of a filter is kept.
+                """)
+        @OptionGroup var cluster: ClusterOptions
+        @OptionGroup var output: OutputOptions
+
+        func run() async throws {
+            let administration = try cluster.administration()
+            // A refusal must not look as if there were nothing to advise.
+            _ = try await administration.call(.indexAdvise, NoBody(), told: IndexCommand.told)
+            output.print(Self.report(try await IndexCommand.askQueryNodes(.indexAdvise, NoBody(), administration)))
+        }
+
+        /// Adds up what several nodes say of one question.
+        static func report(_ questions: [CostlyQuestion]) -> Report {
+            var sums: [CostlyQuestion] = []
+            for one in questions {
+                let place = sums.firstIndex {
+                    ($0.dataset, $0.question) == (one.dataset, one.question) && $0.needs == one.needs
+                }
+                guard let place else {
+                    sums.append(one)
+                    continue
+                }
+                sums[place].requests += one.requests
+                sums[place].microseconds += one.microseconds
+            }
+            let rows = sums.sorted { $0.microseconds > $1.microseconds }.map { sum -> Document in
+                [
+                    "dataset": .string(sum.dataset), "question": .string(sum.question), "requests": .int(sum.requests),
+                    "milliseconds": .double(Double(sum.microseconds) / 1_000), "needs": sum.needs.document,
+                    "line": sum.needs.isEmpty ? .null : .string("- " + IndexCommand.line(fields: sum.needs)),
+                ]
+            }
+            return Report(
+                schema: "kho.index.advise/1", body: ["questions": .array(rows)], rows: "questions",
+                columns: [
+                    .init("DATASET", "dataset"), .init("QUESTION", "question"), .init("REQUESTS", "requests", .count),
+                    .init("TIME", "milliseconds", .milliseconds), .init("LINE TO ADD", "line"),
+                ])
+        }
+    }
+}

@@ -1,0 +1,62 @@
+import ArgumentParser
+import Console
+import KhoClient
+import Messages
+
+extension IndexCommand {
+    /// `kho index explain`
+    struct Explain: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Show which indexes a principal's question may use, and why not the others.",
+            discussion: """
+                A caller reads only ranges of an index in which it may see every entry. The answer comes from the \
+                catalogue; no record is read. Exit status 2 if the question would be refused.
+                """)
+        @Argument(help: "Dataset code.") var dataset: String
+        @Option(
+            name: .customLong("as"),
+            help: ArgumentHelp("Principal, or anonymous for the public.", valueName: "AGENCY/SYSTEM"))
+        var principal: String
+        @Option(name: .customLong("where"), help: ArgumentHelp("The filter of kho scan or kho count.", valueName: "filter"))
+        var filter: String?
+        @Option(help: ArgumentHelp("The order of kho scan.", valueName: "column"))
+        var order: String?
+        @Option(help: ArgumentHelp("The group of kho count.", valueName: "field"))
+        var by: String?
+        @OptionGroup var cluster: ClusterOptions
+        @OptionGroup var output: OutputOptions
+
+        func run() async throws {
+            var question = IndexQuestion()
+            (question.principal, question.dataset) = (principal, dataset)
+            (question.filter, question.order, question.group) = (filter, order, by)
+            let reply = try await cluster.administration().reply(.indexExplain, question, told: IndexCommand.told)
+            let answer = reply.answer
+            output.print(Self.report(reply.document, principal: principal))
+            let line = IndexCommand.line(fields: answer.needs)
+            let advice: Message? =
+                answer.needs.isEmpty ? nil : "add \(line) to the indexes of \(dataset), and run kho apply"
+            if let refusal = answer.refusal {
+                let other: Message =
+                    answer.indexes.isEmpty
+                    ? "kho access explain --as \(principal) --dataset \(dataset)" : "kho index list \(dataset)"
+                throw CommandError.checkFailed(
+                    "this question would be refused", details: [.relayed(refusal)], remedy: advice ?? other)
+            }
+            guard !answer.indexes.contains(where: \.isPermitted) else { return }
+            StandardStreams.note("this question reads the whole dataset")
+            if let advice { StandardStreams.note(advice) }
+        }
+
+        private static func report(_ answer: Document, principal: String) -> Report {
+            Report(
+                schema: "kho.index.explain/1",
+                body: .object([.init("principal", .string(principal))] + (answer.members ?? [])), rows: "indexes",
+                columns: [
+                    .init("FIELDS", "fields"), .init("PERMITTED", "permitted"), .init("RANGES", "ranges", .count),
+                    .init("REASON", "because", .words),
+                ],
+                emphasis: { member, value in member != "permitted" ? nil : value == true ? .good : .dim })
+        }
+    }
+}

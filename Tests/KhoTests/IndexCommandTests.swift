@@ -1,0 +1,77 @@
+import Console
+import KhoClient
+import Testing
+
+@testable import kho
+
+@Suite struct IndexCommandTests {
+    private func index(_ change: (inout IndexFigures) -> Void) -> IndexFigures {
+        var index = IndexFigures()
+        (index.dataset, index.number, index.fields, index.records) = ("d", 7, ["a"], 1_000)
+        change(&index)
+        return index
+    }
+
+    @Test func theListAddsUpUsesAndIsCompleteOnlyWhenTheBuildIs() {
+        let indexes = [index { $0.entries = 512 }, index { $0.entries = 1_000 }, index { $0.state = .ready }]
+        let served = [index { $0.uses = 2 }, index { $0.uses = 3 }, index { ($0.number, $0.uses) = (8, 9) }]
+        let rows = IndexCommand.List.report(indexes, served: served).body["indexes"]?.array ?? []
+        #expect(rows.map { $0["percentBuilt"] } == [51, 99, 100])
+        #expect(rows.first?["uses"] == 5)
+    }
+
+    @Test func adviceAddsUpTheNodesAndPutsTheCostliestFirst() {
+        func question(_ text: String, _ microseconds: Int64, needs: [String]) -> CostlyQuestion {
+            var row = CostlyQuestion()
+            (row.dataset, row.question, row.requests, row.microseconds, row.needs) = ("d", text, 1, microseconds, needs)
+            return row
+        }
+        let twice = question("a", 2_000, needs: ["commune", "fold(a)"])
+        let rows = IndexCommand.Advise.report([question("b", 3_000, needs: []), twice, twice]).body["questions"]?.array
+        #expect(rows?.map { $0["requests"] } == [2, 1])
+        #expect(rows?.map { $0["line"] } == ["- {fields: [commune, fold(a)]}", Document.null])
+    }
+
+    @Test func theRemedyForDuplicatesCanBePasted() {
+        let findings = index { ($0.unique, $0.duplicates) = (["fold(a)", "b"], 1) }.findings
+        #expect(findings.count == 1 && findings[0].hasSuffix("kho index duplicates d 'fold(a),b'"))
+    }
+
+    @Test func aMemberOfTheSameLevelWithoutIndexesStopsApplyAndFailsHealth() throws {
+        func look(level: Int64, _ summaries: [IndexSummary?]) -> ClusterLook {
+            ClusterLookTests.look(
+                summaries.enumerated().map { place, summary in
+                    var members = ClusterLookTests.status("follower", applied: 9 - Int64(place)).members ?? []
+                    members.append(.init("level", .int(level)))
+                    if let summary { members.append(.init("indexes", summary.document)) }
+                    return .success(.object(members))
+                })
+        }
+        let one = IndexSummary([index { _ in }])
+        #expect(look(level: 3, [IndexSummary([]), nil]).indexes == nil)
+        #expect(look(level: 3, [one, one]).indexes == .init(name: "indexes", holds: true, finding: "1 of 1 being built"))
+        #expect(look(level: 3, [one, nil]).indexes?.holds == false)
+        #expect(throws: CommandError.self) { try look(level: 3, [one, nil]).checkIndexesAreKnown() }
+        // Below the level every node refuses them.
+        try look(level: 2, [one, nil]).checkIndexesAreKnown()
+    }
+
+    @Test func nodesWithoutTheMethodsAreCalledOlder() {
+        #expect(IndexCommand.told(WireError(.unsupported)) == .olderNodes("use indexes"))
+    }
+
+    @Test func duplicatesAreFoundAsAUniqueIndexComparesValues() {
+        var search = DuplicateSearch(columns: [Column(FieldID(1), isFolded: true), Column(FieldID(2))])
+        let records: [[Value]] = [
+            [.string("Đỗ An"), .double(0)], [.string("x"), .null], [.string("do  an"), .double(-0.0)],
+            [.string("x"), .null], [.string("x"), .withheld], [.string("x"), .withheld], [.string("do an"), .double(1)],
+            [.string(""), .double(1)], [.string("."), .double(1)],
+        ]
+        for (place, values) in records.enumerated() {
+            search.add(key: [UInt8(place)]) { values[Int($0.rawValue) - 1] }
+        }
+        let groups = search.groups()
+        #expect(groups.map(\.values) == [["do an", "0.0"], ["", "1.0"]])
+        #expect(groups.map(\.keys) == [[[0], [2]], [[7], [8]]])
+    }
+}
