@@ -50,7 +50,7 @@ package struct IndexFigures: AdminObject {
 
 /// What `node.status` says of all indexes.
 package struct IndexSummary: AdminObject {
-    package var count: Int64 = 0
+    package var total: Int64 = 0
     package var building: Int64 = 0
     /// The first of those with duplicates or long keys.
     package var troubled: [IndexFigures] = []
@@ -60,12 +60,12 @@ package struct IndexSummary: AdminObject {
 
     package init() {}
     package init(_ all: [IndexFigures]) {
-        (count, building) = (Int64(all.count), Int64(all.count { $0.state == .building }))
+        (total, building) = (Int64(all.count), Int64(all.count { $0.state == .building }))
         troubled = Array(all.filter { $0.duplicates > 0 || $0.longKeys > 0 }.prefix(Self.troubledMax))
     }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
-        coder.required("count", &count)
+        coder.required("total", &total)
         coder.required("building", &building)
         coder.required("troubled", &troubled)
     }

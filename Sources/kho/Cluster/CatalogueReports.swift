@@ -34,7 +34,7 @@ enum CatalogueReports {
         let changes = document["changes"] == true ? "\nchanges are kept for kho watch" : ""
         let indexes = (document["indexes"]?.array ?? []).map { index in
             let (fields, unique) = (try? [String](document: index["fields"] ?? []), try? [String](document: index["unique"] ?? []))
-            return "\nindex: " + IndexCommand.line(fields: fields ?? [], unique: unique ?? [])
+            return "\nwith the index " + IndexCommand.line(fields: fields ?? [], unique: unique ?? [])
         }
         let builds = indexes.isEmpty ? "" : indexes.joined() + "\nkho index list \(text("code")) shows whether they are built"
         return Report(

@@ -7,10 +7,10 @@ import Messages
 extension ClusterLook {
     /// Nil if no dataset has an index.
     var indexes: Check? {
-        guard let status = newestReplica?.indexes, status.count > 0 else { return nil }
+        guard let status = newestReplica?.indexes, status.total > 0 else { return nil }
         let faults = lackingIndexes.map { "the release of \($0.name) knows no indexes" }
         let warnings = status.troubled.flatMap(\.findings)
-        let well = status.building == 0 ? "all are built" : "\(status.building) of \(status.count) being built"
+        let well = status.building == 0 ? "all are built" : "\(status.building) of \(status.total) being built"
         return Check(
             name: "indexes", holds: faults.isEmpty, warns: faults.isEmpty && !warnings.isEmpty,
             finding: (faults + warnings).isEmpty ? well : (faults + warnings).joined(separator: "; "))
@@ -36,7 +36,7 @@ extension IndexFigures {
         if duplicates > 0 {
             let columns = unique.joined(separator: ",")
             let word = columns.contains("(") ? "'\(columns)'" : columns
-            found.append("\(dataset) has duplicates, which its owner lists by kho index duplicates \(dataset) \(word)")
+            found.append("\(dataset) has duplicates: its owner runs kho index duplicates \(dataset) \(word)")
         }
         if longKeys > 0 {
             found.append("an index of \(dataset) is not used until its keys of over 160 bytes are deleted")

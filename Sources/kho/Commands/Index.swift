@@ -75,7 +75,7 @@ struct IndexCommand: ParsableCommand {
             return Report(
                 schema: "kho.index.list/1", body: ["indexes": .array(rows)], rows: "indexes",
                 columns: [
-                    .init("DATASET", "dataset"), .init("NUMBER", "number"), .init("FIELDS", "fields"),
+                    .init("DATASET", "dataset"), .init("NUMBER", "number"), .init("INDEXED BY", "fields"),
                     .init("UNIQUE", "unique"), .init("STATE", "state", .words), .init("% BUILT", "percentBuilt"),
                     .init("ENTRIES", "entries", .count), .init("DUPLICATES", "duplicates", .count),
                     .init("USES", "uses", .count),

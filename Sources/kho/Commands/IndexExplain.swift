@@ -53,7 +53,7 @@ extension IndexCommand {
                 schema: "kho.index.explain/1",
                 body: .object([.init("principal", .string(principal))] + (answer.members ?? [])), rows: "indexes",
                 columns: [
-                    .init("FIELDS", "fields"), .init("PERMITTED", "permitted"), .init("RANGES", "ranges", .count),
+                    .init("INDEXED BY", "fields"), .init("PERMITTED", "permitted"), .init("RANGES", "ranges", .count),
                     .init("REASON", "because", .words),
                 ],
                 emphasis: { member, value in member != "permitted" ? nil : value == true ? .good : .dim })
