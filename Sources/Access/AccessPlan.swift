@@ -52,6 +52,13 @@ package final class AccessPlan: Sendable {
     package let writable: FieldMask
     /// The fields that may be written in every record; nil if every right to write has a condition.
     private let writableEverywhere: FieldMask?
+    /// The same without `needsProbe`, so that most writes are decided by one test.
+    private let writableFreely: FieldMask?
+    /// Unique fields that the principal may neither put nor update, since a refusal would tell that a value is taken:
+    /// it may not scan or count an index's unique fields in every record, and has no `probe` on them.
+    package let needsProbe: FieldMask
+    /// Unique fields of which the principal learns that a value is taken by `probe` alone, not by a right to read.
+    package let probed: FieldMask
     /// Whether there is a field that every record shows, so that its reader knows which keys there are.
     package let showsEveryKey: Bool
     /// Whether some of the grants, without the others, would allow a put only by a condition. Such a writer may put if absent, and
@@ -173,7 +180,11 @@ package final class AccessPlan: Sendable {
         self.writable = writable
         known = visible.union(writable)
         let unbounded = writers.filter { $0.condition == nil }
-        writableEverywhere = unbounded.isEmpty ? nil : unbounded.reduce(FieldMask.none) { $0.union($1.fields) }
+        let everywhere = unbounded.isEmpty ? nil : unbounded.reduce(FieldMask.none) { $0.union($1.fields) }
+        let unique = Self.hiddenUniqueFields(of: dataset, grants)
+        writableEverywhere = everywhere
+        writableFreely = everywhere?.subtracting(unique.barred)
+        (needsProbe, probed) = (unique.barred, unique.probed)
         if level.keepsWithdrawals {
             showsEveryKey = grants.contains { $0.condition == nil && !$0.actions.isDisjoint(with: Actions(Actions.served)) && !$0.fields.isEmpty }
             putsByCondition = Self.needsCondition(toWrite: dataset.schema.mask, bySomeOf: writers)
@@ -181,6 +192,18 @@ package final class AccessPlan: Sendable {
             showsEveryKey = !unconditional.isDisjoint(with: Actions(Actions.served)) && !visible.isEmpty
             putsByCondition = false
         }
+    }
+
+    /// The unique fields whose values the grants do not show in every record: those without `probe`, and those with it.
+    /// A row condition does not bound `probe`, since a value may be taken by any record.
+    private static func hiddenUniqueFields(of dataset: Dataset, _ grants: [Grant]) -> (barred: FieldMask, probed: FieldMask) {
+        var (barred, probed) = (FieldMask.none, FieldMask.none)
+        let probing = grants.reduce(FieldMask.none) { $1.actions.contains(.probe) ? $0.union($1.fields) : $0 }
+        for fields in dataset.indexes.map(\.uniqueFields) {
+            if showsAll(fields, by: grants, to: [.scan]) || showsAll(fields, by: grants, to: [.count]) { continue }
+            if fields.isSubset(of: probing) { probed = probed.union(fields) } else { barred = barred.union(fields) }
+        }
+        return (barred, probed)
     }
 
     /// Whether some of the grants cover all the fields, and one of the fields only under a condition.
@@ -195,7 +218,8 @@ package final class AccessPlan: Sendable {
     package var rights: UInt64 {
         var out = ByteWriter(capacity: 256)
         for grant in grants {
-            out.write(grant.actions.rawValue)
+            // `probe` shows no record, so no page token or position depends on it.
+            out.write(grant.actions.subtracting(.probe).rawValue)
             for field in grant.fields.fields { out.write(field.rawValue) }
             out.write(UInt16(0))
             out.write32(grant.condition?.encoded() ?? [])
@@ -257,10 +281,14 @@ package final class AccessPlan: Sendable {
     }
 
     /// To which records the principal may do such a write. A whole record needs the right on every field of the dataset, and so does a
-    /// deletion; an update needs it on the fields that it sets.
+    /// deletion; an update needs it on the fields that it sets. Neither a put nor an update may set a field of `needsProbe`.
     package func reach(of write: WriteKind) -> WriteReach {
         let needed = fields(of: write)
-        if let writableEverywhere, needed.isSubset(of: writableEverywhere) { return .everywhere }
+        if let writableFreely, needed.isSubset(of: writableFreely) { return .everywhere }
+        if !needed.intersection(needsProbe).isEmpty {
+            guard case .delete = write else { return .nowhere }
+            if let writableEverywhere, needed.isSubset(of: writableEverywhere) { return .everywhere }
+        }
         return actions.contains(.write) && needed.isSubset(of: writable) ? .byRecord : .nowhere
     }
 

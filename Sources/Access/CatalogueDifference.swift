@@ -73,29 +73,27 @@ package struct CatalogueDifference: Equatable, Sendable {
     package func name(of field: FieldID) -> String { fields.first { $0.id == field }?.name ?? "\(field)" }
 
     /// Names the agreements whose consumers can no longer put and delete records, since they do not cover a new field:
-    /// whole records need the right to write every field. For after the last of several changes, as one may grant it.
+    /// whole records need the right to write every field. Also those that a new unique index stops. For after the last
+    /// of several changes, as one may grant the right.
     ///
     /// - Parameters:
     ///   - old: before the first of the changes.
     ///   - new: after the last.
     package mutating func nameStoppedWriters(from old: Catalogue, to new: Catalogue, at time: LogTime) {
+        nameWritersWithoutProbe(from: old, to: new, at: time)
         guard !added.isEmpty, let before = old.dataset(code: code), let after = new.dataset(before.id) else { return }
         var codes: [String] = []
         for agreement in old.agreements where agreement.dataset == before.id && agreement.actions.contains(.write) {
             // One that gives the right up is not stopped by the field.
             guard let kept = new.agreement(code: agreement.code), kept.state == .approved, kept.actions.contains(.write)
             else { continue }
-            let consumers: [Principal] =
-                switch agreement.consumer {
-                case let .principal(id): old.principal(id).map { [$0] } ?? []
-                case let .agency(id): old.principals.filter { $0.agency == id }
-                }
-            let isStopped = consumers.contains { consumer in
+            // A deletion needs the fields that a put needs, and no unique index stops it.
+            let isStopped = old.consumers(of: agreement).contains { consumer in
                 let plan = AccessPlan.compile(for: consumer, dataset: before, in: old, at: time)
-                guard plan.allows(.put), plan.grants.contains(where: { $0.source == .agreement(code: agreement.code) }),
+                guard plan.allows(.delete), plan.grants.contains(where: { $0.source == .agreement(code: agreement.code) }),
                     let consumer = new.principal(consumer.id)
                 else { return false }
-                return !AccessPlan.compile(for: consumer, dataset: after, in: new, at: time).allows(.put)
+                return !AccessPlan.compile(for: consumer, dataset: after, in: new, at: time).allows(.delete)
             }
             if isStopped { codes.append(agreement.code) }
         }
@@ -145,6 +143,7 @@ package struct CatalogueDifference: Equatable, Sendable {
         guard let after = new.dataset(code: code) else { return }
         guard let before = old.dataset(code: code) else {
             lines.append(Line("+ dataset"))
+            compareIndexes(nil, after)
             return compareChanges(from: false, to: after.keepsChanges)
         }
         fields = after.schema.fields
@@ -153,7 +152,7 @@ package struct CatalogueDifference: Equatable, Sendable {
         // To show a field is to show the keys of all records; those of a code list are shown without any.
         let opensKeys = AccessPlan.showsEverybody(after) && !AccessPlan.showsEverybody(before)
         let opens = opensKeys || before.schema.fields.contains { isOpened($0.id) }
-        compare(old, new, besides: ["fields", "person", "changes"]) { member in
+        compare(old, new, besides: ["fields", "person", "changes", "indexes"]) { member in
             switch member {
             case "owner": .showsMore
             case "class": opens ? .showsMore : .none
@@ -189,6 +188,7 @@ package struct CatalogueDifference: Equatable, Sendable {
         }
         if new.level.logsDisclosures { compareLogging(before, after) }
         compareChanges(from: before.keepsChanges, to: after.keepsChanges)
+        compareIndexes(before, after)
     }
 
     private mutating func compareChanges(from before: Bool, to after: Bool) {

@@ -112,16 +112,21 @@ extension Catalogue {
     }
 
     private func actions(_ reader: DocumentReader) throws(CatalogueError) -> Actions {
+        let names = Actions.names.filter { $0.1 != .probe || level.knowsIndexes }
         guard let documents = try reader.array("actions"), !documents.isEmpty else {
-            throw CatalogueError(path: "actions", message: "expected a list of \(Actions.names.map(\.0).joined(separator: ", "))")
+            throw CatalogueError(path: "actions", message: "expected a list of \(names.map(\.0).joined(separator: ", "))")
         }
         var actions = Actions()
         for (place, document) in documents.enumerated() {
-            guard let name = document.string, let action = Actions.names.first(where: { $0.0 == name })?.1 else {
+            if document == "probe", !level.knowsIndexes {
+                throw CatalogueError(
+                    path: "actions[\(place)]", message: "agreements have it from level \(Level.withdrawals) on; kho cluster upgrade raises the level")
+            }
+            guard let name = document.string, let action = names.first(where: { $0.0 == name })?.1 else {
                 throw CatalogueError(
                     path: "actions[\(place)]",
-                    message: "expected one of \(Actions.names.map(\.0).joined(separator: ", "))"
-                        + NearestName.hint(document.string ?? "", among: Actions.names.map(\.0)))
+                    message: "expected one of \(names.map(\.0).joined(separator: ", "))"
+                        + NearestName.hint(document.string ?? "", among: names.map(\.0)))
             }
             actions.insert(action)
         }

@@ -240,8 +240,8 @@ extension Catalogue {
             let whole = level.keepsWithdrawals ? document : named
             return CompletedChange(change: CatalogueChange(kind: .dataset, document: whole))
         }
-        // The person is kept by its number, not by a name that the same document may change.
-        var whole = named.completed(by: self.document(of: old).removing("person"))
+        // The person and the indexes are kept by numbers, not by names that the same document may change.
+        var whole = named.completed(by: self.document(of: old).removing("person").removing("indexes"))
         if let fields = named["fields"]?.array {
             whole = whole.replacing("fields", by: .array(try completed(fields, of: old.schema, removed: removed)))
         } else if let name = removed.first(where: { old.schema.field(named: $0) != nil }) {

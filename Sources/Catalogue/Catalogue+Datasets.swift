@@ -14,10 +14,12 @@ extension Catalogue {
         if level.knowsKeyTitles { members.append("keyTitle") }
         if level.logsDisclosures { members.append("person") }
         if level.keepsChanges { members.append("changes") }
+        if level.knowsIndexes { members.append("indexes") }
         if document["about"] != nil, !level.knowsAbout { throw Self.tooEarly("about", for: .completedDocuments) }
         if document["keyTitle"] != nil, !level.knowsKeyTitles { throw Self.tooEarly("keyTitle", for: .withdrawals) }
         if document["person"] != nil, !level.logsDisclosures { throw Self.tooEarly("person", for: .withdrawals) }
         if document["changes"] != nil, !level.keepsChanges { throw Self.tooEarly("changes", for: .withdrawals) }
+        if document["indexes"] != nil, !level.knowsIndexes { throw Self.tooEarly("indexes", for: .withdrawals) }
         let reader = try DocumentReader(
             document, level: level, allowed: level.correctsRights ? members + ["keySensitivity", "about"] : members)
         let code = try reader.code("code")
@@ -76,6 +78,7 @@ extension Catalogue {
             nextField: nextField, told: try about(reader).map { .about($0) })
         dataset.person = try dataset.person(describedBy: reader, replacing: old)
         dataset.keepsChanges = try reader.bool("changes", default: false)
+        dataset.indexes = try dataset.indexes(describedBy: reader, replacing: old, firstNumber: old == nil ? nextID + 1 : nextID)
         let result = try result(dataset, replacing: old, code: code)
         put(dataset)
         return result

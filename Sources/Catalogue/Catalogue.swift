@@ -12,7 +12,7 @@ package struct Catalogue: Sendable {
     package private(set) var tokenKey: [UInt8] = []
     /// What changes make: a number in the state, beside the catalogue (`Level`).
     package private(set) var level = Level.first
-    /// The number that the next new object gets, of whatever kind.
+    /// The number that the next new object or index gets, of whatever kind.
     private(set) var nextID: UInt32 = 1
 
     // In the order of their numbers, which is the order of their making.
@@ -176,7 +176,10 @@ package struct Catalogue: Sendable {
         for identity in principal.identities { identities[identity.key] = principal.id }
         put(principal, \.principals)
     }
-    mutating func put(_ dataset: Dataset) { put(dataset, \.datasets) }
+    mutating func put(_ dataset: Dataset) {
+        put(dataset, \.datasets)
+        if let last = dataset.indexes.last { nextID = max(nextID, last.id + 1) }
+    }
     mutating func put(_ agreement: Agreement) { put(agreement, \.agreements) }
     mutating func put(_ issuer: Issuer) { put(issuer, \.issuers) }
     mutating func put(_ revocation: Revocation) {

@@ -28,6 +28,11 @@ package struct CatalogueChange: Equatable, Sendable {
         self.document = document
     }
 
+    /// Whether it changes nothing but a dataset's indexes, which is how one is dropped where space is short.
+    package var listsIndexesOnly: Bool {
+        verb == .apply && kind == .dataset && document.members?.map(\.name).sorted() == ["code", "indexes"]
+    }
+
     // Layout: format u8 (1), verb string16, kind u8, document.
 
     package func encode(into out: inout ByteWriter) {

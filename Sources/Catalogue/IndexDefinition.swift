@@ -1,3 +1,4 @@
+import Core
 import Records
 
 /// A secondary index of a dataset. It is known by its definition: a changed one is another index, with a new number.
@@ -12,4 +13,41 @@ package struct IndexDefinition: Equatable, Sendable {
     package init(id: UInt32, columns: [Column], uniqueColumns: Int = 0) {
         (self.id, self.columns, self.uniqueColumns) = (id, columns, uniqueColumns)
     }
+
+    /// The fields of the unique columns.
+    package var uniqueFields: FieldMask { FieldMask(columns.prefix(uniqueColumns).map(\.field)) }
+
+    // Layout: number u32, unique columns u8, columns u8, and of each: field u16, folded bool.
+
+    func encode(into out: inout ByteWriter) {
+        out.write(id)
+        out.write(UInt8(uniqueColumns))
+        out.write(UInt8(columns.count))
+        for column in columns {
+            out.write(column.field.rawValue)
+            out.write(column.isFolded)
+        }
+    }
+
+    /// Throws unless a dataset with this schema can have it.
+    init(from reader: inout ByteReader, _ schema: Schema) throws(DecodingError) {
+        (id, columns) = (try reader.readUInt32(), [])
+        uniqueColumns = Int(try reader.readUInt8())
+        let count = Int(try reader.readUInt8())
+        guard (1...Limits.indexColumns).contains(count), uniqueColumns <= count else {
+            throw .invalid(at: reader.position, "impossible number of columns")
+        }
+        for _ in 0..<count {
+            let (number, isFolded) = (try reader.readUInt16(), try reader.readBool())
+            guard let field = schema.fields.first(where: { $0.id.rawValue == number }),
+                Column(field.id, isFolded: isFolded).fits(field.kind)
+            else { throw .invalid(at: reader.position, "not a column of an index") }
+            columns.append(Column(field.id, isFolded: isFolded))
+        }
+    }
+}
+
+extension Column {
+    /// Whether an index can have this column of a field of the kind.
+    func fits(_ kind: ValueKind) -> Bool { isFolded ? kind == .string : kind != .bytes && kind != .list }
 }

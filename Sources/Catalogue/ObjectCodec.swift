@@ -130,7 +130,7 @@ extension Dataset: CatalogueObject {
     }
 
     /// The tagged members in which format 4 ends.
-    private enum Tag: UInt8 { case keyTitle = 1, person, changes }
+    private enum Tag: UInt8 { case keyTitle = 1, person, changes, indexes }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
         var members: [(tag: Tag, value: [UInt8])] = []
@@ -141,6 +141,11 @@ extension Dataset: CatalogueObject {
         case let .field(field): members.append((.person, field.rawValue.bigEndianBytes))
         }
         if keepsChanges { members.append((.changes, [])) }
+        if !indexes.isEmpty {
+            var out = ByteWriter()
+            for index in indexes { index.encode(into: &out) }
+            members.append((.indexes, out.bytes))
+        }
         return members
     }
 
@@ -160,6 +165,15 @@ extension Dataset: CatalogueObject {
             case .changes:
                 guard value.isEmpty else { throw .invalid(at: reader.position, "the member changes has no value") }
                 keepsChanges = true
+            case .indexes:
+                indexes = try value.reading { [schema] reader throws(DecodingError) in
+                    var all: [IndexDefinition] = []
+                    repeat { all.append(try IndexDefinition(from: &reader, schema)) } while !reader.isAtEnd
+                    guard all.count <= Limits.indexesPerDataset, zip(all, all.dropFirst()).allSatisfy({ $0.id < $1.id }) else {
+                        throw .invalid(at: reader.position, "too many indexes, or their numbers do not ascend")
+                    }
+                    return all
+                }
             }
         }
     }

@@ -103,7 +103,7 @@ package struct Dataset: Equatable, Sendable {
     package var person: Person?
     /// Its changes are kept, so that consumers can follow it by WATCH.
     package var keepsChanges = false
-    /// Its secondary indexes, built or not.
+    /// Its secondary indexes, built or not, by ascending numbers.
     package var indexes: [IndexDefinition] = []
     package var schema: Schema
     /// The number that the next new field gets.
@@ -146,6 +146,7 @@ package struct Dataset: Equatable, Sendable {
 
     package static let names: [(String, Actions)] = [
         ("get", .get), ("scan", .scan), ("count", .count), ("watch", .watch), ("export", .export), ("write", .write),
+        ("probe", .probe),
     ]
 }
 

@@ -193,6 +193,11 @@ extension ReadableTransaction where Self: ~Copyable {
     /// Removes the key. Whether there was one.
     @discardableResult
     package mutating func delete(_ database: Database, _ key: [UInt8]) throws(LMDBError) -> Bool {
+        try unsafe delete(database, key.span.bytes)
+    }
+
+    @discardableResult
+    package mutating func delete(_ database: Database, _ key: borrowing RawSpan) throws(LMDBError) -> Bool {
         kept.leave(database)
         let code = unsafe key.withUnsafeBytes { key in
             var k = unsafe MDB_val(mv_size: key.count, mv_data: UnsafeMutableRawPointer(mutating: key.baseAddress))

@@ -24,7 +24,8 @@ package struct RescannedDataset: Equatable, Sendable {
 extension ReadView {
     /// Reads every stored record, checks it against its checksum and adds up the digests anew. By dataset, ascending: those that have figures
     /// and those that have records. The snapshot lives as long as it takes: about a microsecond for a record, so seconds for millions, while which
-    /// LMDB cannot use freed pages again. Throws damage if the rows of a `SummedDatabase` are not those that were written.
+    /// LMDB cannot use freed pages again. Throws damage if the rows of a `SummedDatabase` are not those that were written,
+    /// or if an index does not hold the entries of its sound records.
     ///
     /// - Parameter goOn: asked after each `every` records with their number so far; false ends it, and the answer is nil.
     package func rescan(every: Int = 10_000, _ goOn: (_ examined: UInt64) -> Bool = { _ in true }) throws(StoreError) -> [RescannedDataset]? {
@@ -47,7 +48,8 @@ extension RescannedDataset {
         _ goOn: (_ examined: UInt64) -> Bool = { _ in true }
     ) throws(StoreError) -> [RescannedDataset]? {
         let kept = try DatasetFigures.readAll(transaction, databases)
-        guard var all = try records(transaction, databases, catalogue, every, goOn) else { return nil }
+        var audit = try IndexAudit(transaction, databases)
+        guard var all = try records(transaction, databases, catalogue, &audit, every, goOn) else { return nil }
         let examined = all.reduce(0) { $0 + $1.found.records }
         guard try SummedDatabase.verifyAll(transaction, databases, every: every, { goOn(examined) }) else { return nil }
         for (dataset, figures) in kept {
@@ -55,11 +57,13 @@ extension RescannedDataset {
             if place == all.count || all[place].dataset != dataset { all.insert(RescannedDataset(dataset), at: place) }
             all[place].kept = figures
         }
+        try audit.expectRecords(besides: all.filter { !$0.isSound }.map(\.dataset))
         return all
     }
 
     private static func records(
-        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ catalogue: Catalogue?, _ every: Int, _ goOn: (UInt64) -> Bool
+        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ catalogue: Catalogue?, _ audit: inout IndexAudit, _ every: Int,
+        _ goOn: (UInt64) -> Bool
     ) throws(StoreError) -> [RescannedDataset]? {
         var all: [RescannedDataset] = []
         var examined: UInt64 = 0
@@ -77,7 +81,7 @@ extension RescannedDataset {
                 let last = all.count - 1
                 all[last].found.records += 1
                 all[last].found.digest = all[last].found.digest &+ RecordsDigest(key: key, record: cursor.value)
-                if let content = content(key: key, cursor.value, digestion) {
+                if let content = content(key: key, cursor.value, of: dataset, digestion, &audit) {
                     all[last].content = all[last].content &+ content
                 } else {
                     all[last].damaged += 1
@@ -90,13 +94,16 @@ extension RescannedDataset {
         return all
     }
 
-    /// Nil for a damaged record.
-    private static func content(key: RawSpan, _ value: RawSpan, _ digestion: ContentDigestion?) -> RecordsDigest? {
+    /// Nil for a damaged record. The audit takes a sound one.
+    private static func content(
+        key: RawSpan, _ value: RawSpan, of dataset: DatasetID, _ digestion: ContentDigestion?, _ audit: inout IndexAudit
+    ) -> RecordsDigest? {
         guard key.byteCount > 4 else { return nil }
         do throws(RecordError) {
             let record = try RecordView(value)
             let own = key.extracting(4..<key.byteCount)
             try record.verify(key: own)
+            audit.add(record, key: own, of: dataset)
             guard let digestion else { return RecordsDigest() }
             return digestion.digest(key: own, record)
         } catch { return nil }

@@ -177,6 +177,10 @@ package final class StateStore: Sendable {
         do throws(StoreError) { return try current.withLock { $0.writer }.apply(entries) } catch { throw named(error) }
     }
 
+    /// Entries of indexes that what is staged has written or removed. Each may change a page, as an operation does, and
+    /// `Command.operations` knows only those of steps. By the apply thread only.
+    package var stagedIndexEntries: Int { current.withLock { $0.writer }.stagedIndexEntries }
+
     /// Shows readers what was staged, all at once.
     package func commit() throws(StoreError) {
         let open = current.withLock { $0 }

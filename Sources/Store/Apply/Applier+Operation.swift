@@ -12,10 +12,12 @@ extension Applier {
         case nothing
         case refused(Rejection.Reason)
         case violates(SchemaViolation)
+        /// The dataset has indexes, and the key is too long for a new record.
+        case longKey
     }
 
     /// Writes nothing to the state. The record of a put or an update is appended to `records`, and what
-    /// the operation changes to `pending`.
+    /// the operation changes to `pending` and `entries`.
     @inline(__always)
     func judge(
         _ operation: EncodedOperation, in bytes: RawSpan, on target: WriteTarget, at entry: LogEntry,
@@ -45,9 +47,7 @@ extension Applier {
         if operation.kind == .delete {
             guard isShown else { return .nothing }
             guard !isBounded || target.plan.allows(kind, from: old, to: nil) else { return .refused(.denied) }
-            if target.keepsChanges {
-                noteChange(of: bytes.extracting(operation.key), from: old, to: RawSpan(), target, at: entry.index)
-            }
+            if target.takesNotes { try note(operation, in: bytes, from: old, to: RawSpan(), target, at: entry.index) }
             return .change(Change(dataset: target.dataset, key: operation.key, old: digest, new: nil))
         }
 
@@ -73,11 +73,31 @@ extension Applier {
                 guard isShown, target.plan.allows(kind, from: old, to: new) else { return .refused(.denied) }
             }
         }
-        if target.keepsChanges {
+        if target.takesNotes {
+            guard target.takes(key: operation.key, of: old) else { return .longKey }
             let new = records.span.bytes.extracting(place)
-            noteChange(of: bytes.extracting(operation.key), from: old, to: new, target, at: entry.index)
+            try note(operation, in: bytes, from: old, to: new, target, at: entry.index)
         }
         return .change(Change(dataset: target.dataset, key: operation.key, old: digest, new: place))
+    }
+
+    /// Notes what the operation changes in a dataset with changes or indexes.
+    ///
+    /// - Parameter new: empty for a deletion.
+    @inline(never)
+    private func note(
+        _ operation: EncodedOperation, in bytes: RawSpan, from old: RecordView?, to new: RawSpan, _ target: WriteTarget,
+        at index: LogIndex
+    ) throws(StoreError) {
+        if noted != index {
+            noted = index
+            entries.removeAll()
+        }
+        if target.keepsChanges { noteChange(of: bytes.extracting(operation.key), from: old, to: new, target, at: index) }
+        guard !target.indexes.isEmpty else { return }
+        if new.isEmpty { return entries.add(key: operation.key, in: bytes, from: old, to: nil, target) }
+        let record = try Self.view(new, target.dataset)
+        entries.add(key: operation.key, in: bytes, from: old, to: record, target)
     }
 
     private static func holds(_ condition: WriteCondition, of record: RecordView?) -> Bool {
@@ -143,6 +163,14 @@ extension Applier {
 
 extension Applier.WriteTarget {
     fileprivate var readsAll: Bool { plan.hidesNothing && plan.actions.contains(.get) }
+
+    /// A key that no entry has room for is written only where there is a record. To a writer that is not shown the
+    /// record there is none, or the answer would tell.
+    fileprivate func takes(key: Range<Int>, of old: RecordView?) -> Bool {
+        guard key.count > Limits.indexedKeyBytes, !indexes.isEmpty else { return true }
+        guard let old else { return false }
+        return plan.shows(old)
+    }
 
     /// Whether there is a record, and when it changed, is for those to know who may read all of it. Who is shown
     /// something of every record knows which are there.

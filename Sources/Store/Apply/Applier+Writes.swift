@@ -16,9 +16,14 @@ extension Applier {
         let keepsChanges: Bool
         /// The fields whose values a stored change keeps.
         let deciding: FieldMask
+        let indexes: [IndexKey]
+        /// It has changes or indexes: the one flag that a write to any other dataset tests.
+        let takesNotes: Bool
 
         init(_ plan: AccessPlan, _ dataset: Dataset, _ level: Level, deciding: FieldMask) {
             (keepsChanges, self.deciding) = (dataset.keepsChanges, deciding)
+            indexes = dataset.indexes.map { IndexKey($0, dataset.schema) }
+            takesNotes = dataset.keepsChanges || !dataset.indexes.isEmpty
             (self.plan, self.dataset, schema, self.level) = (plan, dataset.id, dataset.schema, level)
         }
     }
@@ -69,11 +74,25 @@ extension Applier {
             case .nothing: break
             case let .refused(reason): return .rejected(Rejection(reason, operation: place))
             case let .violates(violation): return .rejected(Rejection(.schema, operation: place, field: violation.field, rule: violation.rule))
+            case .longKey:
+                return .rejected(Rejection(.invalid, operation: place, text: "a key is at most \(Limits.indexedKeyBytes) bytes in a dataset with indexes"))
             }
         }
+        if noted == entry.index, let refusal = try storeNotes(of: write, at: entry, &transaction) { return .rejected(refusal) }
         try carryOut(changes, keys: bytes, records: records.span.bytes, &transaction)
-        if pending.index == entry.index { try storeChanges(at: entry.time, &transaction) }
         return .written(entry.index)
+    }
+
+    /// The last check of a batch, for duplicates. Unless that refuses it, its entries of indexes and its changes are stored.
+    @inline(never)
+    private func storeNotes(of write: EncodedWrite, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> Rejection? {
+        let bytes = entry.payload.span.bytes
+        if let move = try firstDuplicate(keys: bytes, transaction) {
+            return Rejection(.duplicate, operation: write.operations.firstIndex { $0.key == move.key } ?? 0, field: move.field)
+        }
+        try storeEntries(keys: bytes, &transaction)
+        if pending.index == entry.index { try storeChanges(at: entry.time, &transaction) }
+        return nil
     }
 
     /// Nil if there is no such dataset.

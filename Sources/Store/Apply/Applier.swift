@@ -29,8 +29,15 @@ final class Applier {
     var sessions = KeptSessions()
     /// A key of the sessions' database and an answer that are about to be written: kept for their memory.
     var sessionKey = ByteWriter(capacity: 16), answer = ByteWriter(capacity: 64)
+    /// The last entry with an operation on a dataset that has changes or indexes: `pending` and `entries` are of it.
     /// Unchecked because every write looks at it, and no access goes on while another begins.
+    @exclusivity(unchecked) var noted = LogIndex(0)
     @exclusivity(unchecked) var pending = PendingChanges()
+    var entries = PendingEntries()
+    /// The indexes that this transaction touches, written back at its end. In the order of first touch.
+    var statuses: [(index: UInt32, status: IndexStatus)] = []
+    /// Entries of indexes that this transaction has written or removed, besides those of `Command.indexStep`.
+    var stagedEntries = 0
     /// The deciding fields of datasets that were written since the catalogue last changed.
     var deciding: [DatasetID: FieldMask] = [:]
     /// No stored change is older; nil if that is not known. It only saves looking.
@@ -58,12 +65,14 @@ final class Applier {
         plans = PlanCache()
         target = nil
         (pending, deciding, oldestChange) = (PendingChanges(), [:], nil)
+        noted = LogIndex(0)
         begin()
     }
 
     /// Before the first entries of a transaction.
     func begin() {
         figures = []
+        (statuses, stagedEntries) = ([], 0)
         forgetSummed()
         sessions.forget()
     }
@@ -90,6 +99,7 @@ final class Applier {
         for (dataset, figures) in figures {
             try put(&transaction, databases.meta, DatasetFigures.key(dataset), figures.encoded())
         }
+        try writeStatuses(&transaction)
         try writeSummed(&transaction)
         try writeSessions(&transaction)
         state.policyIndex = catalogue.policyIndex
@@ -134,6 +144,9 @@ final class Applier {
             return try apply(changes, by: actor, at: entry, &transaction) { ["objects": .array($0)] }
         case let .level(level, actor): return try raise(to: level, by: actor, at: entry, &transaction)
         case let .mark(mark): return try take(mark, at: entry, &transaction)
+        case let .indexStep(index):
+            try step(index: index, &transaction)
+            return .written(entry.index)
         case let .openSession(principal):
             guard holds(bearer, as: principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
             return try openSession(principal, at: entry, &transaction)
@@ -196,7 +209,9 @@ final class Applier {
         }
         try put(&transaction, databases.catalogue, Catalogue.metaKey, changed.metaBytes)
         try noteBreaks(results, from: catalogue, to: changed, at: entry, &transaction)
+        let old = catalogue
         (catalogue, deciding) = (changed, [:])
+        if results.contains(where: { $0.kind == .dataset }) { try noteIndexes(since: old, &transaction) }
         try noteChangedDatasets(results, transaction)
         return .catalogueChanged(answer(results.map(\.summary)))
     }
@@ -209,8 +224,7 @@ final class Applier {
         // In YAML the code 219 is a number.
         let text = code?.string ?? (catalogue.level.keepsWithdrawals ? code?.int.map { String($0) } : nil)
         guard change.verb == .delete, change.kind == .dataset, let dataset = text.flatMap({ catalogue.dataset(code: $0) }) else { return 0 }
-        if let known = figures.first(where: { $0.dataset == dataset.id }) { return known.figures.records }
-        return try DatasetFigures.read(transaction, databases, dataset.id).records
+        return try records(of: dataset.id, transaction)
     }
 
     /// What entries behind this one make.
@@ -231,6 +245,12 @@ final class Applier {
     }
 
     // MARK: Figures
+
+    /// How many records a dataset has, as of the entries applied.
+    func records(of dataset: DatasetID, _ transaction: borrowing WriteTransaction) throws(StoreError) -> UInt64 {
+        if let known = figures.first(where: { $0.dataset == dataset }) { return known.figures.records }
+        return try DatasetFigures.read(transaction, databases, dataset).records
+    }
 
     /// Of a dataset that is deleted.
     private func forgetFigures(_ dataset: DatasetID, _ transaction: inout WriteTransaction) throws(StoreError) {

@@ -40,6 +40,9 @@ final class StateWriter: @unchecked Sendable {
         }
     }
 
+    /// See `StateStore.stagedIndexEntries`.
+    var stagedIndexEntries: Int { transaction == nil ? 0 : applier.stagedEntries }
+
     /// Shows readers what was applied; nil if that was nothing. After an error nothing of it is left.
     func commit() throws(StoreError) -> Commit? {
         guard transaction != nil else { return nil }

@@ -19,7 +19,6 @@ extension Applier {
     }
 
     /// - Parameter new: empty for a deletion.
-    @inline(never)
     func noteChange(of key: RawSpan, from old: RecordView?, to new: RawSpan, _ target: WriteTarget, at index: LogIndex)
     {
         if let old {
@@ -29,7 +28,7 @@ extension Applier {
         }
     }
 
-    /// Stores the changes of a batch that was carried out. Up to twice as many old rows go, so removal keeps up.
+    /// Stores the changes of a batch that is taken. Up to twice as many old rows go, so removal keeps up.
     @inline(never)
     func storeChanges(at time: LogTime, _ transaction: inout WriteTransaction) throws(StoreError) {
         var figures = try figures(of: .changes, transaction)

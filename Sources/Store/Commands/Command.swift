@@ -21,6 +21,9 @@ package enum Command: Equatable, Sendable {
     /// A node's hash and sums of its disclosure log. The outcome is `catalogueChanged(["taken": …])`, although the
     /// catalogue stays as it is. From `Level.logsDisclosures` on.
     case mark(DisclosureMark)
+    /// Indexes the next records after the index's cursor, or clears the next entries of a dropped index. Does nothing
+    /// where there is nothing to do. The outcome is `written`. From `Level.knowsIndexes` on.
+    case indexStep(index: UInt32)
 
     package struct Genesis: Equatable, Sendable {
         package var clusterName: String
@@ -57,6 +60,7 @@ package enum Command: Equatable, Sendable {
     /// Behind it come the bearer, and then the kind of the command that came by the token.
     private static let tokenKind: UInt8 = 7
     static let markKind: UInt8 = 8
+    static let indexStepKind: UInt8 = 9
 
     /// Reads a command up to its body: its kind, and whose token it came by.
     static func readHead(_ reader: inout ByteReader) throws(DecodingError) -> (kind: UInt8, bearer: Bearer?) {
@@ -119,6 +123,9 @@ package enum Command: Equatable, Sendable {
         case let .mark(mark):
             out.write(Self.markKind)
             mark.encode(into: &out)
+        case let .indexStep(index):
+            out.write(Self.indexStepKind)
+            out.write(index)
         }
         return out.bytes
     }
@@ -126,6 +133,7 @@ package enum Command: Equatable, Sendable {
     /// What a command is where room is short.
     package enum Need: Equatable, Sendable {
         /// It makes room, being a write of deletions alone, or takes a right away: to be taken as long as anything is.
+        /// A list of indexes and their steps may make room too; `ReadView.nextIndexWork` holds a build back.
         case urgent
         /// It opens a session, without which nobody deletes, and which anybody may open.
         case session(PrincipalID)
@@ -140,16 +148,20 @@ package enum Command: Equatable, Sendable {
         case let .byToken(_, command): command.need
         case let .write(write): write.operations.allSatisfy { $0.kind == .delete } ? .urgent : .patient
         case let .openSession(principal): .session(principal)
-        case let .catalogue(command): command.change.verb.takesAway ? .urgent : .patient
-        case let .catalogueChanges(changes, _): changes.allSatisfy(\.verb.takesAway) ? .urgent : .patient
+        case let .catalogue(command): Self.isUrgent(command.change) ? .urgent : .patient
+        case let .catalogueChanges(changes, _): changes.allSatisfy(Self.isUrgent) ? .urgent : .patient
         case .genesis, .level, .mark: .patient
+        case .indexStep: .urgent
         }
     }
 
-    /// The operations of a write; 1 of any other command, and of what cannot be read. Costs a look at the head.
+    private static func isUrgent(_ change: CatalogueChange) -> Bool { change.verb.takesAway || change.listsIndexesOnly }
+
+    /// The operations of a write, or the records of an index's step; 1 of any other command, and of what cannot be read. Costs a look at the head.
     package static func operations(_ bytes: [UInt8]) -> Int {
         let count = try? bytes.reading { reader throws(DecodingError) -> Int in
-            guard try readHead(&reader).kind == writeKind else { return 1 }
+            let kind = try readHead(&reader).kind
+            guard kind == writeKind else { return kind == indexStepKind ? Limits.indexStepRecords : 1 }
             _ = try WriteHeader(from: &reader)
             return Int(try reader.readUInt16())
         }
@@ -179,6 +191,7 @@ package enum Command: Equatable, Sendable {
                 for _ in 0..<(try reader.readCount32(minimumSize: 5)) { changes.append(try CatalogueChange(from: &reader)) }
                 command = .catalogueChanges(changes, actor: actor)
             case Self.markKind: command = .mark(try DisclosureMark(from: &reader))
+            case Self.indexStepKind: command = .indexStep(index: try reader.readUInt32())
             default: throw .invalid(at: 1, "unknown kind of command")
             }
             try reader.expectEnd()

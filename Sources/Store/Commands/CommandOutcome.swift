@@ -71,6 +71,8 @@ package struct Rejection: Equatable, Sendable {
         case alreadyInitialised = 10
         /// The catalogue has changed since the writer turned names into numbers.
         case catalogueChanged = 11
+        /// After the batch, another record would have the values that this operation gives to unique fields.
+        case duplicate = 12
     }
 
     package var reason: Reason

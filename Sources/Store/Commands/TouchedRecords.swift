@@ -51,8 +51,8 @@ package final class TouchedRecords: @unchecked Sendable {
             case Command.writeKind: try noteWrite(&reader, at: index)
             // Sessions are shown to nobody.
             case Command.openSessionKind: _ = try reader.readUInt32()
-            // A mark changes no record and no right.
-            case Command.markKind: return true
+            // A mark or a step of an index changes no record and no right.
+            case Command.markKind, Command.indexStepKind: return true
             default: return false
             }
             return reader.isAtEnd

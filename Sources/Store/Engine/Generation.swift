@@ -16,7 +16,7 @@ struct Databases: Sendable {
     /// dataset u32, then the record's key → record.
     var records: Database
     /// One for each `SummedDatabase`. Inline, since every read copies this value.
-    private var summed: InlineArray<2, Database>
+    private var summed: InlineArray<3, Database>
 
     subscript(database: SummedDatabase) -> Database { summed[database.rawValue] }
 

@@ -7,13 +7,14 @@ import LMDB
 /// never written has no entry in `meta`: it adds nothing to a state's digest or snapshot, whatever the level.
 /// A further one needs a case at the end, and a place in `Databases.summed`.
 enum SummedDatabase: Int, CaseIterable {
-    case usage, changes
+    case usage, changes, indexes
 
     /// In LMDB and in `meta`.
     var name: String {
         switch self {
         case .usage: "usage"
         case .changes: "\(Databases.changesName)"
+        case .indexes: "indexes"
         }
     }
 
@@ -42,7 +43,8 @@ enum SummedDatabase: Int, CaseIterable {
         }
     }
 
-    /// Reads every row of all these databases, and throws damage unless they add up to what `meta` states.
+    /// Reads every row of all these databases, and throws damage unless they add up to what `meta` states, for each
+    /// index too.
     ///
     /// - Parameter goOn: asked after each `every` rows of a database; false ends the check.
     /// - Returns: whether all rows were read.
@@ -52,15 +54,18 @@ enum SummedDatabase: Int, CaseIterable {
     ) throws(StoreError) -> Bool {
         for database in allCases {
             var found = DatasetFigures()
-            do throws(LMDBError) {
+            var audit = database == .indexes ? try IndexAudit(transaction, databases) : nil
+            do {
                 let cursor = try transaction.cursor(databases[database])
                 var more = try cursor.first()
                 while more {
                     found.add(key: cursor.key, value: cursor.value)
+                    try audit?.add(entry: cursor.key, cursor.value)
                     if found.records % UInt64(every) == 0, !goOn() { return false }
                     more = try cursor.next()
                 }
-            } catch { throw .environment(error) }
+            } catch { throw IndexEntries.failure(error) }
+            try audit?.expectEntries()
             try database.expect(found, transaction, databases)
         }
         return true
@@ -72,6 +77,12 @@ extension DatasetFigures {
     mutating func add(key: RawSpan, value: RawSpan) {
         records &+= 1
         digest = digest &+ RecordsDigest(key: key, record: value)
+    }
+
+    /// Takes out rows that were counted.
+    mutating func remove(_ other: DatasetFigures) {
+        records &-= other.records
+        digest = digest &- other.digest
     }
 
     /// Takes out a row that was counted.

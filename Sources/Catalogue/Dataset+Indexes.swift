@@ -1,0 +1,117 @@
+import Core
+import Records
+
+/// The member `indexes` of a dataset's document: `[{fields: [licence_no, fold(owner)], unique: [licence_no]}]`.
+extension Dataset {
+    /// The columns of one of its indexes as a document has them: `commune`, `fold(owner)`.
+    package func columnNames(of index: IndexDefinition) -> [String] {
+        index.columns.map { $0.text(schema.field($0.field)?.name ?? DeletedField.name($0.field)) }
+    }
+
+    /// One of its indexes in a line: `(licence_no, commune) unique (licence_no)`.
+    package func text(of index: IndexDefinition) -> String {
+        let names = columnNames(of: index)
+        let unique = names.prefix(index.uniqueColumns).joined(separator: ", ")
+        return "(\(names.joined(separator: ", ")))" + (unique.isEmpty ? "" : " unique (\(unique))")
+    }
+
+    /// One of its indexes as the dataset's document lists it.
+    package func document(of index: IndexDefinition) -> Document {
+        let names = columnNames(of: index).map { Document.string($0) }
+        guard index.uniqueColumns > 0 else { return ["fields": .array(names)] }
+        return ["fields": .array(names), "unique": .array(Array(names.prefix(index.uniqueColumns)))]
+    }
+
+    /// The indexes that a document gives this dataset, which is made of the rest of it, by ascending numbers. Without
+    /// the member they are those of `old`. One that `old` has keeps its number, whatever its fields are called.
+    ///
+    /// - Parameter firstNumber: of those that are new.
+    func indexes(
+        describedBy reader: DocumentReader, replacing old: Dataset?, firstNumber: UInt32
+    ) throws(CatalogueError) -> [IndexDefinition] {
+        guard reader.members.contains(where: { $0.name == "indexes" }) else {
+            for index in old?.indexes ?? [] {
+                guard let old, let gone = index.columns.first(where: { schema.field($0.field) == nil }) else { continue }
+                throw Self.deletion(of: old.schema.field(gone.field)?.name ?? "", old.text(of: index), path: "removed")
+            }
+            return old?.indexes ?? []
+        }
+        let documents = try reader.array("indexes") ?? []
+        guard documents.count <= Limits.indexesPerDataset else {
+            throw CatalogueError(path: "indexes", message: "a dataset has at most \(Limits.indexesPerDataset) indexes")
+        }
+        let fields = try reader.array("fields") ?? []
+        var (indexes, number) = ([IndexDefinition](), firstNumber)
+        for (place, document) in documents.enumerated() {
+            let path = "indexes[\(place)]"
+            let own = try DocumentReader(document, level: .withdrawals, path: path, allowed: ["fields", "unique"])
+            let columns = try columns(own, "fields", fields: fields, old: old)
+            guard (1...Limits.indexColumns).contains(columns.count) else {
+                throw CatalogueError(
+                    path: own.child("fields"), message: "expected a list of 1 to \(Limits.indexColumns) fields")
+            }
+            let unique = try self.columns(own, "unique", fields: fields, old: old)
+            guard columns.starts(with: unique) else {
+                throw CatalogueError(
+                    path: own.child("unique"),
+                    message: "expected the first of the index's fields, in their order; move the unique ones to the front")
+            }
+            func isSame(_ other: IndexDefinition) -> Bool {
+                other.columns == columns && other.uniqueColumns == unique.count
+            }
+            guard !indexes.contains(where: isSame) else {
+                throw CatalogueError(path: path, message: "the same index is listed above")
+            }
+            let kept = old?.indexes.first(where: isSame)
+            indexes.append(kept ?? IndexDefinition(id: number, columns: columns, uniqueColumns: unique.count))
+            if kept == nil { number += 1 }
+        }
+        return indexes.sorted { $0.id < $1.id }
+    }
+
+    /// A field is also found by its `renamedFrom`, so that a file need not change in two places.
+    private func columns(
+        _ reader: DocumentReader, _ member: String, fields: [Document], old: Dataset?
+    ) throws(CatalogueError) -> [Column] {
+        var columns: [Column] = []
+        for (place, document) in (try reader.array(member) ?? []).enumerated() {
+            let path = "\(reader.child(member))[\(place)]"
+            let (name, isFolded) = Column.parts(of: document.string ?? "")
+            let newName = fields.first { $0["renamedFrom"]?.string == name }?["name"]?.string
+            guard let field = schema.field(named: name) ?? newName.flatMap({ schema.field(named: $0) }) else {
+                if old?.schema.field(named: name) != nil { throw Self.deletion(of: name, "listed here", path: path) }
+                let isKey = name.utf8.elementsEqual(keyName.utf8)
+                let hint =
+                    isKey
+                    ? "; every index ends in the key, so leave it out"
+                    : NearestName.hint(name, among: schema.fields.map(\.name))
+                throw CatalogueError(path: path, message: "expected a field of the dataset, or fold(field)\(hint)")
+            }
+            let column = Column(field.id, isFolded: isFolded)
+            guard column.fits(field.kind) else {
+                let rule = isFolded ? "fold takes a string" : "an index has no bytes or lists"
+                throw CatalogueError(path: path, message: "\(field.name) is of kind \(field.kind.name), and \(rule)")
+            }
+            guard !columns.contains(column) else { throw CatalogueError(path: path, message: "given twice") }
+            columns.append(column)
+        }
+        return columns
+    }
+
+    private static func deletion(of field: String, _ index: String, path: String) -> CatalogueError {
+        CatalogueError(
+            path: path,
+            message: "the field \(field) would be deleted, and is in the index \(index); keep the field, "
+                + "or list the indexes without that one (\"indexes: []\" drops all)")
+    }
+}
+
+extension Catalogue {
+    /// The index of this number, and its dataset.
+    package func index(_ number: UInt32) -> (dataset: Dataset, index: IndexDefinition)? {
+        for dataset in datasets {
+            if let index = dataset.indexes.first(where: { $0.id == number }) { return (dataset, index) }
+        }
+        return nil
+    }
+}

@@ -1,0 +1,120 @@
+import Core
+import LMDB
+import Records
+
+/// Keeps the entries of the records that a batch writes, up to each index's cursor, and keeps unique columns unique.
+extension Applier {
+    /// The first move that leaves a record with new unique values which another record has after the batch.
+    ///
+    /// Records that the build has not reached are not known, except those that the batch gives the values.
+    ///
+    /// - Parameter keys: the log entry.
+    func firstDuplicate(
+        keys: RawSpan, _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) -> PendingEntries.Move? {
+        let bytes = entries.bytes
+        // By the unique beginning of keys. They are only looked up, so their order decides nothing.
+        var leaving: [ArraySlice<UInt8>: Int] = [:], taken: Set<ArraySlice<UInt8>> = []
+        var arriving: [(move: PendingEntries.Move, unique: Range<Int>)] = []
+        for move in entries.moves {
+            let (old, new) = (move.old?.unique ?? 0..<0, move.new?.unique ?? 0..<0)
+            guard bytes[old] != bytes[new] else { continue }
+            if !new.isEmpty { arriving.append((move, new)) }
+            guard !old.isEmpty, move.key.count <= Limits.indexedKeyBytes else { continue }
+            let place = try place(ofIndex: move.index, transaction)
+            if statuses[place].status.covers(keys.extracting(move.key)) { leaving[bytes[old], default: 0] += 1 }
+        }
+        for (move, unique) in arriving {
+            guard taken.insert(bytes[unique]).inserted else { return move }
+            let left = leaving[bytes[unique]] ?? 0
+            let holders = try IndexEntries.count(
+                beginningWith: bytes.span.bytes.extracting(unique), most: left + 1, transaction, databases)
+            if holders > left { return move }
+        }
+        return nil
+    }
+
+    /// Carries out the moves of a batch that is taken.
+    func storeEntries(keys: RawSpan, _ transaction: inout WriteTransaction) throws(StoreError) {
+        let bytes = entries.bytes
+        for move in entries.moves {
+            let place = try place(ofIndex: move.index, transaction)
+            guard statuses[place].status.covers(keys.extracting(move.key)) else { continue }
+            guard move.key.count <= Limits.indexedKeyBytes else {
+                // No such record is created while the index is there.
+                if move.new == nil { statuses[place].status.longKeys &-= 1 }
+                continue
+            }
+            if let old = move.old { try remove(old, in: bytes.span.bytes, fromIndexAt: place, &transaction) }
+            if let new = move.new { try insert(new, in: bytes.span.bytes, intoIndexAt: place, &transaction) }
+            stagedEntries += (move.old == nil ? 0 : 1) + (move.new == nil ? 0 : 1)
+        }
+    }
+
+    // MARK: One entry
+
+    func insert(
+        _ entry: PendingEntries.Entry, in bytes: RawSpan, intoIndexAt place: Int, _ transaction: inout WriteTransaction
+    ) throws(StoreError) {
+        if try isShared(bytes.extracting(entry.unique), transaction) { statuses[place].status.duplicates += 1 }
+        let key = bytes.extracting(entry.key)
+        let value = IndexEntries.value(of: key)
+        do throws(LMDBError) { try transaction.put(databases[.indexes], key, value.span.bytes) } catch {
+            throw .environment(error)
+        }
+        let one = DatasetFigures(records: 1, digest: RecordsDigest(key: key, record: value.span.bytes))
+        var all = try figures(of: .indexes, transaction)
+        all.add(one)
+        summed[SummedDatabase.indexes.rawValue] = all
+        statuses[place].status.figures.add(one)
+    }
+
+    /// Throws damage if the entry is not there.
+    func remove(
+        _ entry: PendingEntries.Entry, in bytes: RawSpan, fromIndexAt place: Int, _ transaction: inout WriteTransaction
+    ) throws(StoreError) {
+        let key = bytes.extracting(entry.key)
+        let wasThere: Bool
+        do throws(LMDBError) { wasThere = try transaction.delete(databases[.indexes], key) } catch {
+            throw .environment(error)
+        }
+        guard wasThere else { throw IndexKey.damage }
+        if statuses[place].status.duplicates > 0, try isShared(bytes.extracting(entry.unique), transaction) {
+            statuses[place].status.duplicates -= 1
+        }
+        let one = IndexEntries.figures(of: key)
+        var all = try figures(of: .indexes, transaction)
+        all.remove(one)
+        summed[SummedDatabase.indexes.rawValue] = all
+        statuses[place].status.figures.remove(one)
+    }
+
+    /// Whether a stored entry has this unique beginning.
+    private func isShared(_ unique: RawSpan, _ transaction: borrowing WriteTransaction) throws(StoreError) -> Bool {
+        guard !unique.isEmpty else { return false }
+        return try IndexEntries.count(beginningWith: unique, most: 1, transaction, databases) > 0
+    }
+
+    // MARK: Statuses
+
+    /// Where the index is in `statuses`; nil if the state has no such index.
+    func find(index: UInt32, _ transaction: borrowing WriteTransaction) throws(StoreError) -> Int? {
+        if let known = statuses.firstIndex(where: { $0.index == index }) { return known }
+        guard let status = try IndexStatus.read(index, transaction, databases) else { return nil }
+        statuses.append((index, status))
+        return statuses.count - 1
+    }
+
+    /// The same for an index of the catalogue, which must have a status.
+    func place(ofIndex index: UInt32, _ transaction: borrowing WriteTransaction) throws(StoreError) -> Int {
+        guard let place = try find(index: index, transaction) else { throw IndexKey.damage }
+        return place
+    }
+
+    /// At the end of a transaction.
+    func writeStatuses(_ transaction: inout WriteTransaction) throws(StoreError) {
+        for (index, status) in statuses {
+            try put(&transaction, databases.meta, IndexStatus.key(index), status.encoded())
+        }
+    }
+}

@@ -1,0 +1,117 @@
+import Catalogue
+import Core
+import LMDB
+import Records
+
+/// Builds indexes and clears dropped ones, a step at a time. After every entry of the log, an index holds exactly the
+/// entries of the records up to its cursor.
+extension Applier {
+    /// Entries that one step clears. They lie side by side, so they cost fewer pages than a step of a build.
+    static let clearedEntries = 8 * Limits.indexStepRecords
+    /// Records that the first steps of one change of the catalogue index, however many datasets it names.
+    private static let declaredRecords = Limits.indexesPerDataset * Limits.indexStepRecords
+
+    /// `Command.indexStep`. Does nothing for an index that is built or gone.
+    func step(index: UInt32, _ transaction: inout WriteTransaction) throws(StoreError) {
+        guard let place = try find(index: index, transaction) else { return }
+        switch statuses[place].status.phase {
+        case .built: break
+        case .dropped: try clear(at: place, &transaction)
+        case .building:
+            guard let (dataset, definition) = catalogue.index(index) else { throw IndexKey.damage }
+            _ = try build(definition, of: dataset, at: place, recordsMax: Limits.indexStepRecords, &transaction)
+        }
+    }
+
+    /// Makes the first step of each index that `catalogue` has and `old` lacks, and marks the others as dropped.
+    func noteIndexes(since old: Catalogue, _ transaction: inout WriteTransaction) throws(StoreError) {
+        for dataset in old.datasets {
+            for index in dataset.indexes where catalogue.dataset(dataset.id)?.indexes.contains(index) != true {
+                let place = try place(ofIndex: index.id, transaction)
+                var dropped = IndexStatus(phase: .dropped)
+                dropped.figures = statuses[place].status.figures
+                statuses[place].status = dropped
+                if dropped.entries == 0 { try clear(at: place, &transaction) }
+            }
+        }
+        var rest = Self.declaredRecords
+        for dataset in catalogue.datasets {
+            for index in dataset.indexes where old.dataset(dataset.id)?.indexes.contains(index) != true {
+                statuses.append((index.id, IndexStatus()))
+                let most = min(rest, Limits.indexStepRecords)
+                rest -= try build(index, of: dataset, at: statuses.count - 1, recordsMax: most, &transaction)
+            }
+        }
+        stagedEntries += Self.declaredRecords - rest
+    }
+
+    /// - Returns: the number of records that the cursor has passed.
+    private func build(
+        _ index: IndexDefinition, of dataset: Dataset, at place: Int, recordsMax: Int,
+        _ transaction: inout WriteTransaction
+    ) throws(StoreError) -> Int {
+        var status = statuses[place].status
+        let before = status.longKeys
+        let found = try collect(IndexKey(index, dataset.schema), dataset.id, &status, recordsMax, transaction)
+        statuses[place].status = status
+        let bytes = entries.bytes
+        for entry in found { try insert(entry, in: bytes.span.bytes, intoIndexAt: place, &transaction) }
+        // A damaged key may have misled the search for the cursor, or ended the dataset early.
+        if status.isBuilt, try statuses[place].status.entries + status.longKeys != records(of: dataset.id, transaction) {
+            throw .corruptRecord(dataset: dataset.id)
+        }
+        return found.count + Int(status.longKeys - before)
+    }
+
+    /// Makes the entries of the records after the cursor in `entries`, and moves the cursor.
+    private func collect(
+        _ layout: IndexKey, _ dataset: DatasetID, _ status: inout IndexStatus, _ recordsMax: Int,
+        _ transaction: borrowing WriteTransaction
+    ) throws(StoreError) -> [PendingEntries.Entry] {
+        entries.removeAll()
+        var found: [PendingEntries.Entry] = []
+        var (records, bytes) = (0, 0)
+        let (prefix, first) = (Self.key(dataset, []), Self.key(dataset, status.cursor + [0]))
+        do {
+            let cursor = try transaction.cursor(databases.records)
+            var more = try cursor.seek(first.span.bytes)
+            while more, cursor.key.starts(with: prefix) {
+                bytes += cursor.value.byteCount
+                guard records < recordsMax, records == 0 || bytes <= Limits.indexStepBytes else { return found }
+                let whole = cursor.key
+                let key = whole.extracting(prefix.count..<whole.byteCount)
+                let record = try RecordView(cursor.value)
+                try record.verify(key: key)
+                if key.byteCount > Limits.indexedKeyBytes {
+                    status.longKeys += 1
+                } else {
+                    found.append(entries.append(layout, of: record, key: key))
+                }
+                status.cursor.removeAll(keepingCapacity: true)
+                key.withUnsafeBytes { status.cursor.append(contentsOf: $0) }
+                records += 1
+                more = try cursor.next()
+            }
+        } catch let error as LMDBError { throw .environment(error) } catch { throw .corruptRecord(dataset: dataset) }
+        (status.phase, status.cursor) = (.built, [])
+        return found
+    }
+
+    /// Removes the first entries of a dropped index, and with the last one its status.
+    private func clear(at place: Int, _ transaction: inout WriteTransaction) throws(StoreError) {
+        let index = statuses[place].index
+        let low = IndexKey.prefix(of: index), high = IndexKey.end(ofPrefix: low)
+        var (keys, found) = ([UInt8](), [PendingEntries.Entry]())
+        let isLast = try IndexEntries.walk(from: low.span.bytes, to: high.span.bytes, transaction, databases) { key in
+            guard found.count < Self.clearedEntries else { return false }
+            found.append(.init(key: keys.count..<keys.count + key.byteCount, unique: 0..<0))
+            key.withUnsafeBytes { keys.append(contentsOf: $0) }
+            return true
+        }
+        let bytes = keys
+        for entry in found { try remove(entry, in: bytes.span.bytes, fromIndexAt: place, &transaction) }
+        guard isLast else { return }
+        guard statuses.remove(at: place).status.figures == DatasetFigures() else { throw IndexKey.damage }
+        try delete(&transaction, databases.meta, IndexStatus.key(index))
+    }
+}

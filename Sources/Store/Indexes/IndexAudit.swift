@@ -1,0 +1,100 @@
+import Catalogue
+import Core
+import LMDB
+import Records
+
+/// Adds up each index anew and holds the sums against its status: from the stored entries, or from the records. Both
+/// together find entries that are altered, missing or stray, without a lookup.
+struct IndexAudit {
+    private struct Index {
+        let number: UInt32
+        let kept: IndexStatus
+        /// Nil for a dropped index.
+        let layout: IndexKey?
+        let dataset: DatasetID?
+        var found = IndexStatus()
+    }
+
+    /// By number.
+    private var indexes: [Index] = []
+    /// The place of the last entry's index.
+    private var place = 0
+    /// The last record's dataset, and the places of its indexes.
+    private var dataset: DatasetID?, places: [Int] = []
+    /// The unique beginning of the last entry, or the entry of the last record.
+    private var bytes: [UInt8] = []
+
+    /// Throws damage unless the indexes that are not dropped are those of the catalogue.
+    init(_ transaction: borrowing ReadTransaction, _ databases: Databases) throws(StoreError) {
+        let datasets = try CatalogueLoader.load(transaction, databases).datasets.filter { !$0.indexes.isEmpty }
+        var declared: [UInt32: (layout: IndexKey, dataset: DatasetID)] = [:]
+        for dataset in datasets {
+            for index in dataset.indexes { declared[index.id] = (IndexKey(index, dataset.schema), dataset.id) }
+        }
+        for (number, status) in try IndexStatus.readAll(transaction, databases) {
+            let known = declared.removeValue(forKey: number)
+            guard (known == nil) == (status.phase == .dropped) else { throw Self.damage(number, "its definition") }
+            indexes.append(Index(number: number, kept: status, layout: known?.layout, dataset: known?.dataset))
+        }
+        if let number = declared.keys.min() { throw Self.damage(number, "its definition") }
+    }
+
+    // MARK: From the entries
+
+    /// Takes the entries in the order of their keys.
+    mutating func add(entry key: RawSpan, _ value: RawSpan) throws(StoreError) {
+        try IndexEntries.verify(key, value)
+        let number: UInt32 = key.number(at: 0)
+        while place < indexes.count, indexes[place].number < number { place += 1 }
+        guard place < indexes.count, indexes[place].number == number else { throw IndexKey.damage }
+        indexes[place].found.figures.add(key: key, value: value)
+        guard let unique = try indexes[place].layout?.uniqueBytes(of: key), unique > 0 else { return }
+        if unique == bytes.count, key.starts(with: bytes) { indexes[place].found.duplicates += 1 }
+        bytes.removeAll(keepingCapacity: true)
+        key.withUnsafeBytes { bytes.append(contentsOf: $0.prefix(unique)) }
+    }
+
+    /// After the last entry.
+    func expectEntries() throws(StoreError) {
+        for index in indexes
+        where index.found.figures != index.kept.figures || index.found.duplicates != index.kept.duplicates {
+            throw Self.damage(index.number, "its stored entries")
+        }
+    }
+
+    // MARK: From the records
+
+    /// Takes a sound record. Costs a comparison for one of a dataset without indexes.
+    mutating func add(_ record: borrowing RecordView, key: RawSpan, of dataset: DatasetID) {
+        if dataset != self.dataset {
+            places = indexes.indices.filter { indexes[$0].dataset == dataset }
+            self.dataset = dataset
+        }
+        for place in places where indexes[place].kept.covers(key) {
+            guard key.byteCount <= Limits.indexedKeyBytes else {
+                indexes[place].found.longKeys += 1
+                continue
+            }
+            bytes.removeAll(keepingCapacity: true)
+            _ = indexes[place].layout?.appendEntry(of: record, key: key, to: &bytes)
+            let entry = bytes
+            indexes[place].found.figures.add(IndexEntries.figures(of: entry.span.bytes))
+        }
+    }
+
+    /// After the last record.
+    ///
+    /// - Parameter unsound: datasets whose records are damaged, which says nothing of their indexes.
+    func expectRecords(besides unsound: [DatasetID]) throws(StoreError) {
+        for index in indexes {
+            guard let dataset = index.dataset, !unsound.contains(dataset) else { continue }
+            guard index.found.figures == index.kept.figures, index.found.longKeys == index.kept.longKeys else {
+                throw Self.damage(index.number, "the records of dataset \(dataset)")
+            }
+        }
+    }
+
+    private static func damage(_ index: UInt32, _ other: String) -> StoreError {
+        .corrupt(path: "indexes", what: "the status of index \(index) does not fit \(other)")
+    }
+}

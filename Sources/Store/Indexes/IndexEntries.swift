@@ -1,0 +1,81 @@
+import Core
+import LMDB
+
+/// The rows of the database `indexes`: an `IndexKey`, and as its value the CRC-32C of that key.
+enum IndexEntries {
+    typealias Checksum = InlineArray<1, UInt32>
+
+    static func value(of key: RawSpan) -> Checksum { Checksum(repeating: CRC32C.of(key).bigEndian) }
+
+    /// The count and the digest of one entry.
+    static func figures(of key: RawSpan) -> DatasetFigures {
+        let value = value(of: key)
+        return DatasetFigures(records: 1, digest: RecordsDigest(key: key, record: value.span.bytes))
+    }
+
+    /// Throws damage unless the entry fits its checksum.
+    @inline(__always)
+    static func verify(_ key: RawSpan, _ value: RawSpan) throws(StoreError) {
+        guard key.byteCount > IndexKey.prefixBytes, value.byteCount == 4, value.number(at: 0) == CRC32C.of(key) else {
+            throw IndexKey.damage
+        }
+    }
+
+    /// Calls with the key of each entry from `low` on and below `high`, until `body` says false.
+    ///
+    /// A damaged key can mislead a search past sound entries. So the entries on both sides of the place where the
+    /// walk begins are verified, and so is the one that ends it.
+    ///
+    /// - Returns: whether `body` took all entries of the range.
+    @inline(__always)
+    static func walk(
+        from low: RawSpan, to high: RawSpan, backwards: Bool = false,
+        _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases,
+        _ body: (_ key: RawSpan) throws(StoreError) -> Bool
+    ) throws(StoreError) -> Bool {
+        do {
+            let cursor = try transaction.cursor(databases[.indexes])
+            var more = try position(cursor, at: backwards ? high : low, backwards: backwards)
+            while more {
+                try verify(cursor.key, cursor.value)
+                if backwards ? cursor.key.order(low) < 0 : cursor.key.order(high) >= 0 { break }
+                guard try body(cursor.key) else { return false }
+                more = try backwards ? cursor.previous() : cursor.next()
+            }
+            return true
+        } catch { throw failure(error) }
+    }
+
+    /// Moves to the first entry from the key on, or to the last one below it. False if there is none.
+    private static func position(_ cursor: borrowing Cursor, at key: RawSpan, backwards: Bool) throws -> Bool {
+        let hasLater = try cursor.seek(key)
+        if hasLater {
+            try verify(cursor.key, cursor.value)
+            guard cursor.key.order(key) >= 0 else { throw IndexKey.damage }
+        }
+        guard try hasLater ? cursor.previous() : cursor.last() else {
+            return try !backwards && hasLater && cursor.first()
+        }
+        try verify(cursor.key, cursor.value)
+        guard cursor.key.order(key) < 0 else { throw IndexKey.damage }
+        return try backwards || hasLater && cursor.next()
+    }
+
+    /// How many entries begin with the prefix, counted up to `most`.
+    static func count(
+        beginningWith prefix: RawSpan, most: Int, _ transaction: borrowing WriteTransaction, _ databases: Databases
+    ) throws(StoreError) -> Int {
+        let end = IndexKey.end(ofPrefix: prefix.withUnsafeBytes { [UInt8]($0) })
+        var count = 0
+        _ = try walk(from: prefix, to: end.span.bytes, transaction, databases) { _ in
+            count += 1
+            return count < most
+        }
+        return count
+    }
+
+    /// The error of a block that calls LMDB and the store.
+    static func failure(_ error: any Error) -> StoreError {
+        (error as? LMDBError).map { .environment($0) } ?? error as? StoreError ?? IndexKey.damage
+    }
+}

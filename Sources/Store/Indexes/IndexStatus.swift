@@ -1,0 +1,90 @@
+import Core
+import LMDB
+
+/// What an index holds, and how far it is built. Two replicas with the same applied index have the same.
+///
+///     meta   "index" | index u32  →  entries u64 | digest 16 | duplicates u64 | long keys u64 | phase u8 | cursor
+package struct IndexStatus: Equatable, Sendable {
+    enum Phase: UInt8 { case building, built, dropped }
+
+    /// The count and the digest of the entries.
+    var figures = DatasetFigures()
+    /// Entries that would have to go for the unique columns to be unique. Only a build adds any.
+    package internal(set) var duplicates: UInt64 = 0
+    /// Records up to the cursor that have no entry, since their keys are longer than `Limits.indexedKeyBytes`.
+    package internal(set) var longKeys: UInt64 = 0
+    var phase = Phase.building
+    /// The last key that the build has passed. Empty before the first, and in the other phases.
+    var cursor: [UInt8] = []
+
+    package var entries: UInt64 { figures.records }
+    /// The build has passed the last record.
+    package var isBuilt: Bool { phase == .built }
+    /// Every record has its entry, so the index may answer questions.
+    package var isUsable: Bool { isBuilt && longKeys == 0 }
+
+    /// Whether writes maintain the entry of this record.
+    func covers(_ key: RawSpan) -> Bool { phase == .built || key.order(cursor.span.bytes) <= 0 }
+
+    // MARK: Storage
+
+    private static let prefix = Array("index".utf8)
+
+    static func key(_ index: UInt32) -> [UInt8] { prefix + IndexKey.prefix(of: index) }
+
+    func encoded() -> [UInt8] {
+        var out = ByteWriter(capacity: 41 + cursor.count)
+        out.write(raw: figures.encoded())
+        out.write(duplicates)
+        out.write(longKeys)
+        out.write(phase.rawValue)
+        out.write(raw: cursor)
+        return out.bytes
+    }
+
+    init(phase: Phase = .building) { self.phase = phase }
+
+    private init(decoding bytes: RawSpan) throws(StoreError) {
+        guard bytes.byteCount >= 41, let phase = Phase(rawValue: bytes.number(at: 40)) else {
+            throw .corrupt(path: "meta/index", what: "not the status of an index")
+        }
+        let (high, low): (UInt64, UInt64) = (bytes.number(at: 8), bytes.number(at: 16))
+        let digest = RecordsDigest(sum: UInt128(high) << 64 | UInt128(low))
+        figures = DatasetFigures(records: bytes.number(at: 0), digest: digest)
+        duplicates = bytes.number(at: 24)
+        longKeys = bytes.number(at: 32)
+        self.phase = phase
+        cursor = bytes.withUnsafeBytes { [UInt8]($0.dropFirst(41)) }
+    }
+
+    /// Nil if there is no such index, or its last entry has been cleared.
+    static func read(
+        _ index: UInt32, _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
+    ) throws(StoreError) -> IndexStatus? {
+        let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in
+            try transaction.copied(databases.meta, key(index))
+        }
+        guard let bytes else { return nil }
+        return try IndexStatus(decoding: bytes.span.bytes)
+    }
+
+    /// Of every index, dropped ones too, by number.
+    static func readAll(
+        _ transaction: borrowing ReadTransaction, _ databases: Databases
+    ) throws(StoreError) -> [(index: UInt32, status: IndexStatus)] {
+        var all: [(index: UInt32, status: IndexStatus)] = []
+        let prefix = prefix
+        do {
+            let cursor = try transaction.cursor(databases.meta)
+            var more = try cursor.seek(prefix.span.bytes)
+            while more, cursor.key.starts(with: prefix) {
+                // The figures of the whole database, `indexes`, begin alike.
+                if cursor.key.byteCount == prefix.count + 4 {
+                    all.append((cursor.key.number(at: prefix.count), try IndexStatus(decoding: cursor.value)))
+                }
+                more = try cursor.next()
+            }
+        } catch { throw IndexEntries.failure(error) }
+        return all
+    }
+}
