@@ -34,9 +34,7 @@ extension CatalogueDifference {
             }
             guard !stopped.isEmpty else { continue }
             let names = stopped.fields.compactMap { after.schema.field($0)?.name }.joined(separator: ", ")
-            let detail =
-                "can no longer put records or update \(names): a refusal would tell that a value is taken; "
-                + "give it the action probe on the unique fields"
+            let detail = "can no longer put records or update \(names); give it the action probe on the unique fields"
             lines.append(Line("~ agreement \(agreement.code)", .stopsWrites, detail: detail))
         }
     }

@@ -30,11 +30,9 @@ extension Dataset {
         describedBy reader: DocumentReader, replacing old: Dataset?, firstNumber: UInt32
     ) throws(CatalogueError) -> [IndexDefinition] {
         guard reader.members.contains(where: { $0.name == "indexes" }) else {
-            for index in old?.indexes ?? [] {
-                guard let old, let gone = index.columns.first(where: { schema.field($0.field) == nil }) else { continue }
-                throw Self.deletion(of: old.schema.field(gone.field)?.name ?? "", old.text(of: index), path: "removed")
-            }
-            return old?.indexes ?? []
+            let kept = old?.indexes ?? []
+            guard let gone = kept.flatMap(\.columns).first(where: { schema.field($0.field) == nil }) else { return kept }
+            throw Self.deletion(of: old?.schema.field(gone.field)?.name ?? "", path: "removed")
         }
         let documents = try reader.array("indexes") ?? []
         guard documents.count <= Limits.indexesPerDataset else {
@@ -79,18 +77,21 @@ extension Dataset {
             let (name, isFolded) = Column.parts(of: document.string ?? "")
             let newName = fields.first { $0["renamedFrom"]?.string == name }?["name"]?.string
             guard let field = schema.field(named: name) ?? newName.flatMap({ schema.field(named: $0) }) else {
-                if old?.schema.field(named: name) != nil { throw Self.deletion(of: name, "listed here", path: path) }
-                let isKey = name.utf8.elementsEqual(keyName.utf8)
-                let hint =
-                    isKey
-                    ? "; every index ends in the key, so leave it out"
-                    : NearestName.hint(name, among: schema.fields.map(\.name))
+                if old?.schema.field(named: name) != nil { throw Self.deletion(of: name, path: path) }
+                guard !name.utf8.elementsEqual(keyName.utf8) else {
+                    throw CatalogueError(
+                        path: path, message: "the key is no column, since every index ends in it; leave it out")
+                }
+                let hint = NearestName.hint(name, among: schema.fields.map(\.name))
                 throw CatalogueError(path: path, message: "expected a field of the dataset, or fold(field)\(hint)")
             }
             let column = Column(field.id, isFolded: isFolded)
             guard column.fits(field.kind) else {
-                let rule = isFolded ? "fold takes a string" : "an index has no bytes or lists"
-                throw CatalogueError(path: path, message: "\(field.name) is of kind \(field.kind.name), and \(rule)")
+                let message =
+                    isFolded
+                    ? "\(field.name) is of kind \(field.kind.name), and fold takes a string"
+                    : "\(field.name) is of kind \(field.kind.name), and an index has no bytes or lists"
+                throw CatalogueError(path: path, message: message)
             }
             guard !columns.contains(column) else { throw CatalogueError(path: path, message: "given twice") }
             columns.append(column)
@@ -98,11 +99,11 @@ extension Dataset {
         return columns
     }
 
-    private static func deletion(of field: String, _ index: String, path: String) -> CatalogueError {
+    private static func deletion(of field: String, path: String) -> CatalogueError {
         CatalogueError(
             path: path,
-            message: "the field \(field) would be deleted, and is in the index \(index); keep the field, "
-                + "or list the indexes without that one (\"indexes: []\" drops all)")
+            message: "the field \(field) would be deleted, and is in an index; keep the field, "
+                + "or list the indexes without it (\"indexes: []\" drops all)")
     }
 }
 

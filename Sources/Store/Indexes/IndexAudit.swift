@@ -33,10 +33,10 @@ struct IndexAudit {
         }
         for (number, status) in try IndexStatus.readAll(transaction, databases) {
             let known = declared.removeValue(forKey: number)
-            guard (known == nil) == (status.phase == .dropped) else { throw Self.damage(number, "its definition") }
+            guard (known == nil) == (status.phase == .dropped) else { throw Self.undeclared(number) }
             indexes.append(Index(number: number, kept: status, layout: known?.layout, dataset: known?.dataset))
         }
-        if let number = declared.keys.min() { throw Self.damage(number, "its definition") }
+        if let number = declared.keys.min() { throw Self.undeclared(number) }
     }
 
     // MARK: From the entries
@@ -58,7 +58,7 @@ struct IndexAudit {
     func expectEntries() throws(StoreError) {
         for index in indexes
         where index.found.figures != index.kept.figures || index.found.duplicates != index.kept.duplicates {
-            throw Self.damage(index.number, "its stored entries")
+            throw .corrupt(path: "indexes", what: "the status of index \(index.number) does not fit its stored entries")
         }
     }
 
@@ -89,12 +89,13 @@ struct IndexAudit {
         for index in indexes {
             guard let dataset = index.dataset, !unsound.contains(dataset) else { continue }
             guard index.found.figures == index.kept.figures, index.found.longKeys == index.kept.longKeys else {
-                throw Self.damage(index.number, "the records of dataset \(dataset)")
+                let what = "the status of index \(index.number) does not fit the records of dataset \(dataset)"
+                throw .corrupt(path: "indexes", what: what)
             }
         }
     }
 
-    private static func damage(_ index: UInt32, _ other: String) -> StoreError {
-        .corrupt(path: "indexes", what: "the status of index \(index) does not fit \(other)")
+    private static func undeclared(_ index: UInt32) -> StoreError {
+        .corrupt(path: "indexes", what: "the status of index \(index) does not fit the catalogue")
     }
 }

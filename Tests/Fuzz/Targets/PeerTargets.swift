@@ -68,8 +68,8 @@ private func expectTouched(_ bytes: [UInt8]) throws {
             }
         // What cannot be read ends whoever applies it, and is acknowledged to nobody.
         case .openSession?, nil: break
-        case .mark?:
-            if noted.touched.newest(DatasetID(1)) == index { throw FuzzFinding(what: "a mark touches records") }
+        case .mark?, .indexStep?:
+            if noted.touched.newest(DatasetID(1)) == index { throw FuzzFinding(what: "a mark or a step touches records") }
         case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?:
             if noted.touched.newest(DatasetID(1)) != index { throw FuzzFinding(what: "what is no write does not touch everything") }
         }

@@ -17,7 +17,9 @@ final class StoreHistory {
 
     /// `count` writes behind those that make a dataset. With an even seed it keeps changes, and a day passes with each
     /// entry, so that they expire.
-    init(seed: UInt64, count: Int) throws {
+    ///
+    /// - Parameter hasIndexes: among the writes an index is built, replaced by another, and cleared.
+    init(seed: UInt64, count: Int, hasIndexes: Bool = false) throws {
         store = try StateStore(directory: folder.path + "/state", cluster: Self.cluster, options: Self.options, disk: RecordingDisk.unrecorded(folder.path))
         digests[0] = try Self.digest(store)
         var random = SeededRandom(seed: seed)
@@ -49,7 +51,21 @@ final class StoreHistory {
             dataset = view.catalogue.dataset(code: "units")?.id
         }
         guard let principal, let dataset else { throw StoreError.corrupt(path: folder.path, what: "the world was not made") }
-        for _ in 0..<count {
+        func write(_ operations: [WriteOperation]) throws {
+            try apply(.write(WriteCommand(principal: principal, session: .none, sequence: 0, policyIndex: LogIndex(0), operations: operations)))
+        }
+        if hasIndexes {
+            try apply(.level(.withdrawals, actor: PrincipalID(2)))
+            // More than one step takes, so that the keys below lie on both sides of the cursor.
+            try write((0..<600).map { WriteOperation(kind: .put, dataset: dataset, key: Array("u\($0)".utf8), condition: .none, fields: []) })
+        }
+        for turn in 0..<count {
+            if hasIndexes, turn % 60 == 10 {
+                try change(.dataset, ["code": "units", "indexes": [["fields": [turn == 10 ? "name" : "fold(name)"]]]])
+            } else if hasIndexes, turn % 20 == 0 {
+                let index = try store.withReadView { view throws(StoreError) in try view.nextIndexWork(isLowOnSpace: false) }
+                if let index { try apply(.indexStep(index: index)) }
+            }
             let isDelete = random.next() % 4 == 0
             // Large ones live on pages of their own.
             let size = random.next() % 8 == 0 ? Int.random(in: 3_000...9_000, using: &random) : Int.random(in: 1...400, using: &random)
@@ -57,7 +73,7 @@ final class StoreHistory {
             let operation = WriteOperation(
                 kind: isDelete ? .delete : .put, dataset: dataset, key: Array("u\(random.next() % 60)".utf8), condition: .none,
                 fields: isDelete ? [] : [.init(FieldID(1), .string(text))])
-            try apply(.write(WriteCommand(principal: principal, session: .none, sequence: 0, policyIndex: LogIndex(0), operations: [operation])))
+            try write([operation])
         }
     }
 

@@ -22,7 +22,7 @@ package struct StoreRig: Sendable {
     package func run(from first: Int = 1, through last: Int = .max, stride step: Int = 1) -> Figures {
         var figures = Figures()
         do {
-            let history = try StoreHistory(seed: seed, count: 120)
+            let history = try StoreHistory(seed: seed, count: 120, hasIndexes: seed % 4 == 3)
             let snapshot = try history.snapshot(through: 90)
             let whole = StoreLife(history, snapshot, seed: seed)
             try whole.run()

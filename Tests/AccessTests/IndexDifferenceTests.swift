@@ -1,0 +1,41 @@
+import Access
+import Catalogue
+import Core
+import Records
+import Testing
+
+/// What `kho diff` and `kho apply` say of indexes.
+@Suite struct IndexDifferenceTests {
+    private func lines(_ world: inout World, _ members: Document) throws -> [String] {
+        let (old, document) = (world.catalogue, Document.object([.init("code", "d")] + (members.members ?? [])))
+        let result = try world.catalogue.apply(.init(kind: .dataset, document: document), at: old.policyIndex.next)
+        var difference = CatalogueDifference(result, from: old, to: world.catalogue, at: World.now)
+        difference.nameStoppedWriters(from: old, to: world.catalogue, at: World.now)
+        difference.addKept(document, in: world.catalogue)
+        return difference.lines.map { $0.effect == .none ? $0.change : "\($0.change) \($0.effect.rawValue)" }
+    }
+
+    @Test func indexesThatAreAddedDroppedOrKeptAreNamed() throws {
+        var world = try World()
+        world.catalogue.raise(to: .withdrawals, at: LogIndex(50))
+        #expect(try lines(&world, ["indexes": [["fields": ["fold(open)"]]]]) == ["+ index (fold(open))"])
+        #expect(try lines(&world, [:]) == ["= indexes"])
+        let changed = try lines(&world, ["indexes": [["fields": ["open", "person"], "unique": ["open"]]]])
+        #expect(changed == ["- index (fold(open))", "+ index (open, person) unique (open)"])
+    }
+
+    @Test func aUniqueIndexNamesTheAgreementsThatItStops() throws {
+        var world = try World()
+        world.catalogue.raise(to: .withdrawals, at: LogIndex(50))
+        try world.agree("puts", ["get", "write"], ["*"])
+        try world.agree("elsewhere", ["write"], ["open"])
+        try world.agree("suspended", ["write"], ["*"], state: "suspended")
+        try world.agree("later", ["write"], ["person"], from: World.now.milliseconds + 1_000)
+        try world.agree("probes", ["write", "probe"], ["*"], consumer: "b/other")
+        try world.agree("counts", ["write", "count"], ["*"], consumer: nil, agency: "c")
+        let index: Document = ["fields": ["person"], "unique": ["person"]]
+        let stopped = try lines(&world, ["indexes": [index]]).dropFirst()
+        #expect(stopped == ["~ agreement puts STOPS WRITES", "~ agreement later STOPS WRITES"])
+        #expect(try lines(&world, ["indexes": [index, ["fields": ["open"]]]]) == ["+ index (open)"])
+    }
+}
