@@ -66,6 +66,8 @@ final class LoopWorker: @unchecked Sendable {
     private var answeredRoom: [ClientConnection] = []
     var figures = TurnFigures()
     @exclusivity(unchecked) var requests = RequestFigures()
+    var questions = QuestionFigures()
+    var keptViews = KeptViews()
     var largeWrites: LargeWrites
     let polling: BusyPolling
     /// The newest revocation that the open connections were judged by.

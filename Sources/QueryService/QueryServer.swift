@@ -1,3 +1,4 @@
+import Access
 import Core
 import Disclosures
 import NIOConcurrencyHelpers
@@ -125,6 +126,21 @@ package final class QueryServer: Sendable {
         var sum = RequestFigures()
         for figures in asked { if let figures = try? await figures.get() { sum.add(figures) } }
         return sum
+    }
+
+    /// The requests that each index has served since the start, by its number.
+    package func indexUses() async -> [UInt32: UInt64] {
+        await questions().reduce(into: [:]) { $0.merge($1.uses, uniquingKeysWith: +) }
+    }
+
+    /// The questions that no index has served since the start, the costliest first; at most 256.
+    package func costlyShapes() async -> [QuestionShape] { QuestionFigures.costliest(await questions().flatMap(\.all)) }
+
+    private func questions() async -> [QuestionFigures] {
+        let asked = workers.map { worker in worker.eventLoop.submit { worker.questions } }
+        var all: [QuestionFigures] = []
+        for figures in asked { if let figures = try? await figures.get() { all.append(figures) } }
+        return all
     }
 
     /// WATCH requests that wait for a change.

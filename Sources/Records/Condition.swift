@@ -21,7 +21,7 @@ package struct Condition: Equatable, Sendable {
     package enum Comparison: UInt8, Sendable {
         case equal = 1, notEqual, less, lessOrEqual, greater, greaterOrEqual
 
-        var text: String { ["=", "<>", "<", "<=", ">", ">="][Int(rawValue) - 1] }
+        package var text: String { ["=", "<>", "<", "<=", ">", ">="][Int(rawValue) - 1] }
     }
 
     /// What a field is compared with.

@@ -1,0 +1,102 @@
+import Catalogue
+import Core
+import Records
+
+/// What a SCAN or a COUNT asks about fields: its filter, and its order or its group.
+package struct Question: Sendable {
+    /// By one column, null lowest, then by key. Descending is the exact reverse.
+    package struct Order: Sendable {
+        package let column: Column
+        package let isDescending: Bool
+    }
+
+    /// Why a request is no question. It repeats nothing of the request.
+    package struct Failure: Error, Sendable {
+        /// The group's field is visible, but has neither truth values nor a code list that the caller sees.
+        package var isUnfitGroup = false
+        /// In the filter.
+        package var position: Int?
+        package let message: String
+    }
+
+    package let action: Actions
+    package private(set) var filter: Condition?
+    package private(set) var order: Order?
+    package private(set) var group: FieldID?
+
+    /// A field that the principal never sees fails like one that does not exist.
+    ///
+    /// - Parameters:
+    ///   - filter: empty for none, and so are `order` and `group`.
+    ///   - seesList: whether the principal sees this code list.
+    package init(
+        _ action: Actions, filter: String, order: String = "", group: String = "", through plan: AccessPlan,
+        seesList: (DatasetID) -> Bool = { _ in false }
+    ) throws(Failure) {
+        self.action = action
+        if !filter.isEmpty { self.filter = try Self.filter(filter, plan) }
+        if !order.isEmpty { self.order = try Self.order(order, plan) }
+        guard !group.isEmpty else { return }
+        guard let field = plan.schema.field(named: group) else { throw Failure(message: Self.unknownField) }
+        guard field.kind == .bool || field.kind == .string && field.codeList.map(seesList) == true else {
+            throw Failure(
+                isUnfitGroup: true,
+                message: "only a truth value, or a field with a code list that the caller sees, can make groups")
+        }
+        self.group = field.id
+    }
+
+    init(orderedBy column: Column) { (action, order) = (.scan, Order(column: column, isDescending: false)) }
+
+    /// The field of the order or the group. Records that withhold it are left out.
+    package var arrangedBy: FieldID? { order?.column.field ?? group }
+
+    /// Every field that it names.
+    package var fields: FieldMask {
+        var fields = filter?.fields ?? .none
+        if let arrangedBy { fields.insert(arrangedBy) }
+        return fields
+    }
+
+    private static let unknownField = "the dataset has no such field, or the caller does not see it"
+
+    private static func filter(_ text: String, _ plan: AccessPlan) throws(Failure) -> Condition {
+        var isUnknownField = false
+        func field(named name: String) -> FieldDefinition? {
+            let field = plan.schema.field(named: name)
+            isUnknownField = field == nil
+            return field
+        }
+        do throws(ConditionError) { return try Condition.parse(filter: text, resolve: field) } catch {
+            // Only this one of the parser's messages would repeat the request.
+            throw Failure(position: error.position, message: isUnknownField ? unknownField : error.message)
+        }
+    }
+
+    /// `column`, `column ASC` or `column DESC`, the words in either case.
+    private static func order(_ text: String, _ plan: AccessPlan) throws(Failure) -> Order {
+        var words = Array(text.utf8).split(separator: 0x20)
+        let last = words.count > 1 ? words[words.count - 1].map { $0 | 0x20 } : []
+        let isDescending = last.elementsEqual("desc".utf8)
+        if isDescending || last.elementsEqual("asc".utf8) { words.removeLast() }
+        let (name, isFolded) = Column.parts(of: String(decoding: Array(words.joined(separator: [0x20])), as: UTF8.self))
+        guard let field = plan.schema.field(named: name) else { throw Failure(message: unknownField) }
+        guard !isFolded || field.kind == .string else { throw Failure(message: "only a string can be folded") }
+        return Order(column: Column(field.id, isFolded: isFolded), isDescending: isDescending)
+    }
+}
+
+extension MaskedRecord {
+    /// Whether the record belongs to the answer.
+    @inline(__always)
+    package func answers(_ question: borrowing Question) -> Bool {
+        if let field = question.arrangedBy, !mask.contains(field) { return false }
+        return question.filter.map { fulfils($0) } ?? true
+    }
+
+    /// Calls with the content of a field's value; with nil if it is null or not shown.
+    package func withContent<T>(of field: FieldID, _ body: (UnsafeRawBufferPointer?) -> T) -> T {
+        guard mask.contains(field), let slot = record.slot(of: field), slot.length >= 0 else { return body(nil) }
+        return record.content(slot).withUnsafeBytes { body($0) }
+    }
+}

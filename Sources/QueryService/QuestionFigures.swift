@@ -1,0 +1,55 @@
+import Access
+import Catalogue
+import Core
+import Store
+
+/// Which indexes one event loop has used, and which questions none served. Holds no literal, key or value.
+struct QuestionFigures {
+    private struct Key: Hashable {
+        let dataset: String
+        let text: String
+    }
+
+    /// Requests by the number of the index.
+    private(set) var uses: [UInt32: UInt64] = [:]
+    private var shapes: [Key: QuestionShape] = [:]
+
+    /// Shapes that are kept. A new one takes the place of the cheapest.
+    static let shapesMax = 256
+
+    var all: [QuestionShape] { Array(shapes.values) }
+
+    mutating func used(_ index: UInt32) { uses[index, default: 0] += 1 }
+
+    /// Notes a step that no index served.
+    mutating func missed(
+        _ question: Question, _ plan: AccessPlan, _ dataset: Dataset, isFirstStep: Bool, nanoseconds: UInt64
+    ) {
+        var shape = QuestionShape(question, through: plan, dataset: dataset)
+        let key = Key(dataset: shape.dataset, text: shape.text)
+        if let known = shapes[key] {
+            shape = known
+        } else {
+            if shapes.count >= Self.shapesMax, let least = shapes.min(by: { $0.value.nanoseconds < $1.value.nanoseconds }) {
+                shapes[least.key] = nil
+            }
+            shape.columns = IndexPlanner(question, through: plan, schema: dataset.schema).advice(dataset.schema)
+        }
+        shape.requests += isFirstStep ? 1 : 0
+        shape.nanoseconds += nanoseconds
+        shapes[key] = shape
+    }
+
+    /// Those of several loops added up, the costliest first.
+    static func costliest(_ all: [QuestionShape]) -> [QuestionShape] {
+        var sums: [Key: QuestionShape] = [:]
+        for var shape in all {
+            let key = Key(dataset: shape.dataset, text: shape.text)
+            shape.requests += sums[key]?.requests ?? 0
+            shape.nanoseconds += sums[key]?.nanoseconds ?? 0
+            sums[key] = shape
+        }
+        let sorted = sums.values.sorted { ($1.nanoseconds, $0.dataset, $0.text) < ($0.nanoseconds, $1.dataset, $1.text) }
+        return Array(sorted.prefix(shapesMax))
+    }
+}
