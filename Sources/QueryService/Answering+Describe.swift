@@ -87,6 +87,12 @@ extension Answering {
     private func summary(of dataset: Dataset, _ plan: AccessPlan, _ view: borrowing ReadView) -> DatasetSummary {
         var summary = DatasetSummary(ownerName: view.catalogue.agency(dataset.owner)?.name ?? "", about: dataset.about)
         summary.keepsChanges = dataset.keepsChanges
+        for index in dataset.indexes where IndexPlanner.orders(by: index, through: plan, schema: dataset.schema) {
+            guard let column = index.columns.last, let field = plan.schema.field(column.field),
+                (try? view.status(of: index))?.isUsable == true, !summary.orders.contains(column.text(field.name))
+            else { continue }
+            summary.orders.append(column.text(field.name))
+        }
         // Figures that cannot be read are not worth a refusal: the records will say what is wrong.
         if plan.hidesNothing, let figures = try? view.figures(of: dataset.id) {
             summary.figures = .init(

@@ -18,8 +18,7 @@ extension Answering {
         id: UInt64 = 0, _ view: borrowing ReadView
     ) -> LoggedRead? {
         guard worker.canLog else {
-            let detail = "the node cannot write its disclosure log, and shows no personal data until it can"
-            connection.fail(stream, WireError(.unavailable, retryAfterMilliseconds: 200, detail: detail))
+            connection.fail(stream, .noDisclosureLog)
             return nil
         }
         guard !worker.hasBacklog else {
@@ -127,6 +126,12 @@ extension Answering {
         guard let read, read.hasLines else { return earlier }
         return Receipt(id: read.id, ticket: worker.unsynced.ticket)
     }
+}
+
+extension WireError {
+    static let noDisclosureLog = WireError(
+        .unavailable, retryAfterMilliseconds: 200,
+        detail: "the node cannot write its disclosure log, and shows no personal data until it can")
 }
 
 /// The lines of a request so far.

@@ -64,6 +64,7 @@ struct Answering {
         case let .count(message): count(message, view, &plans)
         case let .countStep(state): stepCount(state, view, &plans)
         case let .scan(message): beginScan(message, view, &plans)
+        case let .lookup(message): beginScan(message, isBrief: true, view, &plans)
         case .scanStep: stepScan(view, &plans)
         case let .watch(watch, isBrief): step(watch, isBrief: isBrief, view, &plans)
         case let .write(message): write(message, view, &plans)
@@ -171,15 +172,22 @@ struct Answering {
     }
 
     private func write(_ message: WriteBody, _ view: borrowing ReadView, _ plans: inout PlanCache) {
-        let writer = Writer(principal: principal, party: party, handle: handle)
+        var writer = Writer(principal: principal, party: party, handle: handle)
         guard writer.mayWrite else { return deny(message.operations[0].dataset) }
-        guard let denial = WriteCheck.denied(message, principal: principal, view: view, plans: &plans) else {
+        guard let denial = WriteCheck.denied(message, by: &writer, view: view, plans: &plans) else {
             let check = WriteCheck.description(of: message, view)
             return worker.propose(message, check, stream: stream, by: writer, from: connection)
         }
         // A retry of what took effect is answered so, even if the right has gone since.
         do throws(StoreError) {
             if let outcome = try view.answer(to: message.sequence, of: message.session, by: principal) {
+                if case let .rejected(rejection) = outcome, rejection.reason == .duplicate {
+                    let command = WriteCommand.encoded(
+                        by: nil, principal: principal, session: message.session, sequence: message.sequence,
+                        policyIndex: view.state.policyIndex, operations: message.bytes, describedAt: LogIndex(0))
+                    let write = RefusedWrite(command: command, name: request.operation, writer: writer, rejection: rejection)
+                    return worker.refuse(write, on: stream, of: connection, view)
+                }
                 switch ProposalAnswer(outcome) {
                 case let .written(index): return connection.reply(Written(info: info(view), index: index), on: stream)
                 case let .failed(error): return connection.fail(stream, error)

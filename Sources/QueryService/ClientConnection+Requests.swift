@@ -31,7 +31,7 @@ extension ClientConnection {
             if let caller = caller(message.preamble.handle) {
                 scans[stream] = ScanState(message: message, caller: caller, isDownload: flags & FrameHeader.download != 0)
             }
-            submit(message.preamble.handle, stream, .scan(message))
+            submit(message.preamble.handle, stream, expectsLookups && message.mayBeLookup ? .lookup(message) : .scan(message))
         case .watch:
             let watch = WatchState(try Watch(from: &body), now: worker.settings.clock())
             submit(watch.message.preamble.handle, stream, .watch(watch, isBrief: true))

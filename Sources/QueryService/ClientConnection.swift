@@ -42,6 +42,8 @@ final class ClientConnection: ChannelInboundHandler {
     @exclusivity(unchecked) var requestContexts: [UInt32: RequestContext] = [:]
     /// Scans under way by their streams.
     @exclusivity(unchecked) var scans: [UInt32: ScanState] = [:]
+    /// An index answered its last scan at once, so the next one begins with a brief step.
+    var expectsLookups = false
     /// WATCH requests that wait or have waited, by their streams, each with its next step.
     var watches: [UInt32: (watch: WatchState, request: Request)] = [:]
     /// GETs that were decoded and not passed on yet.

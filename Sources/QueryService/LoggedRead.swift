@@ -41,7 +41,7 @@ final class LoggedRead {
     let action: Actions
     let plan: AccessPlan
     let personal: PersonalData
-    /// The fields that are requested or that the filter names.
+    /// The fields that are requested or that filter, order or group name.
     let asked: FieldMask
     let index: LogIndex
     /// By grant: the agreement's `recordsADay`, less what other nodes have marked. Empty if the plan has no limit.
@@ -72,14 +72,21 @@ final class LoggedRead {
             personal.rights[$0].agreement.map(DisclosureLine.right(ofAgreement:)) ?? DisclosureLine.ownerRight
         }
         line.fields = plan.schema.fields.compactMap { fields.contains($0.id) ? $0.name : nil }
-        let context = origin.signed.completed(by: origin.said)
-        (line.purpose, line.caseNumber, line.endUser) = (context.purpose, context.caseNumber, context.endUser)
+        line.set(signed: origin.signed, said: origin.said)
         if line.purpose.isEmpty {
             line.purpose = rights.map { personal.rights[$0].purpose }.filter { !$0.isEmpty }.joined(separator: "; ")
         }
-        if !origin.signed.purpose.isEmpty { line.signed.append("purpose") }
-        if !origin.signed.caseNumber.isEmpty { line.signed.append("case") }
-        if !origin.signed.endUser.isEmpty { line.signed.append("endUser") }
         return line
+    }
+}
+
+extension DisclosureLine {
+    /// Sets for whom and why a request is made: as its token says, or else the request.
+    mutating func set(signed token: RequestContext, said: RequestContext) {
+        let context = token.completed(by: said)
+        (purpose, caseNumber, endUser) = (context.purpose, context.caseNumber, context.endUser)
+        if !token.purpose.isEmpty { signed.append("purpose") }
+        if !token.caseNumber.isEmpty { signed.append("case") }
+        if !token.endUser.isEmpty { signed.append("endUser") }
     }
 }

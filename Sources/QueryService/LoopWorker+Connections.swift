@@ -9,6 +9,7 @@ extension LoopWorker {
         let wall = settings.wallClock()
         for connection in Array(connections.values) { connection.checkPatience(now, wallMilliseconds: wall) }
         sweepDisclosures()
+        keptViews.sweep(now)
         if isDrained { drainAll(.goingAway) }
     }
 

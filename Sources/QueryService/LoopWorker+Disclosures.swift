@@ -31,6 +31,9 @@ extension LoopWorker {
         return unsynced.condition == .ready && !unsynced.hasFailed
     }
 
+    /// The same outside a turn, for a line that a write may need later.
+    var canLogProbes: Bool { disclosures.condition == .ready && !unsynced.hasFailed }
+
     /// So many lines wait for the disk that requests have to wait too.
     var hasBacklog: Bool { unsynced.bytes + turnLines.bytes >= unsynced.bytesMax }
 

@@ -21,7 +21,7 @@ extension LoopWorker {
             return holds(request.caller, item.connection, dataset, scope, view)
         case let .count(message): return permits(message.preamble.dataset, item, scope, view)
         case let .countStep(state): return permits(state.message.preamble.dataset, item, scope, view)
-        case let .scan(message): return permits(message.preamble.dataset, item, scope, view)
+        case let .scan(message), let .lookup(message): return permits(message.preamble.dataset, item, scope, view)
         case let .watch(watch, _): return permits(watch.message.preamble.dataset, item, scope, view)
         case .scanStep:
             // One that has ended meanwhile asks for nothing any more.

@@ -15,6 +15,8 @@ struct Writer {
     var party: PresentedHandles.Party?
     /// By which the party asks.
     var handle: UInt32 = 0
+    /// The write names a unique field that the writer knows of by `probe` alone.
+    var probes = false
 
     /// Goes with the command, so that it is refused if the token stands for nobody when it is applied.
     var bearer: Bearer? { if case let .token(bearer)? = party?.ground { bearer } else { nil } }
@@ -38,8 +40,8 @@ extension LoopWorker {
         do throws(StoreError) {
             allowed = try store.withReadView { view throws(StoreError) in
                 guard WriteCheck.description(of: write, view) == .inEntry else { return nil }
-                guard let writer = writer(caller, from: connection, view) else { return nil }
-                return WriteCheck.denied(write, principal: writer.principal, view: view, plans: &plans) == nil ? writer : nil
+                guard var writer = writer(caller, from: connection, view) else { return nil }
+                return WriteCheck.denied(write, by: &writer, view: view, plans: &plans) == nil ? writer : nil
             }
         } catch {
             connection.fail(stream, WireError(.internal))
@@ -56,6 +58,8 @@ extension LoopWorker {
         from connection: ClientConnection
     ) {
         guard check != .outdated else { return refuseOutdated(write, stream: stream, by: writer, from: connection) }
+        // Before the outcome is known: afterwards this error would tell that the value is taken.
+        guard !writer.probes || canLogProbes else { return connection.fail(stream, .noDisclosureLog) }
         let describedAt = check == .inEntry ? write.describedAt : LogIndex(0)
         let command = WriteCommand.encoded(
             by: writer.bearer, principal: writer.principal, session: write.session, sequence: write.sequence, policyIndex: store.applied.policyIndex,
@@ -87,7 +91,7 @@ extension LoopWorker {
         _ command: [UInt8], stream: UInt32, operation: String, dataset: DatasetID, by writer: Writer,
         from connection: ClientConnection, isOutdated: Bool = false
     ) {
-        let finished = Finished(connection: connection, writer: writer, stream: stream, operation: operation, dataset: dataset)
+        let finished = Finished(connection: connection, writer: writer, stream: stream, operation: operation, dataset: dataset, command: command)
         replica.propose(command) { [self] result in
             eventLoop.execute { [self] in finish(finished, result, isOutdated: isOutdated) }
         }
@@ -100,8 +104,10 @@ extension LoopWorker {
         let stream: UInt32
         let operation: String
         let dataset: DatasetID
+        let command: [UInt8]
 
-        init(connection: ClientConnection, writer: Writer, stream: UInt32, operation: String, dataset: DatasetID) {
+        init(connection: ClientConnection, writer: Writer, stream: UInt32, operation: String, dataset: DatasetID, command: [UInt8]) {
+            self.command = command
             self.connection = connection
             self.writer = writer
             self.stream = stream
@@ -112,6 +118,16 @@ extension LoopWorker {
 
     private func finish(_ finished: Finished, _ result: ProposalResult, isOutdated: Bool) {
         let connection = finished.connection
+        // Also for a client that has gone: it can see later that its record was not written.
+        if case let .applied(.rejected(rejection)?, _) = result, rejection.reason == .duplicate {
+            let write = RefusedWrite(
+                command: finished.command, name: finished.operation, writer: finished.writer, rejection: rejection)
+            do throws(StoreError) {
+                try store.withReadView { view throws(StoreError) in refuse(write, on: finished.stream, of: connection, view) }
+            } catch { connection.fail(finished.stream, WireError(.outcomeUnknown, retryAfterMilliseconds: 200)) }
+            _ = writeLines()
+            return connection.flushSoon()
+        }
         guard connection.isOpen else { return }
         switch ProposalAnswer(result) {
         case let .written(index):

@@ -4,11 +4,11 @@ import Records
 import Wire
 
 /// Where a scan or a count goes on. Sealed under the cluster's key: it holds the key of a record that its bearer may not see, and is worth
-/// something only to the principal it was made for, for the same selection and fields, while rights are what they were.
+/// something only to the principal it was made for, for the same selection, fields and order or group, while rights are what they were.
 struct PageToken: Equatable {
     enum Use: UInt8 { case scan = 1, count = 2 }
 
-    /// Where to go on.
+    /// Where to go on: a key, or in an ordered scan the order's column and the key, as an index has them.
     enum Position: Equatable {
         case at([UInt8])
         case after([UInt8])
@@ -46,9 +46,11 @@ struct PageToken: Equatable {
     private static let saltBytes = firstPlainBytes - plainBytes
     private static let behind: UInt16 = 1 << 15
 
-    /// `key`: the cluster's.
-    func sealed(key: [UInt8], selection: Selection, fields: FieldMask?) -> [UInt8] {
-        let bound = Self.bound(selection, fields)
+    /// - Parameters:
+    ///   - key: the cluster's.
+    ///   - arrangement: the order of a scan or the group of a count, as the request has it.
+    func sealed(key: [UInt8], selection: Selection, fields: FieldMask?, arrangement: String = "") -> [UInt8] {
+        let bound = Self.bound(selection, fields, arrangement)
         switch rights {
         case let .policy(index): return sealedAsFirst(index, key: key, bound)
         case let .plan(rights):
@@ -96,10 +98,11 @@ struct PageToken: Equatable {
 
     /// Nil for anything but an unaltered token that was made under this key for this principal, dataset and selection.
     init?(
-        _ sealed: [UInt8], key: [UInt8], principal: PrincipalID, dataset: DatasetID, selection: Selection, fields: FieldMask?
+        _ sealed: [UInt8], key: [UInt8], principal: PrincipalID, dataset: DatasetID, selection: Selection, fields: FieldMask?,
+        arrangement: String = ""
     ) {
         guard key.count == AESGCM.keyBytes, sealed.count == Self.bytes else { return nil }
-        let bound = Self.bound(selection, fields)
+        let bound = Self.bound(selection, fields, arrangement)
         let (salt, rest) = (Array(sealed[..<Self.saltBytes]), Array(sealed[Self.saltBytes...]))
         let token: PageToken?
         if let plain = AESGCM.open(rest, key: Self.derived(key, salt), associated: Self.bound(principal, dataset) + bound) {
@@ -154,12 +157,17 @@ struct PageToken: Equatable {
     }
 
     /// What the token is worth something for.
-    private static func bound(_ selection: Selection, _ fields: FieldMask?) -> [UInt8] {
+    private static func bound(_ selection: Selection, _ fields: FieldMask?, _ arrangement: String) -> [UInt8] {
         var out = ByteWriter()
         selection.encode(into: &out)
         // All fields and none are not the same.
         out.write(fields != nil)
         for field in fields?.fields ?? [] { out.write(field.rawValue) }
+        if !arrangement.isEmpty {
+            // No field has this number.
+            out.write(UInt16.max)
+            out.write16(arrangement)
+        }
         return out.bytes
     }
 }

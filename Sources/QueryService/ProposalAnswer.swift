@@ -39,6 +39,11 @@ extension WireError {
             self = .catalogueChanged
             return
         }
+        guard rejection.reason != .duplicate else {
+            self = .duplicate
+            (operation, field) = (rejection.operation, rejection.field)
+            return
+        }
         let code: ErrorCode =
             switch rejection.reason {
             case .unauthenticated: .unauthenticated
@@ -49,7 +54,7 @@ extension WireError {
             case .sessionEnded: .sessionEnded
             case .sequenceTooOld: .sequenceTooOld
             case .catalogue, .alreadyInitialised: .refused
-            case .invalid: .invalidRequest
+            case .invalid, .duplicate: .invalidRequest
             }
         self.init(code, operation: rejection.operation, field: rejection.field, rule: rejection.rule)
     }

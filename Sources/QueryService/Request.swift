@@ -1,5 +1,6 @@
 import Core
 import Reads
+import Store
 import Wire
 
 /// A request that was decoded and waits for its snapshot. An object, since it goes through several queues; it is in one of them at a time.
@@ -15,6 +16,8 @@ final class Request {
         case countStep(CountState)
         /// The first step of a scan.
         case scan(Scan)
+        /// The same, expected to be a lookup by an index. It does little, and leaves the rest to long steps.
+        case lookup(Scan)
         /// A next step of the scan that runs on the stream; of a batch that has begun, or of a new one.
         case scanStep(isPartial: Bool, Consistency)
         /// A step of a WATCH. A brief one does little, and leaves the rest to a long one.
@@ -85,7 +88,7 @@ final class Request {
     /// Records are read for it, or counted.
     var readsRecords: Bool {
         switch body {
-        case .gets, .multiGet, .count, .countStep, .scan, .scanStep, .watch: true
+        case .gets, .multiGet, .count, .countStep, .scan, .lookup, .scanStep, .watch: true
         case .bind, .describe, .write, .openSession: false
         }
     }
@@ -98,7 +101,7 @@ final class Request {
         case .gets: "get"
         case .multiGet: "multiget"
         case .count, .countStep: "count"
-        case .scan, .scanStep: "scan"
+        case .scan, .lookup, .scanStep: "scan"
         case .watch: "watch"
         case let .write(write): "\(write.opcode)"
         case .openSession: "openSession"
@@ -116,7 +119,7 @@ extension Request.Body {
         case let .describe(message): message.preamble.dataset == DatasetID(0) && message.code.isEmpty
         case let .multiGet(message): message.count > 64
         case let .watch(_, isBrief): !isBrief
-        case .bind, .gets, .write, .openSession: false
+        case .bind, .gets, .lookup, .write, .openSession: false
         }
     }
 
@@ -127,7 +130,7 @@ extension Request.Body {
         case let .gets(batch): consistency = batch.consistency
         case let .multiGet(message): consistency = message.head.consistency
         case let .count(message): consistency = message.preamble.consistency
-        case let .scan(message): consistency = message.preamble.consistency
+        case let .scan(message), let .lookup(message): consistency = message.preamble.consistency
         case let .countStep(state): consistency = state.message.preamble.consistency
         case let .scanStep(_, asked): consistency = asked
         case .bind, .write, .openSession, .watch: return nil
@@ -141,7 +144,8 @@ extension Request.Body {
 /// so many records would tell how many of them are hidden.
 struct CountState {
     let message: Count
-    var total: UInt64 = 0
+    /// Nil before the first step.
+    var tally: Tally?
     var position: PageToken.Position
     /// The rights that the total was counted under.
     let policyIndex: LogIndex
@@ -149,6 +153,17 @@ struct CountState {
     /// That of the oldest snapshot so far; nil before the first.
     var basis: Basis?
     var receipt = Receipt()
+    /// While it counts entries: how far it is, and the snapshot that it keeps.
+    var entries: (count: EntryCount, view: KeptViews.Place)?
+    var progress = SearchProgress()
+}
+
+/// What the earlier steps of a request have found out about indexes.
+struct SearchProgress {
+    /// No index ended in time, so later steps do not try again.
+    var isRaceLost = false
+    /// The request is in `QuestionFigures`.
+    var isNoted = false
 }
 
 /// Rows of a batch that is not full yet. A short batch would tell how many hidden records the step examined.
@@ -183,6 +198,7 @@ struct ScanState {
     /// Its last step was behind a barrier, and so are those that follow.
     var mustBeNewest = false
     var receipt = Receipt()
+    var progress = SearchProgress()
     /// It has its `asked` line.
     var isAsked = false
     /// What its first batch is counted as, beside the records.
@@ -201,7 +217,7 @@ struct ScanState {
         self.caller = caller
         credit = Int(message.credit)
         remaining = message.limit == 0 ? nil : Int(message.limit)
-        position = .at(message.selection.from)
+        position = .at([])
     }
 }
 

@@ -34,6 +34,9 @@ final class TurnLines {
                 $0.recordsADay == nil ? $0.agreement : nil
             }
         }
+
+        /// One that is complete, and was not charged yet.
+        init(_ text: DisclosureLine) { (self.text, fields, rights, unlimited) = (text, .none, [], text.agreements) }
     }
 
     private var lines: [Line] = []
@@ -119,8 +122,10 @@ final class TurnLines {
 
     /// Records are selected by personal data.
     ///
-    /// - Parameter fields: the personal fields that the filter names.
-    func ask(_ selection: Selection, about fields: FieldMask, in read: LoggedRead) -> Bool {
+    /// - Parameters:
+    ///   - arrangement: the order of a scan or the group of a count.
+    ///   - fields: the personal fields that it and the filter name.
+    func ask(_ selection: Selection, arrangement: String = "", about fields: FieldMask, in read: LoggedRead) -> Bool {
         guard chargeWholePlan(read, about: fields, andKeys: read.personal.hasKeys && selection.hasKeys) else {
             return false
         }
@@ -130,6 +135,7 @@ final class TurnLines {
         let parts = [
             ("prefix", selection.prefix), ("from", selection.from), ("to", selection.to ?? []),
             ("filter", Array(selection.filter.utf8)),
+            (read.origin.operation == .count ? "group" : "order", Array(arrangement.utf8)),
         ]
         for (name, text) in parts where !text.isEmpty {
             line.selection.append(.init(name, String(decoding: text, as: UTF8.self)))
@@ -137,6 +143,15 @@ final class TurnLines {
         }
         add(line, fields: fields, of: read)
         return true
+    }
+
+    /// A writer is told that a value is taken. The line counts against its agreements, but no limit refuses it: that
+    /// refusal would tell the same.
+    func probe(_ text: DisclosureLine) {
+        var text = text
+        text.id = newID()
+        lines.append(Line(text))
+        bytes += text.selection.reduce(Self.headBytes) { $0 + $1.value.utf8.count }
     }
 
     /// Whether a question about personal keys could be charged. Charges nothing.

@@ -37,7 +37,9 @@ enum WriteCheck {
     }
 
     /// The first operation that is not allowed; nil if all are.
-    static func denied(_ write: WriteBody, principal: PrincipalID, view: borrowing ReadView, plans: inout PlanCache) -> Denial? {
+    /// Notes in `writer` whether the write can tell by `probe` that a value is taken.
+    static func denied(_ write: WriteBody, by writer: inout Writer, view: borrowing ReadView, plans: inout PlanCache) -> Denial? {
+        let principal = writer.principal
         guard let who = view.catalogue.principal(principal), who.active else {
             return Denial(operation: 0, dataset: DatasetID(0), code: .unauthenticated)
         }
@@ -48,6 +50,10 @@ enum WriteCheck {
                 ?? plans.plan(principal: principal, dataset: operation.dataset, in: view.catalogue, at: time)
             guard let plan, plan.allows(AccessPlan.WriteKind(operation, in: write.bytes)) else {
                 return Denial(operation: place, dataset: operation.dataset, code: .denied)
+            }
+            if !plan.probed.isEmpty, operation.kind != .delete {
+                let fields = operation.kind == .put ? FieldMask.all : operation.mask(in: write.bytes)
+                if !fields.intersection(plan.probed).isEmpty { writer.probes = true }
             }
         }
         return nil

@@ -1,0 +1,75 @@
+import Access
+import Catalogue
+import Core
+import Disclosures
+import Records
+import Store
+import Wire
+
+/// A write that would have given a record the unique values of another.
+struct RefusedWrite {
+    /// The bytes of its `Command`.
+    let command: [UInt8]
+    /// Of its opcode.
+    let name: String
+    let writer: Writer
+    let rejection: Rejection
+
+    /// The one that was refused; nil if a retry has other operations than the first attempt.
+    var operation: WriteOperation? {
+        var command = try? Command(decoding: command)
+        if case let .byToken(_, inner)? = command { command = inner }
+        guard case let .write(write)? = command, write.operations.indices.contains(rejection.operation) else {
+            return nil
+        }
+        return write.operations[rejection.operation]
+    }
+}
+
+/// `DUPLICATE` tells that a value is taken. Unless the writer could read that, it leaves after an `asked` line.
+extension LoopWorker {
+    /// Answers the write. The caller hands the turn's lines to the log.
+    func refuse(_ write: RefusedWrite, on stream: UInt32, of connection: ClientConnection, _ view: borrowing ReadView) {
+        let error = WireError(write.rejection)
+        guard let line = line(of: write, on: stream, of: connection, view) else { return connection.fail(stream, error) }
+        // A retry gets the session's answer from a node that can write the line.
+        guard canLog else { return connection.fail(stream, WireError(.outcomeUnknown, retryAfterMilliseconds: 200)) }
+        turnLines.probe(line)
+        connection.fail(stream, error, after: unsynced.ticket)
+    }
+
+    /// Nil if the writer may read the field in every record, and could when it sent the write.
+    private func line(
+        of write: RefusedWrite, on stream: UInt32, of connection: ClientConnection, _ view: borrowing ReadView
+    ) -> DisclosureLine? {
+        let (catalogue, writer) = (view.catalogue, write.writer)
+        guard let operation = write.operation, let field = write.rejection.field,
+            let dataset = catalogue.dataset(operation.dataset), let principal = catalogue.principal(writer.principal)
+        else { return nil }
+        let plan = AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: view.state.time)
+        guard writer.probes || plan.probed.union(plan.needsProbe).contains(field) else { return nil }
+        var line = DisclosureLine(.asked, principal: plan.usageKey.principal)
+        (line.index, line.gateway) = (view.state.position.index.rawValue, writer.party == nil ? "" : connection.principalText)
+        (line.dataset, line.operation) = (dataset.code, write.name.uppercased())
+        var purposes: [String] = []
+        for grant in plan.grants where grant.actions.contains(.probe) && grant.fields.contains(field) {
+            guard case let .agreement(code) = grant.source else { continue }
+            line.right.append(DisclosureLine.right(ofAgreement: code))
+            if let purpose = catalogue.agreement(code: code)?.purpose, !purpose.isEmpty { purposes.append(purpose) }
+        }
+        // The refusal names one field, and tells of all that are unique together with it.
+        let unique = dataset.indexes.map(\.uniqueFields).filter { $0.contains(field) }.reduce(FieldMask([field])) { $0.union($1) }
+        var values: [String] = []
+        for field in dataset.schema.fields where unique.contains(field.id) {
+            line.fields.append(field.name)
+            if let text = operation.value(of: field.id)?.text { values.append("\(field.name) = \(text)") }
+        }
+        line.selection = [
+            .init("key", String(decoding: operation.key, as: UTF8.self)), .init("taken", values.joined(separator: ", ")),
+        ]
+        let signed = writer.party == nil ? nil : connection.presented?.context(of: writer.handle)
+        line.set(signed: signed ?? RequestContext(), said: connection.requestContexts[stream] ?? RequestContext())
+        if line.purpose.isEmpty { line.purpose = purposes.joined(separator: "; ") }
+        return line
+    }
+}

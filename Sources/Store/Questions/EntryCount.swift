@@ -1,0 +1,142 @@
+import Access
+import Catalogue
+import Core
+import Records
+
+/// A COUNT that the entries of one index decide. Entries are not in key order, so all of its steps must read one
+/// snapshot: otherwise a record that moves would be counted twice or not at all.
+package struct EntryCount {
+    package enum Progress: Sendable { case more, complete, tooManyGroups }
+
+    package private(set) var tally: Tally
+    package private(set) var search: Search
+    private var walk: EntryWalk
+    /// The snapshot's.
+    private var position: LogIndex
+    /// For some columns, the ranges of bytes that pass the filter, ascending.
+    private let tests: [(column: Int, ranges: [EntryRange])]
+    private let groupColumn: Int?
+
+    fileprivate init(_ path: IndexPath, _ filter: [ValueSet], _ search: Search, _ tally: Tally, at position: LogIndex) {
+        (self.search, self.tally, self.position) = (search, tally, position)
+        self.search.effort.index = path.index.id
+        walk = EntryWalk(EntryRange.all(of: path), IndexKey(path.index, search.schema))
+        groupColumn = search.question.group.flatMap { path.index.columns.firstIndex(of: Column($0)) }
+        tests = filter.enumerated().filter { !$1.isAll }.map { column, set in
+            let ranges = (0..<set.count).map { EntryRange(set[$0], after: []) }
+            return (column, ranges.sorted { $0.low.lexicographicallyPrecedes($1.low) })
+        }
+    }
+
+    /// Whether the next step can read this snapshot.
+    package func fits(_ view: borrowing ReadView) -> Bool { view.state.position.index == position }
+
+    /// Whether it counts by this very plan.
+    package func isBy(_ plan: AccessPlan) -> Bool { search.plan === plan }
+
+    /// The same count, which has not begun, in another snapshot. Nil if rights or indexes differ there.
+    package func moved(to view: borrowing ReadView) -> EntryCount? {
+        invariant(tally.records == 0, "a count of entries has begun in another snapshot")
+        // An index that is usable stays so while the catalogue is the same: no write creates a long key.
+        guard search.plan.holds(policyIndex: view.state.policyIndex, at: view.state.time) else { return nil }
+        var moved = self
+        moved.position = view.state.position.index
+        return moved
+    }
+
+    /// Counts the next entries, for as long as a scan takes for `examinedMax` records.
+    package mutating func step(in view: borrowing ReadView, examinedMax: Int) throws(StoreError) -> Progress {
+        invariant(fits(view), "a count of entries has changed its snapshot")
+        var (walk, search, tally) = (walk, search, tally)
+        let (tests, groupColumn) = (tests, groupColumn)
+        // Entries of one group mostly follow each other.
+        var (last, group, hasRoom) = ([UInt8](), Int?.none, true)
+        let recordsMax = search.effort.records + max(1, examinedMax / Search.recordCost)
+        let entries = try walk.advance(by: examinedMax * 4, in: view) { entry, parts throws(StoreError) in
+            for test in tests where !Self.has(test.ranges, entry.extracting(parts.column(test.column))) { return true }
+            guard let groupColumn else {
+                tally.add(1, to: nil)
+                return true
+            }
+            let column = entry.extracting(parts.column(groupColumn))
+            if column.order(last.span.bytes) != 0 {
+                last.removeAll(keepingCapacity: true)
+                column.withUnsafeBytes { last.append(contentsOf: $0) }
+                group = try Self.group(of: entry, parts, column: column, &tally, &search, view)
+                hasRoom = group != nil
+            }
+            if hasRoom { tally.add(1, to: group) }
+            return hasRoom && search.effort.records < recordsMax
+        }
+        search.effort.entries += entries
+        (self.walk, self.search, self.tally) = (walk, search, tally)
+        return !hasRoom ? .tooManyGroups : walk.isAtEnd ? .complete : .more
+    }
+
+    /// The place of an entry's group. The entry has the value, but for a long text, which only its record has whole.
+    private static func group(
+        of entry: RawSpan, _ parts: IndexKey.Parts, column: RawSpan, _ tally: inout Tally, _ search: inout Search,
+        _ view: borrowing ReadView
+    ) throws(StoreError) -> Int? {
+        if let field = tally.field, let value = IndexKey.value(ofColumn: column, field) { return tally.place(of: value) }
+        var (place, isFound) = (Int?.none, false)
+        _ = try view.visit(entry.extracting(parts.key), &search) { _, record in
+            (place, isFound) = (tally.place(of: record), true)
+            return true
+        }
+        guard isFound else { throw IndexKey.damage }
+        return place
+    }
+
+    private static func has(_ ranges: [EntryRange], _ column: RawSpan) -> Bool {
+        var (low, high) = (0, ranges.count)
+        while low < high {
+            let middle = (low + high) / 2
+            let (first, end) = (ranges[middle].low, ranges[middle].high)
+            if column.order(first.span.bytes) < 0 {
+                high = middle
+            } else if column.order(end.span.bytes) >= 0 {
+                low = middle + 1
+            } else {
+                return true
+            }
+        }
+        return false
+    }
+}
+
+extension ReadView {
+    /// Begins to count the whole dataset's records by entries. Nil if no index decides the count, or if one with more
+    /// bound columns finds its few records sooner.
+    package func entryCount(_ search: inout Search, into tally: Tally) throws(StoreError) -> EntryCount? {
+        Self.check(search.plan, state.policyIndex)
+        guard let path = search.paths.first(where: { $0.entryFilter != nil }), let filter = path.entryFilter else {
+            return nil
+        }
+        let narrower = search.paths.filter { $0.boundColumns > path.boundColumns }
+        if !narrower.isEmpty, try race(narrower, KeyRange(from: [], to: nil, prefix: []), &search) != nil { return nil }
+        return EntryCount(path, filter, search, tally, at: state.position.index)
+    }
+}
+
+/// A snapshot that is kept over several turns of an event loop. While it lives, LMDB cannot use the pages again that
+/// later writes let go. Used by one thread at a time.
+package final class KeptView {
+    private let open: StateStore.Open
+    private let reader: Reader
+
+    /// The newest snapshot.
+    package init(of store: StateStore) throws(StoreError) {
+        let open = store.open
+        (reader, self.open) = (try open.readers.take(), open)
+    }
+
+    deinit { withExtendedLifetime(open.generation) { open.readers.give(reader) } }
+
+    package func withReadView<T>(_ body: (borrowing ReadView) throws(StoreError) -> T) throws(StoreError) -> T {
+        let databases = open.generation.databases
+        let state = try AppliedState.read(reader.transaction, databases)
+        let catalogue = try open.readers.catalogue(as: state.policyIndex, reader, databases)
+        return try body(ReadView(reader: reader, databases: databases, state: state, kept: catalogue))
+    }
+}

@@ -1,0 +1,151 @@
+import Access
+import Core
+import LMDB
+import Records
+
+extension ReadView {
+    package typealias Found = (_ key: RawSpan, _ record: borrowing MaskedRecord) -> Bool
+
+    /// Calls with the records that answer a question, in its order, until `body` says false, none is left, or the step
+    /// has cost as much as `examinedMax` records of a scan. The records and their order do not depend on indexes.
+    ///
+    /// - Parameters:
+    ///   - search: of this snapshot. It must not lack the index for its order.
+    ///   - start: a key; with an order, empty for the beginning or the `lastKey` of an earlier step, which is then the
+    ///     order's column and the key.
+    ///   - keys: of the selection. Without an order `start` is not below its `from`.
+    package func find(
+        _ search: inout Search, from start: Start, keys: (from: [UInt8], to: [UInt8]?, prefix: [UInt8]),
+        examinedMax: Int, _ body: Found
+    ) throws(StoreError) -> ScanEnd {
+        Self.check(search.plan, state.policyIndex)
+        invariant(!search.lacksIndex, "an order without an index")
+        let question = search.question
+        if let order = question.order {
+            var ranges = EntryRange.all(of: search.paths[0], isOrdered: true)
+            for place in ranges.indices { ranges[place].resume(start, backwards: order.isDescending) }
+            let keys = KeyRange(from: keys.from, to: keys.to, prefix: keys.prefix)
+            return try merge(ranges, of: search.paths[0], keys, &search, examinedMax: examinedMax, body)
+        }
+        let paths = search.paths.isEmpty ? [] : search.candidates
+        if !paths.isEmpty {
+            let keys = KeyRange(from: start.first, to: keys.to, prefix: keys.prefix)
+            let ordered = paths.first(where: \.isInKeyOrder)
+            if paths.count > 1 || ordered == nil, let winner = try race(paths, keys, &search) {
+                return try read(winner, &search, examinedMax: examinedMax, body)
+            }
+            if let ordered {
+                var ranges = EntryRange.all(of: ordered)
+                for place in ranges.indices { ranges[place].narrow(to: keys) }
+                return try merge(ranges, of: ordered, keys, &search, examinedMax: examinedMax, body)
+            }
+        }
+        guard search.readsDataset else { return ScanEnd(lastKey: nil, isComplete: false) }
+        return try scan(
+            from: start, to: keys.to, prefix: keys.prefix, through: search.plan, for: question.action,
+            examinedMax: examinedMax
+        ) { key, record in record.answers(question) ? body(key, record) : true }
+    }
+
+    /// Reads the record of an entry, through the mask and the whole filter. False if `body` says so.
+    func visit(_ key: RawSpan, _ search: inout Search, _ body: Found) throws(StoreError) -> Bool {
+        search.effort.records += 1
+        return try Self.visit(reader.transaction, databases, key, search.plan, search.question, body)
+    }
+
+    private static func visit(
+        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ plan: AccessPlan,
+        _ question: Question, _ body: Found
+    ) throws(StoreError) -> Bool {
+        do {
+            if let bytes = try transaction.get(databases.records, plan.dataset.rawValue, key) {
+                let view = try RecordView(bytes)
+                try view.verify(key: key)
+                guard let record = MaskedRecord(view, key: key, through: plan, for: question.action),
+                    record.answers(question)
+                else { return true }
+                return body(key, record)
+            }
+        } catch let error as LMDBError { throw .environment(error) } catch {
+            throw .corruptRecord(dataset: plan.dataset)
+        }
+        throw IndexKey.damage
+    }
+
+    /// Reads the records of several ranges in the order of their entries' positions.
+    private func merge(
+        _ ranges: [EntryRange], of path: IndexPath, _ keys: KeyRange, _ search: inout Search, examinedMax: Int,
+        _ body: Found
+    ) throws(StoreError) -> ScanEnd {
+        search.effort.index = path.index.id
+        let backwards = search.question.order?.isDescending ?? false
+        let layout = search.question.order == nil ? nil : IndexKey(path.index, search.schema)
+        let costMax = search.effort.cost + ranges.count / 4 + examinedMax
+        var last: [UInt8]?
+        func take(_ entry: RawSpan, sharedBytes: Int) throws(StoreError) -> Bool {
+            search.effort.entries += 1
+            let position = sharedBytes..<entry.byteCount
+            let key = entry.extracting(try layout?.parts(of: entry).key ?? position)
+            var goesOn = true
+            if keys.contains(key) { goesOn = try visit(key, &search, body) }
+            if goesOn, search.effort.cost < costMax { return true }
+            last = entry.withUnsafeBytes { [UInt8]($0[position]) }
+            return false
+        }
+        if ranges.count == 1, let range = ranges.first, !range.isEmpty {
+            try walkEntries(from: range.low, to: range.high, backwards: backwards) { entry throws(StoreError) in
+                try take(entry, sharedBytes: range.sharedBytes)
+            }
+            return ScanEnd(lastKey: last, isComplete: last == nil)
+        }
+        // One search for each range and one for each entry taken. Staying in a range while it is the first would be
+        // faster, but its time would tell which records share a range, and a row condition's field may be hidden.
+        var ranges = ranges
+        var heads = [[UInt8]](repeating: [], count: ranges.count)
+        func advance(_ place: Int) throws(StoreError) -> Bool {
+            guard !ranges[place].isEmpty else { return false }
+            let isUsedUp = try walkEntries(from: ranges[place].low, to: ranges[place].high, backwards: backwards) { entry in
+                heads[place].removeAll(keepingCapacity: true)
+                entry.withUnsafeBytes { heads[place].append(contentsOf: $0) }
+                return false
+            }
+            if backwards { ranges[place].high = heads[place] } else { ranges[place].low = heads[place] + [0] }
+            return !isUsedUp
+        }
+        func precedes(_ a: Int, _ b: Int) -> Bool {
+            let (first, second) = (heads[a][ranges[a].sharedBytes...], heads[b][ranges[b].sharedBytes...])
+            return first.lexicographicallyPrecedes(second) != backwards
+        }
+        var places: [Int] = []
+        for place in ranges.indices where try advance(place) { places.append(place) }
+        search.effort.entries += ranges.count
+        var heap = PlaceHeap(places, by: precedes)
+        while let place = heap.first {
+            let head = heads[place]
+            guard try take(head.span.bytes, sharedBytes: ranges[place].sharedBytes) else { break }
+            if try advance(place) { heap.firstChanged(by: precedes) } else { heap.removeFirst(by: precedes) }
+        }
+        return ScanEnd(lastKey: last, isComplete: last == nil)
+    }
+}
+
+extension ReadView.Start {
+    /// The least key that it includes.
+    fileprivate var first: [UInt8] {
+        switch self {
+        case let .at(key): key
+        case let .after(key): key + [0]
+        }
+    }
+}
+
+extension EntryRange {
+    /// Leaves out the entries that come before a position in this direction.
+    fileprivate mutating func resume(_ start: ReadView.Start, backwards: Bool) {
+        switch start {
+        case .at([]): break
+        case let .at(position): if backwards { end(before: position + [0]) } else { begin(at: position) }
+        case let .after(position): if backwards { end(before: position) } else { begin(at: position + [0]) }
+        }
+    }
+}

@@ -1,0 +1,102 @@
+import Access
+import Core
+import Records
+
+/// A walk through the ranges of one path that can pause.
+struct EntryWalk {
+    let layout: IndexKey
+    /// What is left; the last one comes next.
+    private var ranges: [EntryRange]
+
+    init(_ ranges: [EntryRange], _ layout: IndexKey) {
+        (self.ranges, self.layout) = (ranges.reversed().filter { !$0.isEmpty }, layout)
+    }
+
+    var isAtEnd: Bool { ranges.isEmpty }
+
+    /// Calls with the next entries, at most so many, and with fewer only at the end or if `body` says false.
+    ///
+    /// - Returns: the number of calls.
+    mutating func advance(
+        by most: Int, in view: borrowing ReadView, _ body: (RawSpan, IndexKey.Parts) throws(StoreError) -> Bool
+    ) throws(StoreError) -> Int {
+        var (count, goesOn) = (0, true)
+        while goesOn, let range = ranges.last {
+            var rest: [UInt8]?
+            try view.walkEntries(from: range.low, to: range.high) { [layout] entry throws(StoreError) in
+                guard goesOn, count < most else {
+                    rest = entry.withUnsafeBytes { [UInt8]($0) }
+                    return false
+                }
+                count += 1
+                goesOn = try body(entry, try layout.parts(of: entry))
+                return true
+            }
+            guard let rest else {
+                ranges.removeLast()
+                continue
+            }
+            ranges[ranges.count - 1].low = rest
+            break
+        }
+        return count
+    }
+}
+
+/// Keys of records that an index has named, in the order of its entries.
+struct FoundKeys {
+    fileprivate let index: UInt32
+    fileprivate var bytes: [UInt8] = []
+    fileprivate var places: [Range<Int>] = []
+}
+
+/// Ranges that are not in key order are of use only if they are short. No statistic says which are, since it would be
+/// made of hidden records too. So they are tried.
+extension ReadView {
+    /// Walks the paths in turns. The keys of the first that ends within `search.raceEntries`; nil if none does.
+    func race(_ paths: [IndexPath], _ keys: KeyRange, _ search: inout Search) throws(StoreError) -> FoundKeys? {
+        var walks: [EntryWalk] = []
+        var found: [FoundKeys] = []
+        var (walked, turn) = (0, 32)
+        while walked < search.raceEntries {
+            turn = min(turn, search.raceEntries - walked)
+            for (place, path) in paths.enumerated() {
+                if place == walks.count {
+                    var ranges = EntryRange.all(of: path)
+                    if path.isInKeyOrder { for place in ranges.indices { ranges[place].narrow(to: keys) } }
+                    walks.append(EntryWalk(ranges, IndexKey(path.index, search.schema)))
+                    found.append(FoundKeys(index: path.index.id))
+                }
+                search.effort.entries += try walks[place].advance(by: turn, in: self) { entry, parts in
+                    let key = entry.extracting(parts.key)
+                    guard keys.contains(key) else { return true }
+                    let start = found[place].bytes.count
+                    key.withUnsafeBytes { found[place].bytes.append(contentsOf: $0) }
+                    found[place].places.append(start..<start + key.byteCount)
+                    return true
+                }
+                if walks[place].isAtEnd { return found[place] }
+            }
+            (walked, turn) = (walked + turn, turn * 2)
+        }
+        search.effort.isRaceLost = true
+        return nil
+    }
+
+    /// Reads the records of the smallest keys, ascending.
+    func read(_ found: FoundKeys, _ search: inout Search, examinedMax: Int, _ body: Found) throws(StoreError) -> ScanEnd {
+        search.effort.index = found.index
+        let (bytes, places) = (found.bytes, found.places)
+        func precedes(_ a: Int, _ b: Int) -> Bool {
+            bytes.span.bytes.extracting(places[a]).order(bytes.span.bytes.extracting(places[b])) < 0
+        }
+        var heap = PlaceHeap(Array(places.indices), by: precedes)
+        let costMax = search.effort.cost + examinedMax
+        while let place = heap.first {
+            guard try visit(bytes.span.bytes.extracting(places[place]), &search, body), search.effort.cost < costMax
+            else { return ScanEnd(lastKey: Array(bytes[places[place]]), isComplete: false) }
+            heap.removeFirst(by: precedes)
+        }
+        return ScanEnd(lastKey: nil, isComplete: true)
+    }
+}

@@ -1,0 +1,68 @@
+import Access
+import Catalogue
+import Core
+import Records
+
+/// A question with the indexes that it may use in one snapshot, and what was read for it. Made anew for each step of a
+/// request, so an index that was dropped or finished in between changes the way and not the answer.
+package struct Search {
+    /// What a search has read by indexes. It depends only on what the caller sees.
+    package struct Effort: Equatable, Sendable {
+        /// The number of the index that served; nil if the dataset was read.
+        package internal(set) var index: UInt32?
+        package internal(set) var entries = 0
+        package internal(set) var records = 0
+        /// No index ended within `Search.raceEntries`.
+        package internal(set) var isRaceLost = false
+
+        /// In records of a scan of the dataset: an entry takes a quarter of that time, a record by its key eight times.
+        var cost: Int { entries / 4 + records * Search.recordCost }
+    }
+
+    package let question: Question
+    let plan: AccessPlan
+    let schema: Schema
+    /// Permitted and usable, those with more bound columns first.
+    package let paths: [IndexPath]
+    package internal(set) var effort = Effort()
+
+    /// Entries within which an index must end to be used out of key order; 0 after an earlier step has lost that race.
+    package var raceEntries = Limits.scanExaminedRecords
+    /// Whether the dataset is read where no index serves. Otherwise the step ends without progress.
+    package var readsDataset = true
+
+    package static let recordCost = 8
+
+    /// The question has an order, and no index for it.
+    package var lacksIndex: Bool { question.order != nil && paths.isEmpty }
+
+    /// The paths that can find records sooner than the dataset's order does. One in key order makes those needless
+    /// that are bound by no other columns.
+    var candidates: [IndexPath] {
+        guard let ordered = paths.first(where: \.isInKeyOrder) else { return paths.filter { $0.boundColumns > 0 } }
+        return paths.filter { path in
+            path.index.id == ordered.index.id
+                || !path.index.columns.prefix(path.boundColumns).allSatisfy(ordered.index.columns.contains)
+        }
+    }
+}
+
+extension ReadView {
+    /// Plans a question. Reads the catalogue, and the status of each permitted index.
+    package func search(_ question: Question, through plan: AccessPlan) throws(StoreError) -> Search {
+        Self.check(plan, state.policyIndex)
+        guard let dataset = catalogue.dataset(plan.dataset), !dataset.indexes.isEmpty,
+            plan.actions.contains(question.action)
+        else { return Search(question: question, plan: plan, schema: plan.schema, paths: []) }
+        let planner = IndexPlanner(question, through: plan, schema: dataset.schema)
+        var paths: [IndexPath] = []
+        for index in dataset.indexes {
+            guard case let .success(path) = planner.path(through: index), try status(of: index).isUsable else {
+                continue
+            }
+            let bound = path.boundColumns
+            paths.insert(path, at: paths.firstIndex { $0.boundColumns < bound } ?? paths.count)
+        }
+        return Search(question: question, plan: plan, schema: dataset.schema, paths: paths)
+    }
+}

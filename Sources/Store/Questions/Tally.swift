@@ -1,0 +1,90 @@
+import Access
+import Core
+import Records
+
+/// What one answer to COUNT has counted: all records, and those of each value of the group's field.
+package struct Tally {
+    private struct Group {
+        /// The value's content; nil for null.
+        let content: [UInt8]?
+        var records: UInt64
+    }
+
+    package private(set) var records: UInt64 = 0
+    let field: FieldDefinition?
+    /// Ascending by value, null first.
+    private var found: [Group] = []
+    private var bytesLeft: Int
+
+    /// What a group takes in a frame beside its content.
+    private static let groupBytes = 13
+
+    /// - Parameters:
+    ///   - field: a bool or a string; nil for no groups.
+    ///   - bytesMax: of all groups in a frame.
+    package init(groupedBy field: FieldDefinition?, bytesMax: Int) { (self.field, bytesLeft) = (field, bytesMax) }
+
+    /// Ascending by value, null first.
+    package var groups: [(value: Value, records: UInt64)] {
+        found.map { group in
+            guard let content = group.content else { return (.null, group.records) }
+            return (
+                field?.kind == .bool ? .bool(content != [0]) : .string(String(decoding: content, as: UTF8.self)),
+                group.records
+            )
+        }
+    }
+
+    /// Counts a record that shows the group's field. False, and nothing is counted, if there is no room for its group.
+    @inline(__always)
+    package mutating func add(_ record: borrowing MaskedRecord) -> Bool {
+        if case .none = field {
+            records += 1
+            return true
+        }
+        guard let group = place(of: record) else { return false }
+        add(1, to: group)
+        return true
+    }
+
+    mutating func add(_ count: UInt64, to group: Int?) {
+        records += count
+        if let group { found[group].records += count }
+    }
+
+    /// The place of the record's group, which is made if it is new. Nil if there is no room; the first always has.
+    mutating func place(of record: borrowing MaskedRecord) -> Int? {
+        guard let id = field?.id else { return nil }
+        return record.withContent(of: id) { place(ofContent: $0) }
+    }
+
+    /// The same for a value.
+    mutating func place(of value: Value) -> Int? {
+        switch value {
+        case let .bool(flag): withUnsafeBytes(of: UInt8(flag ? 1 : 0)) { place(ofContent: $0) }
+        case var .string(text): text.withUTF8 { place(ofContent: UnsafeRawBufferPointer($0)) }
+        default: place(ofContent: nil)
+        }
+    }
+
+    private mutating func place(ofContent content: UnsafeRawBufferPointer?) -> Int? {
+        var (low, high) = (0, found.count)
+        while low < high {
+            let middle = (low + high) / 2
+            let order = Self.order(found[middle].content, content)
+            if order == 0 { return middle }
+            if order < 0 { low = middle + 1 } else { high = middle }
+        }
+        let bytes = Self.groupBytes + (content?.count ?? 0)
+        guard found.isEmpty || found.count < Limits.countGroups && bytes <= bytesLeft else { return nil }
+        bytesLeft -= bytes
+        found.insert(Group(content: content.map { [UInt8]($0) }, records: 0), at: low)
+        return low
+    }
+
+    private static func order(_ a: [UInt8]?, _ b: UnsafeRawBufferPointer?) -> Int {
+        guard let a, let b else { return (a == nil ? 0 : 1) - (b == nil ? 0 : 1) }
+        for place in 0..<min(a.count, b.count) where a[place] != b[place] { return Int(a[place]) - Int(b[place]) }
+        return a.count - b.count
+    }
+}
