@@ -41,6 +41,12 @@ package struct IndexPath: Sendable {
         return first.leading.count + (ranges.allSatisfy(\.next.isAll) ? 0 : 1)
     }
 
+    /// Whether it has a use for every field of the question's filter, so that another index would hardly be better.
+    package func covers(_ question: Question) -> Bool {
+        let bound = FieldMask(index.columns.prefix(boundColumns).lazy.map(\.field))
+        return entryFilter != nil || ranges.isEmpty || question.filter?.fields.isSubset(of: bound) ?? true
+    }
+
     /// All columns are bound to values, so each range is in the order of the records' keys.
     package var isInKeyOrder: Bool {
         ranges.allSatisfy { $0.leading.count + 1 == index.columns.count && $0.next.isDiscrete }

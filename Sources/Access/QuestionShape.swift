@@ -45,9 +45,9 @@ package struct QuestionShape: Equatable, Sendable {
 }
 
 extension IndexPlanner {
-    /// The columns of an index that would be permitted for the question, by their names; empty if none is found.
-    /// Those bound to values come first, then one with a range, or that of the order or the group.
-    package func advice(_ schema: Schema) -> [String] {
+    /// The columns of an index that would be permitted for the question, by their names; empty if none is found
+    /// or the dataset has it. Those bound to values come first, then a range's, the order's or the group's.
+    package func advice(for dataset: Dataset) -> [String] {
         var shown = filter.neededFields
         if let field = question.arrangedBy { shown.insert(field) }
         let visible = visibility(of: shown)
@@ -66,8 +66,9 @@ extension IndexPlanner {
             guard let spare = columns.lastIndex(where: { $0 != last && !conditioned.contains($0) }) else { return [] }
             columns.remove(at: spare)
         }
-        let fields = columns.compactMap { schema.field($0.field) }
+        let fields = columns.compactMap { dataset.schema.field($0.field) }
         guard !columns.isEmpty, fields.allSatisfy({ $0.kind != .bytes && $0.kind != .list }),
+            !dataset.indexes.contains(where: { $0.columns == columns }),
             case .success = path(through: IndexDefinition(id: 0, columns: columns))
         else { return [] }
         return zip(columns, fields).map { $0.text($1.name) }

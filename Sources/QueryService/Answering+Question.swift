@@ -80,11 +80,12 @@ extension Answering {
         defer { progress.isNoted = true }
         if let index = search.effort.index {
             if !progress.isNoted { worker.questions.used(index) }
-            return
+            // It may still be a poor one, such as the commune's for one of its citizens.
+            guard search.effort.records >= QuestionFigures.manyRecords else { return }
         }
-        // No advice helps a question that has an index and many records, nor one that is by keys or about everything.
+        // No advice helps a question that has its index and many records, nor one that is by keys or about everything.
         let question = search.question
-        guard search.paths.isEmpty,
+        guard !search.paths.contains(where: { $0.covers(question) }),
             !question.fields.isEmpty || !selection.hasKeys && plan.grants.allSatisfy({ $0.condition != nil }),
             let dataset = view.catalogue.dataset(plan.dataset)
         else { return }

@@ -20,6 +20,7 @@ extension Answering {
             let position = position(message.token, of: message.paging, plan, view)
         else { return }
         connection.scans[stream]?.position = position
+        if isBrief { worker.figures.briefScans += 1 }
         stepScan(isBrief: isBrief, view, &plans)
     }
 

@@ -41,4 +41,6 @@ package struct TurnFigures: Equatable, Sendable {
     package var largeWritesHeld = 0
     /// Turns after which the loop went on looking at its sockets before it slept.
     package var lookedOn = 0
+    /// Scans that began with a brief step.
+    package var briefScans = 0
 }

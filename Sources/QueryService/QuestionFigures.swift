@@ -17,6 +17,9 @@ struct QuestionFigures {
     /// Shapes that are kept. A new one takes the place of the cheapest.
     static let shapesMax = 256
 
+    /// Records that a step reads by an index before its question is kept too.
+    static let manyRecords = 256
+
     var all: [QuestionShape] { Array(shapes.values) }
 
     mutating func used(_ index: UInt32) { uses[index, default: 0] += 1 }
@@ -33,7 +36,7 @@ struct QuestionFigures {
             if shapes.count >= Self.shapesMax, let least = shapes.min(by: { $0.value.nanoseconds < $1.value.nanoseconds }) {
                 shapes[least.key] = nil
             }
-            shape.columns = IndexPlanner(question, through: plan, schema: dataset.schema).advice(dataset.schema)
+            shape.columns = IndexPlanner(question, through: plan, schema: dataset.schema).advice(for: dataset)
         }
         shape.requests += isFirstStep ? 1 : 0
         shape.nanoseconds += nanoseconds

@@ -61,22 +61,19 @@ extension Condition {
 
     @inline(never)
     private static func evaluate(folded node: Node, _ record: borrowing RecordView, _ shown: FieldMask) -> Truth {
-        func test(_ field: FieldID, _ body: (RawSpan) -> Bool) -> Truth {
+        func test(_ field: FieldID, _ body: (UnsafeRawBufferPointer) -> Bool) -> Truth {
             guard shown.contains(field), let slot = record.slot(of: field), slot.kind == .string, slot.length >= 0 else {
                 return .unknown
             }
-            var text: [UInt8] = []
-            text.reserveCapacity(Int(slot.length))
-            record.content(slot).withUnsafeBytes { Fold.append($0, to: &text) }
-            return Truth(body(text.span.bytes))
+            return Truth(record.content(slot).withUnsafeBytes { body($0) })
         }
         switch node {
         case let .compare(field, comparison, .literal(.string(value))):
-            return test(field) { comparison.holds($0.order(against: value)) }
-        case let .startsWith(field, .literal(.string(prefix))): return test(field) { $0.starts(with: prefix) }
+            return test(field) { comparison.holds(Fold.compare($0, with: value).order) }
+        case let .startsWith(field, .literal(.string(prefix))): return test(field) { Fold.compare($0, with: prefix).hasPrefix }
         case let .among(field, operands):
             return test(field) { text in
-                for case let .literal(.string(value)) in operands where text.order(against: value) == 0 { return true }
+                for case let .literal(.string(value)) in operands where Fold.compare(text, with: value).order == 0 { return true }
                 return false
             }
         default: return evaluate(node, record, shown)

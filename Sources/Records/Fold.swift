@@ -39,8 +39,32 @@ package enum Fold {
 
     /// Appends the folded form of UTF-8.
     package static func append(_ text: UnsafeRawBufferPointer, to out: inout [UInt8]) {
-        let start = out.count
-        var (place, owesBlank) = (0, false)
+        forEachByte(of: text) {
+            out.append($0)
+            return true
+        }
+    }
+
+    /// Compares the folded form of UTF-8 with a text, up to the first byte that differs. No allocation.
+    ///
+    /// - Returns: below, at or above zero as the folded form is below, at or above the text; and whether it begins so.
+    static func compare(_ text: UnsafeRawBufferPointer, with other: String) -> (order: Int, hasPrefix: Bool) {
+        var other = other
+        return other.withUTF8 { other in
+            var (same, order) = (0, 0)
+            forEachByte(of: text) { byte in
+                order = same == other.count ? 1 : Int(byte) - Int(other[same])
+                if order == 0 { same += 1 }
+                return order == 0
+            }
+            return (order == 0 ? same - other.count : order, same == other.count)
+        }
+    }
+
+    /// Calls with each byte of the folded form, until `take` says false.
+    @inline(__always)
+    private static func forEachByte(of text: UnsafeRawBufferPointer, _ take: (UInt8) -> Bool) {
+        var (place, hasBegun, owesBlank) = (0, false, false)
         while place < text.count {
             let first = text[place]
             let length = first < 0xC0 ? 1 : min(first < 0xE0 ? 2 : first < 0xF0 ? 3 : 4, text.count - place)
@@ -50,19 +74,21 @@ package enum Fold {
             switch value {
             case 0x300...0x36F: continue
             case 0x09...0x0D, 0x20...0x2F, 0x3A...0x40, 0x5B...0x60, 0x7B...0x7E, 0xA0:
-                owesBlank = out.count > start
+                owesBlank = hasBegun
                 continue
             default: break
             }
-            if owesBlank { out.append(0x20) }
-            owesBlank = false
-            switch value {
-            case 0x41...0x5A: out.append(UInt8(value + 0x20))
-            case ..<0x80: out.append(first)
-            case 0xC0...0x24F: UTF8.encode(latin[Int(value - 0xC0)]) { out.append($0) }
-            case 0x1E00...0x1EFF: UTF8.encode(additional[Int(value - 0x1E00)]) { out.append($0) }
-            default: out += text[place..<place + length]
-            }
+            if owesBlank, !take(0x20) { return }
+            (hasBegun, owesBlank) = (true, false)
+            let goesOn =
+                switch value {
+                case 0x41...0x5A: take(UInt8(value + 0x20))
+                case ..<0x80: take(first)
+                case 0xC0...0x24F: latin[Int(value - 0xC0)].utf8.allSatisfy(take)
+                case 0x1E00...0x1EFF: additional[Int(value - 0x1E00)].utf8.allSatisfy(take)
+                default: text[place..<place + length].allSatisfy(take)
+                }
+            guard goesOn else { return }
         }
     }
 }

@@ -8,7 +8,7 @@ extension ReadView {
     /// indexes' status, no entry and no record. The question is a COUNT if it has a group or the principal may not scan.
     ///
     /// Members: `dataset`; `action`; `refused`, the reason if the request would fail, else null; `indexes`, each with
-    /// `fields`, `permitted`, `ranges` and `because`; `needs`, the columns of an index that would serve if none does.
+    /// `fields`, `permitted`, `ranges` and `because`; `needs`, the columns of an index that would serve better, if any.
     package func explainQuestion(
         principal: PrincipalID, dataset: DatasetID, filter: String, order: String, group: String
     ) throws(StoreError) -> Document {
@@ -38,11 +38,11 @@ extension ReadView {
             }
         } catch { return document(refused: error.message) }
         let planner = IndexPlanner(question, through: found, schema: what.schema)
-        var (rows, isServed, isPlanned) = ([Document](), false, false)
+        var (rows, isServed, isCovered) = ([Document](), false, false)
         for index in what.indexes {
             let (result, isUsable) = (planner.path(through: index), try status(of: index).isUsable)
             let path = try? result.get()
-            isPlanned = isPlanned || path != nil
+            isCovered = isCovered || path?.covers(question) == true
             isServed = isServed || path != nil && isUsable
             rows.append([
                 "fields": .array(index.columns.map { .string($0.text(what.schema.field($0.field)?.name ?? "")) }),
@@ -52,7 +52,7 @@ extension ReadView {
         }
         return document(
             refused: isServed || order.isEmpty ? nil : "no index serves this order", rows,
-            needs: isPlanned ? [] : planner.advice(what.schema))
+            needs: isCovered ? [] : planner.advice(for: what))
     }
 
     private static func reason(_ result: Result<IndexPath, IndexPath.Obstacle>, isUsable: Bool) -> String {

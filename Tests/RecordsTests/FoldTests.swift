@@ -1,0 +1,74 @@
+import Core
+import Testing
+
+@testable import Records
+
+@Suite struct FoldTests {
+    private static let schema = Schema(
+        version: 1,
+        fields: [
+            FieldDefinition(id: FieldID(1), name: "owner", kind: .string),
+            FieldDefinition(id: FieldID(2), name: "age", kind: .int64),
+            FieldDefinition(id: FieldID(3), name: "fold", kind: .string),
+        ])
+
+    /// Stored indexes hold folded texts, so this number never changes. FNV-1a of each character between two letters.
+    @Test func foldingHasAFixedDigest() {
+        var digest: UInt64 = 0xCBF2_9CE4_8422_2325
+        for scalar in (Array(0..<0x2100) + [0xFFFD, 0x1F600]).compactMap({ Unicode.Scalar(UInt32($0)) }) {
+            for byte in Fold.text("x\(scalar)y").utf8 { digest = (digest ^ UInt64(byte)) &* 0x100_0000_01B3 }
+        }
+        #expect(digest == 0xB2FA_6F58_D64C_B034)
+    }
+
+    @Test(arguments: [
+        ("Nguyễn Văn Đức", "nguyen van duc"), ("ÐẶNG  thị-Ơn.", "dang thi on"), ("e\u{323}\u{302}", "e"), (" ,; ", ""),
+        ("Иван 陳", "Иван 陳"), ("a\u{0}b", "a\u{0}b"), ("", ""),
+    ])
+    func aTextLosesCapitalsMarksAndPunctuation(_ text: String, _ folded: String) {
+        #expect(Fold.text(text).utf8.elementsEqual(folded.utf8))
+    }
+
+    private func truth(_ filter: String, of owner: Value, shown: FieldMask = .all) throws -> Truth {
+        let bytes = RecordCodec.encode(
+            key: [1], schemaVersion: 1, modifiedAt: LogIndex(1), time: .zero, fields: [(FieldID(1), owner, .string)])
+        let condition = try Condition.parse(filter: filter) { Self.schema.field(named: $0) }
+        return condition.evaluate(try RecordView(bytes.span.bytes), shown: shown)
+    }
+
+    @Test(arguments: [
+        ("fold(owner) = 'LE VAN AN'", true), ("fold(owner) = 'le van a'", false), ("fold(owner) = 'le van anh'", false),
+        ("FOLD ( owner ) STARTS WITH 'Lê văn'", true), ("fold(owner) LIKE 'le van an%'", true),
+        ("fold(owner) STARTS WITH 'le van anh'", false), ("fold(owner) STARTS WITH ''", true),
+        ("fold(owner) NOT LIKE 'le%'", false), ("fold(owner) IN ('x', 'Le Van An')", true),
+        ("fold(owner) NOT IN ('x')", true), ("fold(owner) > 'le van'", true), ("fold(owner) < 'le van ana'", true),
+        ("fold(owner) >= 'le w'", false), ("fold(owner) IS NOT NULL", true), ("owner = 'le van an'", false),
+    ])
+    func aFilterFoldsFieldAndLiteral(_ filter: String, _ holds: Bool) throws {
+        #expect(try truth(filter, of: .string("Lê Văn Ân")) == Truth(holds))
+        #expect(try truth(filter, of: .string("Lê Văn Ân"), shown: .none) == .unknown)
+    }
+
+    @Test func nullIsUnknownAlsoUnderNot() throws {
+        #expect(try truth("NOT fold(owner) = 'a'", of: .null) == .unknown)
+        #expect(try truth("fold(owner) IS NULL", of: .null) == .true)
+    }
+
+    @Test func aFieldMayBeCalledFold() throws {
+        #expect(try truth("fold IS NULL AND fold(fold) IS NULL", of: .null) == .true)
+    }
+
+    @Test(arguments: [
+        "fold(age) = 1", "fold(nobody) = 'a'", "fold(owner = 'a'", "fold(", "fold", "fold() = 'a'",
+        "fold(fold(owner)) = 'a'",
+    ])
+    func aBadFoldIsRefused(_ filter: String) {
+        #expect(throws: ConditionError.self) { try truth(filter, of: .null) }
+    }
+
+    @Test func anAgreementsConditionCannotFold() {
+        #expect(throws: ConditionError.self) {
+            try Condition.parse("fold(owner) = 'a'") { Self.schema.field(named: $0) }
+        }
+    }
+}

@@ -1,0 +1,139 @@
+import Access
+import Catalogue
+import Core
+import Records
+import Testing
+
+@testable import Store
+
+/// Worlds that differ only in what the caller does not see give the same answers and plans, and read the same numbers
+/// of entries and records by an index.
+@Suite struct QuestionTwinTests {
+    typealias Asked = QuestionWorld.Asked
+    typealias Right = QuestionWorld.Right
+
+    /// Asks in the world and in three twins; how each question was answered, or nil where it was refused.
+    @discardableResult
+    private func compare(_ questions: [Asked], in world: QuestionWorld, _ label: String = "") throws -> [QuestionWorld.Way?] {
+        var ways = [QuestionWorld.Way?](repeating: nil, count: questions.count)
+        for action in [Actions.scan, .count] {
+            let places = questions.indices.filter { questions[$0].action == action }
+            let first = try places.map { try world.ask(questions[$0]) }
+            for _ in 0..<3 {
+                try world.changeWhatIsHidden(from: action)
+                for (place, before) in zip(places, first) {
+                    let after = try world.ask(questions[place])
+                    try #require(after?.0 == before?.0, "\(label) \(questions[place])")
+                    try #require(after?.1 == before?.1, "\(label) \(questions[place])")
+                    ways[place] = before?.1
+                }
+            }
+        }
+        return ways
+    }
+
+    /// For each question the columns of the index that served it: empty if the dataset was read, nil if it was refused.
+    private func served(_ questions: [Asked], by indexes: [[String]], under rights: [Right]) throws -> [[String]?] {
+        let world = try QuestionWorld(seed: 7, rights: rights)
+        try world.index(indexes)
+        try world.set(QuestionWorld.keys.map { ($0, world.row()) })
+        let dataset = try #require(try world.fixture.catalogue.dataset(code: "d"))
+        return try compare(questions, in: world).map { way in
+            way.map { way in dataset.indexes.first { $0.id == way.efforts[0].index }.map(dataset.columnNames) ?? [] }
+        }
+    }
+
+    /// Days everywhere; names and `open` in the own commune only.
+    private let withheld = [
+        Right(fields: ["commune", "day"]),
+        Right(fields: ["commune", "day", "name", "open"], condition: "commune = $principal.district"),
+    ]
+
+    @Test func aPrefixOfAFieldWithheldInOtherCommunesAlsoWithARangeOfOneKey() throws {
+        let filter = "name STARTS WITH 'an'"
+        let questions = [Asked(filter: filter), Asked(filter: filter, keys: (Array("k3".utf8), Array("k30".utf8), []))]
+        #expect(try served(questions, by: [["name"], ["fold(name)"]], under: withheld) == [[], []])
+        let both = try served(questions, by: [["name"], ["commune", "name"]], under: withheld)
+        #expect(both == [["commune", "name"], ["commune", "name"]])
+    }
+
+    @Test func anOrderAndGroupsByAFieldWithheldInOtherCommunes() throws {
+        let questions = [Asked(order: "name DESC"), Asked(action: .count, group: "open")]
+        #expect(try served(questions, by: [["name"], ["open"], ["open", "commune"]], under: withheld) == [nil, []])
+        let indexes = [["commune", "name"], ["commune", "open"]]
+        #expect(try served(questions, by: indexes, under: withheld) == indexes)
+    }
+
+    @Test func aHiddenLastColumnAlsoWithinAnOrOfACount() throws {
+        let rights = [Right(fields: ["commune"]), Right(fields: ["commune", "secret"], condition: "open = true")]
+        let world = try QuestionWorld(seed: 7, rights: rights)
+        try world.index([["commune", "secret"]])
+        try world.set(QuestionWorld.keys.map { ($0, world.row()) })
+        let filters = [
+            "commune = '219'", "commune = '219' AND secret = 'x'", "commune = '219' AND (secret = 'x' OR secret IS NULL)",
+            "commune = '219' AND secret = 'x' OR commune = '220'", "commune = '219' AND NOT secret > 'x'",
+        ]
+        let ways = try compare(filters.flatMap { [Asked(filter: $0), Asked(action: .count, filter: $0)] }, in: world)
+        // The commune's range serves, and its records decide.
+        #expect(ways.allSatisfy { $0?.plan.count == 1 && $0?.countsEntries == false })
+    }
+
+    @Test func overlappingGrantsOnAHiddenField() throws {
+        let rights = ["commune IN ('219', '220')", "commune = '220'", "commune = '221' AND day > 0"].map {
+            Right(fields: ["day", "name"], condition: $0)
+        }
+        let questions = [Asked(order: "day"), Asked(filter: "day = 1"), Asked(action: .count, filter: "day < 1")]
+        let index = ["commune", "day"]
+        #expect(try served(questions, by: [["day"], ["commune"], index], under: rights) == [index, index, index])
+    }
+
+    @Test(arguments: ["commune = $principal.gone", "commune <> $principal.gone", "commune NOT IN ('220', $principal.gone)"])
+    func aMissingAttributeOfThePrincipalOpensNoRange(_ condition: String) throws {
+        let rights = [condition, "commune = '219'"].map { Right(fields: QuestionWorld.names, condition: $0) }
+        let questions = [Asked(order: "day"), Asked(filter: "day = 1")]
+        let index = ["commune", "day"]
+        #expect(try served(questions, by: [["day"]], under: rights) == [nil, []])
+        #expect(try served(questions, by: [["day"], index], under: rights) == [index, index])
+    }
+
+    @Test func aNegatedRowConditionDoesNotTakeInNull() throws {
+        let rights = [Right(fields: QuestionWorld.names, condition: "NOT (day > 0)")]
+        let questions = [Asked(order: "day"), Asked(filter: "day IS NULL"), Asked(action: .count)]
+        #expect(try served(questions, by: [["day"]], under: rights) == [["day"], ["day"], ["day"]])
+    }
+
+    @Test func boundsOnAFoldedFieldImplyNothingAboutTheField() throws {
+        let rights = [Right(fields: QuestionWorld.names, condition: "name = 'an'")]
+        #expect(try served([Asked(filter: "fold(name) = 'an'")], by: [["fold(name)"]], under: rights) == [[]])
+    }
+
+    @Test func aRowConditionThatEndsWithinLongTextsPermitsNoRangeThere() throws {
+        let text = "'\(QuestionWorld.long)mb'"
+        let questions = [Asked(order: "name"), Asked(filter: "name = \(text)"), Asked(filter: "name < 'b'")]
+        let rights = [Right(fields: QuestionWorld.names, condition: "name <= \(text)")]
+        #expect(try served(questions, by: [["name"]], under: rights) == [nil, ["name"], ["name"]])
+    }
+
+    @Test func aGrantOfAnotherActionImpliesNothing() throws {
+        let rights = [
+            Right(fields: QuestionWorld.names, actions: ["count"]),
+            Right(fields: QuestionWorld.names, condition: "commune = '219'", actions: ["scan"]),
+        ]
+        let questions = [Asked(filter: "day = 1"), Asked(action: .count, filter: "day = 1")]
+        #expect(try served(questions, by: [["day"]], under: rights) == [[], ["day"]])
+    }
+
+    @Test(arguments: [UInt64(1), 2, 3, 4])
+    func randomTwinWorldsReadTheSame(_ part: UInt64) throws {
+        var byIndex = 0
+        for seed in part * 1_000..<part * 1_000 + 10 {
+            var draws = RandomQuestions(seed: seed)
+            let world = try QuestionWorld(seed: seed, rights: draws.rights())
+            try world.index(draws.indexes())
+            for _ in 0..<2 { try world.churn() }
+            let ways = try compare((0..<40).map { _ in draws.asked() }, in: world, "seed \(seed):")
+            byIndex += ways.count { $0?.efforts[0].index != nil && $0?.efforts[0].entries ?? 0 > 1 }
+        }
+        #expect(byIndex >= 25)
+    }
+}
