@@ -46,6 +46,12 @@ enum Arguments {
         }
     }
 
+    static func check(orderOrGroup text: String) throws(KhoError) {
+        guard text.utf8.count <= Limits.nameBytes else {
+            throw .invalid("an order or a group has at most \(Limits.nameBytes) bytes")
+        }
+    }
+
     static func mask(_ fields: [FieldID]?) throws(KhoError) -> FieldMask? {
         guard let fields else { return nil }
         for field in fields where field.rawValue > Limits.fieldID { throw .invalid("there is no field number \(field)") }

@@ -76,17 +76,4 @@ extension KhoClient {
         let reply = try answer.decoded(as: Description.self, .description)
         return KhoReply(value: reply.datasets.first, info: reply.info)
     }
-
-    /// A step of `count`, of some 250 ms: the records found by it, and what the next step goes on with; empty after the last.
-    package func countStep(
-        _ dataset: DatasetID, _ selection: Selection, _ token: [UInt8], _ options: ReadOptions = ReadOptions()
-    ) async throws(KhoError) -> Counted {
-        try Arguments.check(selection)
-        let preamble = try options.preamble(dataset)
-        var attempt = Attempt(deadline: deadline(options.deadline), .always)
-        let answer = try await requester.call(.count, &attempt) { handle in
-            Count(preamble: preamble.with(handle: handle), selection: selection, token: token).encodedBody
-        }
-        return try answer.decoded(as: Counted.self, .counted)
-    }
 }

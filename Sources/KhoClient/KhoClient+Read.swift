@@ -101,40 +101,21 @@ extension KhoClient {
         }
     }
 
-    /// The number of the records that are selected and visible. Counted step by step, each of its own moment; the deadline is each step's.
-    public func count(
-        _ dataset: DatasetID, _ selection: Selection = Selection(), _ options: ReadOptions = ReadOptions()
-    ) async throws(KhoError) -> KhoReply<UInt64> {
-        try Arguments.check(selection)
-        let preamble = try options.preamble(dataset)
-        var attempt = Attempt(deadline: deadline(options.deadline), .always)
-        var total: UInt64 = 0
-        var disclosure: UInt64 = 0
-        var token: [UInt8] = []
-        while true {
-            let from = token
-            var reply: Counted
-            do throws(KhoError) {
-                let answer = try await requester.call(.count, &attempt) { handle in
-                    Count(preamble: preamble.with(handle: handle), selection: selection, token: from).encodedBody
-                }
-                reply = try answer.decoded(as: Counted.self, .counted)
-            } catch { throw error.citing(filter: selection.filter) }
-            total += reply.records
-            reply.info.keepFirst(&disclosure)
-            guard !reply.token.isEmpty else { return KhoReply(value: total, info: reply.info) }
-            token = reply.token
-            attempt.succeeded(next: deadline(options.deadline))
-        }
-    }
-
-    /// The selected records in the order of their keys, read as they are asked for. `limit`: records in all, nil for no limit. Goes on at another node when
-    /// the connection is lost; each batch is of its own moment. The deadline is each batch's.
+    /// The selected records in the order of their keys, read as they are asked for. Goes on at another node when the
+    /// connection is lost; each batch is of its own moment. The deadline is each batch's.
+    ///
+    /// - Parameters:
+    ///   - order: one column in place of the key, as `licence_date DESC` or `fold(owner)`. It needs an index
+    ///     (`KhoError.isNoIndex`). Null is lowest, and records that withhold the field are left out. A record whose
+    ///     value changes meanwhile may come twice or not at all.
+    ///   - limit: records in all; nil for no limit.
     public func scan(
-        _ dataset: DatasetID, _ selection: Selection = Selection(), limit: UInt32? = nil, batchRecords: UInt16 = 0,
-        _ options: ReadOptions = ReadOptions()
+        _ dataset: DatasetID, _ selection: Selection = Selection(), order: String = "", limit: UInt32? = nil,
+        batchRecords: UInt16 = 0, _ options: ReadOptions = ReadOptions()
     ) -> KhoScan {
-        KhoScan(client: self, dataset: dataset, selection: selection, limit: limit, batchRecords: batchRecords, options: options)
+        KhoScan(
+            client: self, dataset: dataset, selection: selection, order: order, limit: limit,
+            batchRecords: batchRecords, options: options)
     }
 }
 

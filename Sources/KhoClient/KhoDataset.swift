@@ -61,24 +61,32 @@ public struct KhoDataset: Sendable {
     ) async throws(KhoError) -> Int {
         let selection = Selection(composing: prefix, from, to, filter)
         return try await read(by: nil) { known throws(KhoError) in
-            while true {
-                do throws(KhoError) {
-                    let reply = try await client.count(known.id, selection, readOptions(nil, deadline))
-                    return KhoReply(value: Int(clamping: reply.value), info: reply.info)
-                } catch {
-                    guard error.isOutdatedPageToken else { throw error }
-                }
-            }
+            let reply = try await client.count(known.id, selection, readOptions(nil, deadline))
+            return KhoReply(value: Int(clamping: reply.value), info: reply.info)
+        }
+    }
+
+    /// `count` for each value of a field: a `bool`, or one with a code list that the caller sees. The groups ascend by
+    /// value, null first. Records that withhold the field are left out, and so are values that no record has.
+    public func countBy(
+        _ field: String, prefix: String = "", from: String = "", to: String? = nil, where filter: String = ""
+    ) async throws(KhoError) -> [KhoGroup] {
+        let selection = Selection(composing: prefix, from, to, filter)
+        return try await read(by: nil) { known throws(KhoError) in
+            try await client.countBy(field, in: known.id, selection, readOptions(nil, deadline))
         }
     }
 
     /// The records that `count` counts, in the order of their keys, read as they are asked for.
+    ///
+    /// - Parameter order: one column in place of the key, as `licence_date DESC` or `fold(owner)`. It needs an index
+    ///   (`KhoError.isNoIndex`). Null is lowest, and records that withhold the field are left out.
     public func scan(
-        prefix: String = "", from: String = "", to: String? = nil, where filter: String = "", limit: Int? = nil,
-        fields: [String]? = nil
+        prefix: String = "", from: String = "", to: String? = nil, where filter: String = "", order: String = "",
+        limit: Int? = nil, fields: [String]? = nil
     ) -> KhoRecords {
         let selection = Selection(composing: prefix, from, to, filter)
-        return KhoRecords(dataset: self, selection: selection, limit: limit, fields: fields)
+        return KhoRecords(dataset: self, selection: selection, order: order, limit: limit, fields: fields)
     }
 
     /// Asks by the kept description, and again by a new one if the answer is of a catalogue with other names.

@@ -1,8 +1,12 @@
 /// The records of `KhoDataset.scan`. The scan goes on at another node when its own fails, and after its last record
 /// with the new names and rights when the catalogue changes. Leaving the loop early ends it at the node.
+///
+/// Under an order no key says where the scan is. It goes on by its page token alone, and fails with `INVALID_TOKEN` if
+/// the dataset's fields or the caller's rights change after its first record.
 public struct KhoRecords: AsyncSequence, Sendable {
     let dataset: KhoDataset
     let selection: Selection
+    let order: String
     let limit: Int?
     let fields: [String]?
 
@@ -20,6 +24,8 @@ public struct KhoRecords: AsyncSequence, Sendable {
         private var columns: [FieldDefinition] = []
         private var disclosure: UInt64 = 0
         private var lastKey: [UInt8]?
+        /// Goes on after the last batch.
+        private var token: [UInt8] = []
         /// How many records may still be returned; nil for no limit, 0 at the end.
         private var left: Int?
 
@@ -40,7 +46,7 @@ public struct KhoRecords: AsyncSequence, Sendable {
                     continue
                 }
                 // A scan that was begun anew begins with the last record, if that is still there.
-                if row.key == lastKey { continue }
+                if scan.order.isEmpty, row.key == lastKey { continue }
                 lastKey = row.key
                 left = left.map { $0 - 1 }
                 return KhoRecord(try .answered(row.record, key: row.key), columns, disclosure: disclosure)
@@ -48,6 +54,9 @@ public struct KhoRecords: AsyncSequence, Sendable {
             batches = nil
             return nil
         }
+
+        /// Whether the scan can go on in no other way than by `token`.
+        private var needsToken: Bool { !scan.order.isEmpty && lastKey != nil }
 
         /// Takes the next batch, or finds the end, or finds that the scan must be begun anew.
         private mutating func fetch(isolation actor: isolated (any Actor)?) async throws(KhoError) {
@@ -72,27 +81,31 @@ public struct KhoRecords: AsyncSequence, Sendable {
                 isCurrent = pass.info?.policyIndex == old.describedAt
                 outcome = .success((pass, batch))
             } catch {
+                if error.isOutdatedPageToken, needsToken { throw .orderedScanEnded }
                 if error.isOutdatedPageToken, begun != nil { return }
                 guard error.mayComeFromOldNames else { throw error }
                 outcome = .failure(error)
             }
             if !isCurrent {
                 let newer = try await dataset.client.renewedDescription(dataset.code, dataset.consistency, by: end)
+                if needsToken, !newer.isLike(old) { throw .orderedScanEnded }
                 known = newer
                 guard newer.isLike(old) else { return }
             }
             let (pass, batch) = try outcome.get()
-            (batches, rows, disclosure) = (pass, batch[...], pass.info?.disclosure ?? 0)
+            (batches, rows, disclosure, token) = (pass, batch[...], pass.info?.disclosure ?? 0, pass.token)
         }
 
-        /// A scan by numbers from the last key on.
+        /// A scan by numbers from the last key on, or under an order after the last batch.
         private mutating func begin(_ known: DatasetDescription) throws(KhoError) -> KhoScan.Batches.Iterator {
             columns = try known.definitions(of: scan.fields)
             var selection = scan.selection
-            selection.from = lastKey ?? selection.from
-            let limit = left.flatMap { UInt32(exactly: UInt64($0) + (lastKey == nil ? 0 : 1)) }
+            let repeated = needsToken ? nil : lastKey
+            selection.from = repeated ?? selection.from
+            let limit = left.flatMap { UInt32(exactly: UInt64($0) + (repeated == nil ? 0 : 1)) }
             let options = scan.dataset.readOptions(scan.fields == nil ? nil : columns, scan.dataset.deadline)
-            return scan.dataset.client.scan(known.id, selection, limit: limit, options).batches.makeAsyncIterator()
+            return scan.dataset.client.scan(known.id, selection, order: scan.order, limit: limit, options)
+                .batches(behind: needsToken ? token : []).makeAsyncIterator()
         }
     }
 }

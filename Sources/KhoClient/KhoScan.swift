@@ -11,6 +11,8 @@ public struct KhoScan: AsyncSequence, Sendable {
     let client: KhoClient
     let dataset: DatasetID
     let selection: Selection
+    /// Empty: by key.
+    let order: String
     let limit: UInt32?
     let batchRecords: UInt16
     let options: ReadOptions
@@ -51,6 +53,13 @@ public struct KhoScan: AsyncSequence, Sendable {
 extension KhoScan {
     /// The same records as the nodes sent them, for who needs their bytes alone. Nothing of them is verified yet.
     package var batches: Batches { Batches(scan: self) }
+
+    /// The same after a batch of the same scan, by its token: the only way to go on under an order.
+    package func batches(behind token: [UInt8]) -> Batches {
+        var scan = self
+        scan.token = token
+        return Batches(scan: scan)
+    }
 
     /// The same as long as the caller's rights to the dataset are what they were at first; then it fails with `INVALID_TOKEN`. So all
     /// records have the same fields, and a change of rights never looks like missing values. Two batches are in memory.
@@ -180,13 +189,15 @@ private final class ScanCursor {
 
     private func open(isolation: isolated (any Actor)?) async throws(KhoError) -> Stream {
         try Arguments.check(scan.selection)
+        try Arguments.check(orderOrGroup: scan.order)
         let preamble = try scan.options.preamble(scan.dataset)
         let connection = try await scan.client.requester.connection(&attempt)
+        if !scan.order.isEmpty { try connection.welcome.requireOrderAndGroups() }
         let credit = scan.keepsRights ? 1 : scan.client.settings.scanCredit
         let request = Scan(
             preamble: preamble.with(handle: connection.handle), selection: scan.selection,
             limit: scan.limit.map { $0 - UInt32(received) } ?? 0,
-            batchRecords: scan.batchRecords, credit: credit, token: token)
+            batchRecords: scan.batchRecords, credit: credit, token: token, order: scan.order)
         let (id, queue) = connection.scan(
             body: request.encodedBody, flags: scan.flags, for: scan.client.requester.caller, credit: Int(credit),
             deadline: attempt.deadline)

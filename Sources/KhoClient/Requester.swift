@@ -57,12 +57,17 @@ final class Requester: Sendable {
     }
 
     /// Sends until there is an answer. `body` makes the request's body for the connection's handle.
-    func call(_ opcode: Opcode, _ attempt: inout Attempt, body: @Sendable (UInt32) -> [UInt8]) async throws(KhoError) -> Answer {
+    ///
+    /// - Parameter isGrouped: the body has a group, so it is not sent to a node that would ignore it.
+    func call(
+        _ opcode: Opcode, _ attempt: inout Attempt, isGrouped: Bool = false, body: @Sendable (UInt32) -> [UInt8]
+    ) async throws(KhoError) -> Answer {
         while true {
             let connection = try await connection(&attempt)
             if opcode == .watch, connection.welcome.features & Feature.watch == 0 {
                 throw .cannotWatch(connection.welcome)
             }
+            if isGrouped { try connection.welcome.requireOrderAndGroups() }
             let outcome = await connection.send(opcode, body: body(connection.handle), for: caller, deadline: attempt.deadline)
             if case let .answer(answer) = outcome { return answer }
             try await recover(from: outcome, on: connection, &attempt)

@@ -1,0 +1,30 @@
+import Wire
+
+extension KhoError {
+    /// Whether no index that the caller may use serves the scan's order (`NO_INDEX`). `DatasetSummary.orders` lists the
+    /// orders that need no filter.
+    public var isNoIndex: Bool {
+        if case .node(let error) = self { error.number == WireError.noIndex.number } else { false }
+    }
+
+    /// Whether a write was refused because another record has its unique values (`DUPLICATE`). The node's error names
+    /// the operation and the field. Nothing was written.
+    public var isDuplicate: Bool {
+        if case .node(let error) = self { error.number == WireError.duplicate.number } else { false }
+    }
+
+    /// Of an ordered scan that cannot go on by its token. No key says where it is.
+    static let orderedScanEnded = KhoError.node(
+        WireError(
+            .invalidToken,
+            detail: "the dataset's fields or the caller's rights changed during an ordered scan: begin it again"))
+}
+
+extension Welcome {
+    /// Throws `UNSUPPORTED` for a node without `Feature.orderAndGroups`, which would ignore an order or a group.
+    func requireOrderAndGroups() throws(KhoError) {
+        guard features & Feature.orderAndGroups == 0 else { return }
+        let detail = "node \(node) has version \(nodeVersion), which cannot order or group: upgrade the cluster"
+        throw .node(WireError(.unsupported, detail: detail))
+    }
+}
