@@ -171,6 +171,8 @@ class Action(enum.IntFlag):
     WATCH = 8
     EXPORT = 16
     WRITE = 32
+    #: To write values of unique fields, and so to learn whether they are taken.
+    PROBE = 64
 
 
 @dataclass(frozen=True, slots=True)
@@ -214,6 +216,8 @@ class Dataset:
     fields: tuple[Field, ...]
     #: It keeps its changes, so that `changes` can follow it.
     keeps_changes: bool = False
+    #: The columns that `scan` takes as its `order` without a condition, as `licence_date` or `fold(owner)`.
+    orders: tuple[str, ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -322,7 +326,7 @@ class KhoError(Exception):
     number: int
     #: Which operation of a batch it is about, from 0.
     operation: int | None = None
-    #: The name of the field whose value breaks a rule, or its number if the caller sees no such field.
+    #: The name of the field whose value breaks a rule or is taken, or its number if the caller sees no such field.
     field: str | int | None = None
     #: The number of that rule.
     rule: int | None = None
@@ -344,6 +348,8 @@ class KhoError(Exception):
         text = f"KHO-{self.number} {self.args[0]}"
         if self.rule is not None:
             text += f": {self.field}: {_RULES.get(self.rule, f'rule {self.rule}')}"
+        elif self.field is not None:
+            text += f": {self.field}"
         if self.operation is not None:
             text += f" (operation {self.operation})"
         if self.position is not None:
@@ -391,7 +397,8 @@ class Conflict(KhoError):
 
 
 class Invalid(KhoError, ValueError):
-    """The call cannot be carried out as it is: a value, a name or a condition is wrong, or something is too large."""
+    """The call cannot be carried out as it is: a value, a name or a condition is wrong, or something is too large.
+    With the number 3009 no index serves the order; with 3010 another record has a value that must be unique."""
 
     _number = 3005
 
@@ -440,7 +447,7 @@ _UNAUTHENTICATED, _UNKNOWN_HANDLE, _INVALID_TOKEN, _TOO_LARGE, _THROTTLED = 2001
 _UNSUPPORTED = 1010
 _CATALOGUE_CHANGED, _LOW_SPACE, _SESSION_ENDED, _SEQUENCE_TOO_OLD = 3011, 5006, 6001, 6002
 #: They answer the write itself, whichever attempt they come to.
-_FINAL: Final = frozenset((3001, 2004, 3002, 3005, _CATALOGUE_CHANGED))
+_FINAL: Final = frozenset((3001, 2004, 3002, 3005, 3010, _CATALOGUE_CHANGED))
 
 
 class _Violation(Exception):
@@ -569,8 +576,10 @@ _ANSWERS: Final = frozenset(
         _ERROR,
     )
 )
-#: The bit of WATCH in the features of HELLO and WELCOME.
+#: Bits of the features of HELLO and WELCOME: WATCH; the order of SCAN and the groups of COUNT.
 _FEATURE_WATCH: Final = 1
+_FEATURE_ORDER_AND_GROUPS: Final = 2
+_FEATURES: Final = _FEATURE_WATCH | _FEATURE_ORDER_AND_GROUPS
 _HEADER: Final = struct.Struct(">IBBHII")
 _FRAME_BYTES: Final = 8 << 20
 _GREETING_BYTES: Final = 4096
@@ -755,6 +764,12 @@ def _selection(
     )
 
 
+def _column(text: str) -> bytes:
+    """The order that ends a SCAN, or the group that ends a COUNT; nothing for none."""
+    data = _utf8(text, 200, "an order or a group")
+    return _bytes16(data) if data else b""
+
+
 def _watch(prefix: str, from_now: bool, milliseconds: int, rows: int, position: bytes) -> bytes:
     """What follows the preamble of WATCH."""
     head = _bytes16(_utf8(prefix, 507, "a prefix"))
@@ -920,28 +935,29 @@ def _description(data: bytes) -> tuple[_Info, list[Dataset], bool]:
     if body.rest >= 2:
         for _ in range(body.number(2)):
             write_only[body.number(4)] = {body.number(2) for _ in range(body.number(2))}
-    keeps_changes = {}
+    summaries = {}
     # Bytes after what a release knows never make a body malformed.
     with contextlib.suppress(_Violation):
         for _ in range(body.number(2)):
             number = body.number(4)
-            keeps_changes[number] = _keeps_changes(_Body(body.take(body.number(4))))
+            summaries[number] = _summary(_Body(body.take(body.number(4))))
     datasets = []
     for head, fields in found:
         hidden = write_only.get(head[0], set())
         marked = tuple(_write_only(each) if each.number in hidden else each for each in fields)
-        datasets.append(Dataset(*head, marked, keeps_changes.get(head[0], False)))
+        datasets.append(Dataset(*head, marked, *summaries.get(head[0], (False, ()))))
     return info, datasets, more
 
 
-def _keeps_changes(summary: _Body) -> bool:
-    """The last member of a dataset's summary, which is left out where it is false."""
+def _summary(summary: _Body) -> tuple[bool, tuple[str, ...]]:
+    """The last members of a dataset's summary, `changes` and `orders`, which are left out where they say nothing."""
     summary.bytes16()
     summary.take(33)
     if summary.truth():
         for _ in range(summary.number(1) + 6):
             summary.bytes16()
-    return summary.rest > 0 and summary.truth()
+    keeps_changes = summary.rest > 0 and summary.truth()
+    return keeps_changes, tuple(summary.text() for _ in range(summary.number(1) if summary.rest else 0))
 
 
 def _write_only(seen: Field) -> Field:
@@ -1017,6 +1033,26 @@ class _Batch:
 
 
 _U16, _U32, _U8_U16 = struct.Struct(">H"), struct.Struct(">I"), struct.Struct(">BH")
+
+
+def _counted(data: bytes, grouped: bool) -> tuple[_Info, int, bytes, list[tuple[str | bool | None, int]]]:
+    """COUNTED: info, records, token, and the groups if they were asked for and the step has found any."""
+    body = _Body(data)
+    info, records, token = _Info.decoded(body.take(_Info.SIZE)), body.number(8), body.bytes16()
+    count = body.number(4) if grouped and body.rest else 0
+    return info, records, token, [(_group_value(body), body.number(8)) for _ in range(count)]
+
+
+def _group_value(body: _Body) -> str | bool | None:
+    kind, length = body.number(1), body.signed(4)
+    if length == -1:
+        return None
+    if kind == _KINDS.index("bool") and length == 1:
+        return body.truth()
+    if kind == _KINDS.index("string") and length >= 0:
+        with contextlib.suppress(UnicodeDecodeError):
+            return body.take(length).decode()
+    raise _Violation(_BAD_BODY)
 
 
 def _error(data: bytes) -> KhoError:
@@ -1233,7 +1269,7 @@ class _Connection:
         try:
             self._prepare_socket()
             self._shake_hands(until)
-            self._send(_HELLO, 0, _hello(settings.program, settings.program_version, features=_FEATURE_WATCH), until)
+            self._send(_HELLO, 0, _hello(settings.program, settings.program_version, features=_FEATURES), until)
             while self._state.phase == "greeting":
                 if time.monotonic() >= until:
                     raise _Lost("the node accepted the connection but did not answer in time", False)
@@ -1299,6 +1335,12 @@ class _Connection:
             if not self._requests and not self._is_read and self._end is None and time.monotonic() - self._heard > 0.5:
                 self._read_locked(0)
             return self._end is None and self._state.phase == "open" and not self._leaving
+
+    def require_order_and_groups(self) -> None:
+        """Raises for a node that would ignore an order or a group."""
+        if not self.welcome.features & _FEATURE_ORDER_AND_GROUPS:
+            node = f"node {self.welcome.node} has version {self.welcome.node_version}"
+            raise KhoError(f"{node}, which cannot order or group: upgrade the cluster", _UNSUPPORTED)
 
     def begin(self, opcode: int, body: bytes, until: float) -> _Request:
         """Sends a request."""
@@ -1723,6 +1765,8 @@ class _Known:
 
 
 _Answer = TypeVar("_Answer")
+#: The records of a count, and those of each group.
+_Tally = tuple[int, dict[str | bool | None, int]]
 
 
 class _Reading:
@@ -1871,31 +1915,58 @@ class Caller:
         """How many records there are for the caller: whose key begins with `prefix`, is at least `start` and below
         `stop`, and for which `where` is true, a condition as in SQL: `"district = '220' AND capital > 0"`.
         `quote` puts a value into a condition."""
-        attempt = self._attempt(deadline)
-        selection = _selection(prefix, start, stop, where)
+        return self._count(dataset, _selection(prefix, start, stop, where), where, b"", max_age, deadline)[0]
 
-        def ask(known: _Known) -> tuple[int, _Info]:
+    def count_by(
+        self,
+        dataset: str,
+        field: str,
+        *,
+        prefix: str = "",
+        start: str = "",
+        stop: str | None = None,
+        where: str = "",
+        max_age: float | None = None,
+        deadline: float | None = None,
+    ) -> dict[str | bool | None, int]:
+        """`count` for each value of a field: a bool, or one with a code list that the caller sees. The values ascend,
+        None first. Records that withhold the field are left out, and so are values that no record has."""
+        group = _column(field)
+        if not group:
+            raise Invalid("name the field to count by")
+        sums = self._count(dataset, _selection(prefix, start, stop, where), where, group, max_age, deadline)[1]
+        return dict(sorted(sums.items(), key=lambda each: (each[0] is not None, str(each[0]))))
+
+    def _count(
+        self, code: str, selection: bytes, where: str, group: bytes, max_age: float | None, deadline: float | None
+    ) -> _Tally:
+        """Adds up the steps of a count."""
+        attempt = self._attempt(deadline)
+
+        def ask(known: _Known) -> tuple[_Tally, _Info]:
             head = _preamble(known.dataset.number, max_age, None, self._context) + selection
+            sums: dict[str | bool | None, int] = {}
             token, total = b"", 0
             while True:
                 try:
-                    answer = _Body(self._ask(_COUNT, head + _bytes16(token), _COUNTED, attempt))
+                    answer = self._ask(_COUNT, head + _bytes16(token) + group, _COUNTED, attempt, grouped=bool(group))
                 except Invalid as error:
                     if error.number != _INVALID_TOKEN or not token:
                         error._cite(where)
                         raise
                     # What the caller may see has changed.
-                    token, total = b"", 0
+                    token, total, sums = b"", 0, {}
                     continue
-                info = _Info.decoded(answer.take(_Info.SIZE))
-                total += answer.number(8)
-                token = answer.bytes16()
+                info, records, token, groups = _counted(answer, bool(group))
+                total += records
+                for value, count in groups:
+                    sums[value] = sums.get(value, 0) + count
                 if not token:
-                    return total, info
+                    return (total, sums), info
                 attempt.succeeded(self._seconds(deadline))
 
-        total: int = _decoded(_Reading(self, dataset, max_age, attempt).ask, ask)
-        return total
+        tally: _Tally = _decoded(_Reading(self, code, max_age, attempt).ask, ask)
+        return tally
 
     def scan(
         self,
@@ -1905,25 +1976,31 @@ class Caller:
         start: str = "",
         stop: str | None = None,
         where: str = "",
+        order: str = "",
         limit: int | None = None,
         fields: Iterable[str] | None = None,
         max_age: float | None = None,
         deadline: float | None = None,
     ) -> Iterator[Record]:
         """The records that `count` counts, in the order of their keys, as they are asked for. Goes on at another node
-        when its own fails, and by the new names and rights when the catalogue changes."""
+        when its own fails, and by the new names and rights when the catalogue changes.
+
+        `order` is one column in place of the key, as `"licence_date DESC"` or `"fold(owner)"`. It needs an index: see
+        `Dataset.orders`. None is lowest, and records that withhold the field are left out. Such a scan fails with the
+        number 3004 if the dataset's fields or the caller's rights change after its first record."""
         if limit is not None and not 0 <= limit < 1 << 32:
             raise Invalid("a limit is a number from 0 to 4294967295")
         selection = functools.partial(_selection, prefix, start, stop, where)
         selection()
         wanted = None if fields is None else _texts(fields, "fields")
-        return self._scan(dataset, selection, where, limit, wanted, max_age, deadline)
+        return self._scan(dataset, selection, where, _column(order), limit, wanted, max_age, deadline)
 
     def _scan(
         self,
         code: str,
         selection: Any,
         where: str,
+        order: bytes,
         limit: int | None,
         wanted: list[str] | None,
         max_age: float | None,
@@ -1936,7 +2013,13 @@ class Caller:
         token, at, last = b"", None, None
         reading = _Reading(self, code, max_age, attempt)
         while left != 0:
+            if order and at is not None:
+                # Under an order no key says where the scan is.
+                changed = "the dataset's fields or the caller's rights changed"
+                raise Invalid(f"{changed} during an ordered scan: begin it again", _INVALID_TOKEN)
             connection, handle, _ = self._bound(attempt)
+            if order:
+                connection.require_order_and_groups()
             request = None
             try:
                 numbers, nothing = reading.known.columns(wanted)
@@ -1946,6 +2029,7 @@ class Caller:
                     + selection(at=at)
                     + struct.pack(">IHH", left or 0, 0, _SCAN_CREDIT_FIRST)
                     + _bytes16(token)
+                    + order
                 )
                 request = connection.begin(_SCAN, body, attempt.until)
                 while True:
@@ -2132,12 +2216,20 @@ class Caller:
         return _Attempt(self._seconds(deadline))
 
     def _ask(
-        self, opcode: int, body: bytes | Callable[[], bytes], expected: int, attempt: _Attempt, writes: bool = False
+        self,
+        opcode: int,
+        body: bytes | Callable[[], bytes],
+        expected: int,
+        attempt: _Attempt,
+        writes: bool = False,
+        grouped: bool = False,
     ) -> bytes:
         """Sends a request until there is an answer. `body`: without the handle; a function makes it for each
-        attempt."""
+        attempt. `grouped`: it has a group."""
         while True:
             connection, handle, _ = self._bound(attempt)
+            if grouped:
+                connection.require_order_and_groups()
             try:
                 kind, answer = connection.call(opcode, handle + (body() if callable(body) else body), attempt.until)
                 if kind == expected:
@@ -2241,6 +2333,7 @@ class DatasetCalls:
         self.get = functools.partial(caller.get, code)
         self.get_many = functools.partial(caller.get_many, code)
         self.count = functools.partial(caller.count, code)
+        self.count_by = functools.partial(caller.count_by, code)
         self.scan = functools.partial(caller.scan, code)
         self.changes = functools.partial(caller.changes, code)
         self.put = functools.partial(caller.put, code)

@@ -112,10 +112,14 @@ REQUESTS = {
         preamble(v) + len(v["keys"]).to_bytes(2, "big") + b"".join(u16(k.encode()) for k in v["keys"])
     ),
     "SCAN": lambda v: (
-        preamble(v) + selection(v) + struct.pack(">IHH", v["limit"], v["batchRecords"], v["credit"]) + token(v)
+        preamble(v)
+        + selection(v)
+        + struct.pack(">IHH", v["limit"], v["batchRecords"], v["credit"])
+        + token(v)
+        + kho._column(v.get("order", ""))
     ),
     "SCAN_CREDIT": lambda v: v["batches"].to_bytes(2, "big"),
-    "COUNT": lambda v: preamble(v) + selection(v) + token(v),
+    "COUNT": lambda v: preamble(v) + selection(v) + token(v) + kho._column(v.get("group", "")),
     "WATCH": lambda v: (
         preamble(v)
         + kho._watch(v["prefix"], v["fromNow"], v["waitMilliseconds"], v["rows"], bytes.fromhex(v["position"]))
@@ -197,6 +201,7 @@ def dataset(seen):
         "fields": [(each.number, each.name, each.title, each.kind, each.scale, each.required) for each in seen.fields],
         "writeOnly": [each.number for each in seen.fields if each.write_only],
         "changes": seen.keeps_changes,
+        "orders": list(seen.orders),
     }
 
 
@@ -211,9 +216,9 @@ def error(data):
 
 
 def counted(data):
-    body = kho._Body(data)
-    body.take(32)
-    return {"info": info(data), "records": body.number(8), "token": body.bytes16().hex()}
+    _, total, rest, groups = kho._counted(data, True)
+    value = {"info": info(data), "records": total, "token": rest.hex()}
+    return value | ({"groups": [{"value": one, "records": count} for one, count in groups]} if groups else {})
 
 
 def bound(data):
@@ -265,13 +270,14 @@ def expected_dataset(said):
         for each in said.get("fields", [])
     ]
     more = {"writeOnly": said.get("writeOnly", []), "changes": said.get("summary", {}).get("changes", False)}
+    more["orders"] = said.get("summary", {}).get("orders", [])
     return {name: said[name] for name in names} | {"fields": fields} | more
 
 
 class Vectors(unittest.TestCase):
     def test_frames(self):
         count = 0
-        for name in ("connection", "describe", "read", "scan", "watch", "write", "error"):
+        for name in ("connection", "describe", "indexes", "read", "scan", "watch", "write", "error"):
             for vector in vectors(name):
                 opcode, data = vector["opcode"], bytes.fromhex(vector["hex"])
                 with self.subTest(vector["description"]):

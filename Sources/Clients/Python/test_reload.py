@@ -22,7 +22,7 @@ class AtANode(unittest.TestCase):
     """A client, and a node that `answer` speaks for."""
 
     settings = {}
-    features = kho._FEATURE_WATCH
+    features = kho._FEATURES
 
     @classmethod
     def setUpClass(cls):

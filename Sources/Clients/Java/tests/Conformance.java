@@ -12,6 +12,7 @@ import java.time.LocalDate;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HexFormat;
 import java.util.LinkedHashMap;
@@ -101,6 +102,7 @@ public final class Conformance {
                 Dataset found = caller.describe(dataset).orElse(null);
                 answer.put("dataset", found == null ? null : description(found));
                 answer.put("changes", found != null && found.keepsChanges());
+                answer.put("orders", found == null ? List.of() : found.orders());
             }
             case "get" -> {
                 KhoRecord record = (fields == null ? caller.get(dataset, key) : caller.get(dataset, key, fields)).orElse(null);
@@ -119,7 +121,7 @@ public final class Conformance {
                 answer.put("disclosures", keys.stream().map(wanted -> id(found.get(wanted))).toList());
             }
             case "scan" -> {
-                Query query = query(step);
+                Query query = query(step).order((String) step.getOrDefault("order", ""));
                 if (fields != null) query = query.fields(fields);
                 if (step.get("limit") instanceof Long limit) query = query.limit(limit);
                 List<Object> rows = new ArrayList<>();
@@ -136,6 +138,7 @@ public final class Conformance {
                 answer.put("count", rows.size());
             }
             case "count" -> answer.put("count", caller.count(dataset, query(step)));
+            case "countBy" -> answer.put("groups", groups(caller.countBy(dataset, (String) step.get("by"), query(step))));
             case "changes" -> answer = changes(caller, step, fields);
             case "put", "update", "delete" -> answer.put("index", caller.write(write(step)));
             case "batch" -> {
@@ -147,6 +150,10 @@ public final class Conformance {
             default -> answer.put("error", 1010);
         }
         return answer;
+    }
+
+    private static List<?> groups(Map<Object, Long> counts) {
+        return counts.entrySet().stream().map(each -> Arrays.asList(each.getKey(), each.getValue())).toList();
     }
 
     private static Map<String, Object> changes(Caller caller, Map<String, Object> step, String[] fields) {
@@ -255,7 +262,7 @@ public final class Conformance {
         members.put("owner", it.owner());
         members.put("keyName", it.keyName());
         members.put("class", it.sharing().ordinal() + 1);
-        members.put("actions", it.actions().stream().mapToInt(action -> 1 << action.ordinal()).sum());
+        members.put("actions", it.actions().stream().mapToInt(action -> 1 << action.ordinal()).sum() + (it.mayProbe() ? 64 : 0));
         members.put("fields", fields);
         members.put("writeOnly", it.fields().stream().filter(Field::isWriteOnly).map(Field::name).toList());
         return members;

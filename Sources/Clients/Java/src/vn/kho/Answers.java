@@ -2,10 +2,8 @@ package vn.kho;
 
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 
 /** The bodies of what a node answers. Each ignores bytes behind what it knows, which a newer node may have appended. */
 final class Answers {
@@ -16,6 +14,13 @@ final class Answers {
         static Welcome read(Input in) throws Malformed {
             return new Welcome(in.u8(), in.i64(), in.u32(), in.u32(), in.u32(), in.string16(), in.string16(),
                     in.string16(), in.raw(16), in.i64(), addresses(in));
+        }
+
+        /** Throws for a node that would ignore an order or a group. */
+        void requireOrderAndGroups() {
+            if ((features & Requests.FEATURE_ORDER_AND_GROUPS) != 0) return;
+            throw KhoException.unsupported(
+                    "node " + node + " has version " + nodeVersion + ", which cannot order or group: upgrade the cluster");
         }
 
         /** Older nodes end the body before them. */
@@ -58,7 +63,23 @@ final class Answers {
         }
     }
 
+    /** What a program needs of a dataset's summary. What it tells people is skipped. */
+    private record Summary(boolean keepsChanges, List<String> orders) {
+        static final Summary NONE = new Summary(false, List.of());
+
+        static Summary read(Input in) throws Malformed {
+            in.skip(in.u16() + 33);
+            for (int texts = in.bool() ? in.u8() + 6 : 0; texts > 0; texts--) in.skip(in.u16());
+            boolean keepsChanges = !in.isAtEnd() && in.bool();
+            List<String> orders = new ArrayList<>();
+            for (int left = in.isAtEnd() ? 0 : in.u8(); left > 0; left--) orders.add(in.string16());
+            return new Summary(keepsChanges, orders);
+        }
+    }
+
     record Description(Info info, List<Dataset> datasets, boolean hasMore) {
+        private static final int PROBE = 64;
+
         static Description read(Input in) throws Malformed {
             Info info = Info.read(in);
             int count = in.count(in.u16(), 20);
@@ -67,17 +88,17 @@ final class Answers {
             boolean hasMore = in.bool();
             if (in.isAtEnd()) return new Description(info, datasets, hasMore);
             Map<Long, List<Integer>> writeOnly = Map.of();
-            Set<Long> keepingChanges = Set.of();
+            Map<Long, Summary> summaries = Map.of();
             try {
                 writeOnly = writeOnly(in);
-                if (!in.isAtEnd()) keepingChanges = keepingChanges(in);
+                if (!in.isAtEnd()) summaries = summaries(in);
             } catch (Malformed e) {
                 // Something else that a newer node appended.
             }
             for (int i = 0; i < count; i++) {
                 long number = datasets.get(i).number();
                 List<Integer> fields = writeOnly.getOrDefault(number, List.of());
-                datasets.set(i, marked(datasets.get(i), fields, keepingChanges.contains(number)));
+                datasets.set(i, marked(datasets.get(i), fields, summaries.getOrDefault(number, Summary.NONE)));
             }
             return new Description(info, datasets, hasMore);
         }
@@ -94,7 +115,8 @@ final class Answers {
             int count = in.count(in.u16(), 18);
             List<Field> fields = new ArrayList<>(count);
             for (int i = 0; i < count; i++) fields.add(field(in));
-            return new Dataset(number, code, name, owner, keyName, sharing, Dataset.actions(actions), version, fields);
+            return new Dataset(number, code, name, owner, keyName, sharing, Dataset.actions(actions), version, fields,
+                    false, List.of(), (actions & PROBE) != 0);
         }
 
         private static Field field(Input in) throws Malformed {
@@ -121,24 +143,17 @@ final class Answers {
             return all;
         }
 
-        /** The datasets whose summary ends in {@code changes}. What it tells people is skipped. */
-        private static Set<Long> keepingChanges(Input in) throws Malformed {
-            Set<Long> all = new HashSet<>();
-            for (int left = in.count(in.u16(), 8); left > 0; left--) {
-                long dataset = in.u32();
-                Input summary = new Input(in.bytes32());
-                summary.skip(summary.u16() + 33);
-                for (int texts = summary.bool() ? summary.u8() + 6 : 0; texts > 0; texts--) summary.skip(summary.u16());
-                if (!summary.isAtEnd() && summary.bool()) all.add(dataset);
-            }
+        private static Map<Long, Summary> summaries(Input in) throws Malformed {
+            Map<Long, Summary> all = new HashMap<>();
+            for (int left = in.count(in.u16(), 8); left > 0; left--) all.put(in.u32(), Summary.read(new Input(in.bytes32())));
             return all;
         }
 
-        private static Dataset marked(Dataset it, List<Integer> writeOnly, boolean keepsChanges) {
+        private static Dataset marked(Dataset it, List<Integer> writeOnly, Summary summary) {
             List<Field> fields = new ArrayList<>(it.fields());
             fields.replaceAll(field -> writeOnly.contains(field.number()) ? field.writeOnly() : field);
             return new Dataset(it.number(), it.code(), it.name(), it.owner(), it.keyName(), it.sharing(), it.actions(),
-                    it.schemaVersion(), fields, keepsChanges);
+                    it.schemaVersion(), fields, summary.keepsChanges, summary.orders, it.mayProbe());
         }
     }
 
@@ -165,9 +180,26 @@ final class Answers {
         }
     }
 
-    record Counted(Info info, long records, byte[] token) {
-        static Counted read(Input in) throws Malformed {
-            return new Counted(Info.read(in), in.i64(), in.bytes16());
+    /** The records of one step of a count that have a value: a {@code Boolean}, a {@code String} or null. */
+    record Group(Object value, long records) {
+        static Group read(Input in) throws Malformed {
+            int kind = in.u8();
+            int length = in.i32();
+            if (length == -1) return new Group(null, in.i64());
+            if (Kind.of(kind) == Kind.BOOL && length == 1) return new Group(in.bool(), in.i64());
+            if (Kind.of(kind) == Kind.STRING && length >= 0) return new Group(in.string(length), in.i64());
+            throw Malformed.body("not a value of a group");
+        }
+    }
+
+    record Counted(Info info, long records, byte[] token, List<Group> groups) {
+        /** {@code isGrouped}: groups were asked for. The body ends before them if the step has found none. */
+        static Counted read(Input in, boolean isGrouped) throws Malformed {
+            Counted step = new Counted(Info.read(in), in.i64(), in.bytes16(), new ArrayList<>());
+            for (int left = isGrouped && !in.isAtEnd() ? in.count(in.u32(), 13) : 0; left > 0; left--) {
+                step.groups.add(Group.read(in));
+            }
+            return step;
         }
     }
 

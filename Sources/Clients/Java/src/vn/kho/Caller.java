@@ -159,7 +159,7 @@ public class Caller {
     }
 
     /**
-     * The selected records in the order of their keys, read as they are asked for:
+     * The selected records in the order of their keys or of {@link Query#order}, read as they are asked for:
      *
      * <pre>{@code try (Scan records = caller.scan("ho-kinh-doanh", Query.all())) {
      *     for (KhoRecord record : records) …
@@ -169,33 +169,19 @@ public class Caller {
         return new Scan(this, dataset(dataset), query);
     }
 
-    /** The number of the selected records that this caller may see. Fields and limit of the query do not count. */
+    /** The number of the selected records that this caller may see. Fields, order and limit of the query do not count. */
     public long count(String dataset, Query query) {
-        Requests.Selection selection = query.selection();
-        Attempt attempt = attempt();
-        return new Reading(this, dataset(dataset), attempt).ask(seen -> {
-            long total = 0;
-            byte[] next = Bytes.NONE;
-            while (true) {
-                Answers.Counted part;
-                try {
-                    part = Answers.Counted.read(core.requester.call(Opcode.COUNT, Opcode.COUNTED, token, attempt,
-                            Requests.count(context, seen.number(), selection, next)));
-                } catch (KhoException.Invalid e) {
-                    if (e.number() != ErrorNumbers.INVALID_TOKEN || next.length == 0) {
-                        throw e.citing(selection.filter());
-                    }
-                    // What the caller may see has changed.
-                    total = 0;
-                    next = Bytes.NONE;
-                    continue;
-                }
-                total += part.records();
-                next = part.token();
-                if (next.length == 0) return new Reading.Reply<>(total, part.info().policyIndex());
-                attempt.renew();
-            }
-        });
+        return new Counting(this, query, "").records(dataset(dataset));
+    }
+
+    /**
+     * The same for each value of a field: a truth value, or a field with a code list that this caller sees. The map's
+     * keys are {@code Boolean} or {@code String}, and ascend; null, for records without a value, is the first. Records
+     * that withhold the field are left out, and so are values that no record has.
+     */
+    public Map<Object, Long> countBy(String dataset, String field, Query query) {
+        if (field.isEmpty()) throw KhoException.invalid("name the field to count by");
+        return new Counting(this, query, Query.column(field)).groups(dataset(dataset));
     }
 
     /**

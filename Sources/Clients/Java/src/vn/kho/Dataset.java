@@ -16,9 +16,13 @@ import java.util.Set;
  * @param schemaVersion 0 if the caller does not see every field
  * @param fields those that the caller may see or write, ascending by number
  * @param keepsChanges whether {@link Caller#changes} can follow it
+ * @param orders the columns that {@link Query#order} takes without a filter, as {@code licence_date} or {@code fold(owner)}
+ * @param mayProbe whether the caller has the action {@code probe}: to write values of unique fields, and so to learn
+ *     whether they are taken. It is no {@link Action}, so that a switch over those stays exhaustive
  */
 public record Dataset(long number, String code, String name, String owner, String keyName, Sharing sharing,
-        Set<Action> actions, long schemaVersion, List<Field> fields, boolean keepsChanges) {
+        Set<Action> actions, long schemaVersion, List<Field> fields, boolean keepsChanges, List<String> orders,
+        boolean mayProbe) {
 
     /** Who sees a dataset without an agreement. */
     public enum Sharing { OPEN, SHARED_BY_DEFAULT, SHARED_ON_REQUEST }
@@ -29,12 +33,13 @@ public record Dataset(long number, String code, String name, String owner, Strin
     public Dataset {
         actions = Set.copyOf(actions);
         fields = List.copyOf(fields);
+        orders = List.copyOf(orders);
     }
 
-    /** One that does not keep its changes. */
+    /** One that does not keep its changes, and has no indexes. */
     public Dataset(long number, String code, String name, String owner, String keyName, Sharing sharing,
             Set<Action> actions, long schemaVersion, List<Field> fields) {
-        this(number, code, name, owner, keyName, sharing, actions, schemaVersion, fields, false);
+        this(number, code, name, owner, keyName, sharing, actions, schemaVersion, fields, false, List.of(), false);
     }
 
     /** The field of this name; null if there is none that the caller may see or write. */

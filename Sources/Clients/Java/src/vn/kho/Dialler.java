@@ -63,7 +63,7 @@ final class Dialler {
             early.accept(connection);
             tls.startHandshake();
             check(tls, address.getHostString(), identity.name);
-            connection.greet(Requests.hello(Requests.FEATURE_WATCH, settings.program(), settings.programVersion()));
+            connection.greet(Requests.hello(Requests.FEATURES, settings.program(), settings.programVersion()));
             return connection;
         } catch (IOException | RuntimeException | Malformed e) {
             plain.close();

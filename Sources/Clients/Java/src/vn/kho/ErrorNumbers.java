@@ -21,6 +21,7 @@ final class ErrorNumbers {
     static final int INVALID_TOKEN = 3004;
     static final int INVALID_REQUEST = 3005;
     static final int TOO_LARGE = 3006;
+    static final int DUPLICATE = 3010;
     static final int CATALOGUE_CHANGED = 3011;
     static final int THROTTLED = 4001;
     static final int UNAVAILABLE = 5001;
@@ -44,6 +45,7 @@ final class ErrorNumbers {
             entry(SCHEMA_VIOLATION, "SCHEMA_VIOLATION", 400), entry(3003, "INVALID_CONDITION", 400),
             entry(INVALID_TOKEN, "INVALID_TOKEN", 400), entry(INVALID_REQUEST, "INVALID_REQUEST", 400),
             entry(TOO_LARGE, "TOO_LARGE", 413), entry(3007, "REFUSED", 400), entry(3008, "NO_CHANGES", 400),
+            entry(3009, "NO_INDEX", 400), entry(DUPLICATE, "DUPLICATE", 409),
             entry(CATALOGUE_CHANGED, "CATALOGUE_CHANGED", 409), entry(THROTTLED, "THROTTLED", 429),
             entry(4002, "LIMIT_REACHED", 429),
             entry(UNAVAILABLE, "UNAVAILABLE", 503), entry(5002, "STALE", 503), entry(5003, "GOING_AWAY", 503),

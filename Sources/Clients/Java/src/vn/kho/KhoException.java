@@ -52,7 +52,7 @@ public class KhoException extends RuntimeException {
         }
     }
 
-    /** The call cannot be carried out as it is: a key, a value, a filter, a field's name. */
+    /** The call cannot be carried out as it is: a key, a value, a filter, a field's name, a taken unique value. */
     public static final class Invalid extends KhoException {
         private static final long serialVersionUID = 1;
 
@@ -123,7 +123,7 @@ public class KhoException extends RuntimeException {
         return error.rule;
     }
 
-    /** The name of the field whose value breaks {@link #rule}; empty for none. */
+    /** The name of the field whose value breaks {@link #rule}, or is taken although it must be unique; empty for none. */
     public String field() {
         return field;
     }
@@ -185,9 +185,18 @@ public class KhoException extends RuntimeException {
     }
 
     static Invalid noPosition() {
+        return invalidToken("this is not the position of an answer: pass null to begin a new copy");
+    }
+
+    /** Of an ordered scan that cannot go on by its token. No key says where it is. */
+    static Invalid orderedScanEnded() {
+        return invalidToken("the dataset's fields or the caller's rights changed during an ordered scan: begin it again");
+    }
+
+    private static Invalid invalidToken(String why) {
         NodeError error = new NodeError(ErrorNumbers.INVALID_TOKEN, 6, NodeError.Retry.NEVER,
                 "the page token is not valid for this request", "mã trang không hợp lệ cho yêu cầu này");
-        return new Invalid(error, "this is not the position of an answer: pass null to begin a new copy", null);
+        return new Invalid(error, why, null);
     }
 
     static KhoException unsupported(String why) {

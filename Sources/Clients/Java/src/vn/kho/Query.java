@@ -7,20 +7,24 @@ import java.util.List;
  * {@code Query.all().where("district = '220'").fields("name").limit(100)}.
  */
 public final class Query {
-    private static final Query ALL = new Query("", "", null, "", null, 0);
+    private static final Query ALL = new Query("", "", null, "", "", null, 0);
 
     private final String prefix;
     private final String from;
     private final String to;
     private final String condition;
+    /** Empty: by key. */
+    final String order;
     final List<String> fields;
     final long limit;
 
-    private Query(String prefix, String from, String to, String condition, List<String> fields, long limit) {
+    private Query(String prefix, String from, String to, String condition, String order, List<String> fields,
+            long limit) {
         this.prefix = prefix;
         this.from = from;
         this.to = to;
         this.condition = condition;
+        this.order = order;
         this.fields = fields;
         this.limit = limit;
     }
@@ -32,7 +36,7 @@ public final class Query {
 
     /** Records of which this holds, written as in SQL's WHERE: docs/protocol.md, section 10. */
     public Query where(String condition) {
-        return new Query(prefix, from, to, condition, fields, limit);
+        return new Query(prefix, from, to, condition, order, fields, limit);
     }
 
     /**
@@ -45,34 +49,48 @@ public final class Query {
 
     /** Keys that begin so. */
     public Query prefix(String prefix) {
-        return new Query(prefix, from, to, condition, fields, limit);
+        return new Query(prefix, from, to, condition, order, fields, limit);
     }
 
     /** Keys from this one on, in the order of their bytes. */
     public Query from(String key) {
-        return new Query(prefix, key, to, condition, fields, limit);
+        return new Query(prefix, key, to, condition, order, fields, limit);
     }
 
     /** Keys before this one. */
     public Query to(String key) {
-        return new Query(prefix, from, key, condition, fields, limit);
+        return new Query(prefix, from, key, condition, order, fields, limit);
+    }
+
+    /**
+     * A scan by one column in place of the key, as {@code licence_date DESC} or {@code fold(owner)}. It needs an index
+     * (error 3009): see {@link Dataset#orders}. Null is lowest, and records that withhold the field are left out.
+     */
+    public Query order(String column) {
+        return new Query(prefix, from, to, condition, column(column), fields, limit);
     }
 
     /** Only these fields; none: whether there is a record. Without this, every field that the caller may see. */
     public Query fields(String... names) {
-        return new Query(prefix, from, to, condition, List.of(names), limit);
+        return new Query(prefix, from, to, condition, order, List.of(names), limit);
     }
 
     /** So many records at most. */
     public Query limit(long records) {
         if (records < 1 || records > 0xFFFF_FFFFL) throw KhoException.invalid("a limit is 1 to 4,294,967,295, not " + records);
-        return new Query(prefix, from, to, condition, fields, records);
+        return new Query(prefix, from, to, condition, order, fields, records);
     }
 
     Requests.Selection selection() {
         String filter = Bytes.normal(condition);
         if (Bytes.utf8(filter).length > Limits.FILTER_BYTES) throw KhoException.invalid("a condition has at most 8,192 bytes");
         return new Requests.Selection(bound(prefix), bound(from), to == null ? null : bound(to), filter);
+    }
+
+    /** The text of an order or a group. */
+    static String column(String text) {
+        if (Bytes.utf8(text).length > Limits.NAME_BYTES) throw KhoException.invalid("an order or a group has at most 200 bytes");
+        return text;
     }
 
     private static byte[] bound(String key) {

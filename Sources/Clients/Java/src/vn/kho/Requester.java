@@ -10,9 +10,15 @@ final class Requester {
 
     /** Sends until there is an answer of this kind. {@code token}: who asks; empty for the certificate's own system. */
     Input call(Opcode opcode, Opcode answer, String token, Attempt attempt, Requests.Body body) {
+        return call(opcode, answer, token, attempt, false, body);
+    }
+
+    /** {@code isGrouped}: the body has a group, so it is not sent to a node that would ignore it. */
+    Input call(Opcode opcode, Opcode answer, String token, Attempt attempt, boolean isGrouped, Requests.Body body) {
         boolean wasBoundAgain = false;
         while (true) {
             Connection connection = connection(attempt);
+            if (isGrouped) connection.welcome().requireOrderAndGroups();
             Answers.Bound bound = bound(connection, token, attempt);
             if (bound == null) continue;
             try {
@@ -142,7 +148,7 @@ final class Requester {
     private static boolean isFinal(NodeError error) {
         return switch (error.number) {
             case ErrorNumbers.CONFLICT, ErrorNumbers.NOT_FOUND, ErrorNumbers.SCHEMA_VIOLATION,
-                    ErrorNumbers.INVALID_REQUEST, ErrorNumbers.CATALOGUE_CHANGED -> true;
+                    ErrorNumbers.INVALID_REQUEST, ErrorNumbers.DUPLICATE, ErrorNumbers.CATALOGUE_CHANGED -> true;
             default -> false;
         };
     }

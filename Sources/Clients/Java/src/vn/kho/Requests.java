@@ -11,6 +11,10 @@ final class Requests {
 
     /** The bit of WATCH in the features of HELLO and WELCOME. */
     static final long FEATURE_WATCH = 1;
+    /** That of the order of SCAN, and of the groups of COUNT. */
+    static final long FEATURE_ORDER_AND_GROUPS = 2;
+    /** All that this client knows. */
+    static final long FEATURES = FEATURE_WATCH | FEATURE_ORDER_AND_GROUPS;
 
     private Requests() {}
 
@@ -59,12 +63,14 @@ final class Requests {
         };
     }
 
-    static Body count(Context context, long dataset, Selection selection, byte[] token) {
+    static Body count(Context context, long dataset, Selection selection, byte[] token, String group) {
         return handle -> {
             Output out = new Output(128);
             context.write(out, handle, dataset, null);
             selection.write(out);
-            return out.bytes16(token).toArray();
+            out.bytes16(token);
+            if (!group.isEmpty()) out.string16(group);
+            return out.toArray();
         };
     }
 
@@ -78,12 +84,14 @@ final class Requests {
     }
 
     static Body scan(Context context, long dataset, int[] fields, Selection selection, long limit, int batchRecords,
-            int credit, byte[] token) {
+            int credit, byte[] token, String order) {
         return handle -> {
             Output out = new Output(128);
             context.write(out, handle, dataset, fields);
             selection.write(out);
-            return out.u32((int) limit).u16(batchRecords).u16(credit).bytes16(token).toArray();
+            out.u32((int) limit).u16(batchRecords).u16(credit).bytes16(token);
+            if (!order.isEmpty()) out.string16(order);
+            return out.toArray();
         };
     }
 

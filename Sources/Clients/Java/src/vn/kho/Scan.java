@@ -10,6 +10,9 @@ import java.util.NoSuchElementException;
  * The records of a scan, in the order of their keys. The node sends as much as there is room for, and the scan goes on at
  * another node when the connection is lost, and by the new names and rights when the catalogue changes. One pass,
  * for one thread; close it if it is left early.
+ *
+ * <p>Under {@link Query#order} no key says where the scan is. It goes on by its page token alone, and fails with error
+ * 3004 if the dataset's fields or the caller's rights change after its first record.
  */
 public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, AutoCloseable {
     /** Batches that wait in memory at most, each of about 1 MiB. */
@@ -90,9 +93,9 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
         try {
             take(reading.ask(looks -> {
                 if (seen == null || !looks.isAlike(seen)) {
+                    selectRest();
                     fields = looks.numbers(query.fields);
                     seen = looks;
-                    selectRest();
                 }
                 Answers.Batch batch = fetch();
                 return new Reading.Reply<>(batch, batch.info().policyIndex());
@@ -109,6 +112,7 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
 
     /** Names or rights have changed, which ends a token: a new selection begins at the last key that was taken. */
     private void selectRest() {
+        if (last != null && !query.order.isEmpty()) throw KhoException.orderedScanEnded();
         leaveStream();
         token = Bytes.NONE;
         if (last == null) return;
@@ -138,11 +142,12 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
     private boolean open() {
         Requester requester = caller.core.requester;
         connection = requester.connection(attempt);
+        if (!query.order.isEmpty()) connection.welcome().requireOrderAndGroups();
         Answers.Bound bound = requester.bound(connection, caller.token, attempt);
         if (bound == null) return false;
         long left = query.limit == 0 ? 0 : query.limit - received;
         Requests.Body body =
-                Requests.scan(caller.context, seen.number(), fields, selection, left, 0, CREDIT, token);
+                Requests.scan(caller.context, seen.number(), fields, selection, left, 0, CREDIT, token, query.order);
         try {
             stream = connection.send(Opcode.SCAN, body.of(bound.handle()), CREDIT, attempt.deadline());
             return true;
@@ -155,7 +160,7 @@ public final class Scan implements Iterable<KhoRecord>, Iterator<KhoRecord>, Aut
     private void take(Answers.Batch batch) throws Malformed {
         List<KhoRecord> taken = new ArrayList<>(batch.rows().size());
         for (Answers.Row row : batch.rows()) {
-            if (Arrays.equals(row.key(), last)) continue;
+            if (query.order.isEmpty() && Arrays.equals(row.key(), last)) continue;
             taken.add(new KhoRecord(row.key(), row.record(), seen, fields, batch.info().disclosure()));
             last = row.key();
         }

@@ -429,6 +429,66 @@ public final class ClientTest {
         }
     }
 
+    private static Output oneRow(ScriptedNode.Peer peer, String key, boolean isLast) {
+        byte[] record = ScriptedNode.record(Bytes.utf8(key), "a", "b");
+        return peer.info().u32(1).string16(key).u32(record.length).raw(record).u8(isLast ? 1 : 2).string16(isLast ? "" : "t");
+    }
+
+    @Case
+    void anOrderedScanGoesOnByItsTokenOrFails() throws Exception {
+        for (String event : List.of("lost", "renamed", "ended")) {
+            ScriptedNode node = node("node");
+            List<String> asked = new ArrayList<>();
+            node.script = (peer, frame) -> {
+                if (frame.opcode != Opcode.SCAN.number) return false;
+                Input in = new Input(frame.body);
+                in.skip(11);
+                String from = in.string16();
+                in.skip(11);
+                asked.add(from + "|" + in.string16() + "|" + in.string16());
+                if (asked.size() == 2 && event.equals("renamed")) {
+                    node.fields = List.of("title", "name");
+                    node.policy = 11;
+                }
+                if (asked.size() == 2 && event.equals("lost")) peer.socket.close();
+                else if (asked.size() == 2 && event.equals("ended")) peer.fail(frame.stream, 3004, 6, NodeError.Retry.NEVER);
+                else peer.send(Opcode.SCAN_BATCH, frame.stream, oneRow(peer, asked.size() == 1 ? "z" : "a", asked.size() > 1));
+                return true;
+            };
+            Scan scan = client(node).scan("d", Query.all().order("name DESC"));
+            check(scan.next().key().equals("z"), event);
+            if (event.equals("lost")) check(scan.next().key().equals("a") && !scan.hasNext(), event);
+            else check(fails(KhoException.Invalid.class, scan::next).getMessage().contains("ordered scan"), event);
+            check(asked.stream().skip(1).allMatch("|t|name DESC"::equals), event + asked);
+        }
+    }
+
+    @Case
+    void groupsAreAddedUpAndBeginAnewWhenTheirTokenEnds() throws Exception {
+        ScriptedNode node = node("node");
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.COUNT.number) return false;
+            long step = node.count("COUNT");
+            Output body = peer.info().u64(5).string16(step == 5 ? "" : "t");
+            if (step != 4) body.u32(2).u8(0).u32(-1).u64(2).u8(7).u32(1).raw(Bytes.utf8(step == 5 ? "a" : "b")).u64(3);
+            if (step == 2) peer.fail(frame.stream, ErrorNumbers.INVALID_TOKEN, 6, NodeError.Retry.NEVER);
+            else peer.send(Opcode.COUNTED, frame.stream, body);
+            return true;
+        };
+        String groups = client(node).countBy("d", "name", Query.all()).toString();
+        check(groups.equals("{null=4, a=3, b=3}"), groups);
+    }
+
+    @Case
+    void anOlderNodeGetsNoOrderAndNoGroup() throws Exception {
+        ScriptedNode node = node("node");
+        node.features = Requests.FEATURE_WATCH;
+        Kho kho = client(node);
+        check(fails(KhoException.class, () -> kho.scan("d", Query.all().order("name"))).number() == 1010, "order");
+        check(fails(KhoException.class, () -> kho.countBy("d", "name", Query.all())).number() == 1010, "group");
+        check(node.count("SCAN") + node.count("COUNT") == 0, node.received.toString());
+    }
+
     // Writing.
 
     private static final Map<String, String> FIELDS = Map.of("name", "a");
@@ -440,6 +500,19 @@ public final class ClientTest {
             peer.socket.close();
             return true;
         };
+    }
+
+    @Case
+    void aDuplicateIsTheOutcomeOfAWriteAlsoAfterALostAttempt() throws Exception {
+        ScriptedNode node = node("node");
+        node.script = (peer, frame) -> {
+            if (frame.opcode != Opcode.PUT.number) return false;
+            if (node.count("PUT") == 1) peer.socket.close();
+            else peer.fail(frame.stream, ErrorNumbers.DUPLICATE, 6, NodeError.Retry.NEVER);
+            return true;
+        };
+        KhoException e = fails(KhoException.Invalid.class, () -> client(node).put("d", "k", FIELDS));
+        check(e.name().equals("DUPLICATE") && e.httpStatus() == 409 && node.count("PUT") == 2, e.name());
     }
 
     @Case

@@ -26,7 +26,7 @@ final class ScriptedNode implements AutoCloseable {
     volatile Script script = (peer, frame) -> false;
     volatile List<String> others = List.of();
     volatile int handles = 1_024;
-    volatile long features = Requests.FEATURE_WATCH;
+    volatile long features = Requests.FEATURES;
     volatile long policy = 10;
     /** The fields of the dataset, all of them texts. */
     volatile List<String> fields = List.of("name", "owner");

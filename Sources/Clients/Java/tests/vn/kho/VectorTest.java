@@ -36,7 +36,7 @@ public final class VectorTest {
 
     public static void main(String[] folders) throws IOException {
         for (String folder : folders) {
-            for (String name : List.of("connection", "describe", "error", "read", "scan", "watch", "write")) {
+            for (String name : List.of("connection", "describe", "error", "indexes", "read", "scan", "watch", "write")) {
                 for (Map<String, Object> vector : file(folder, name)) frame(vector);
             }
             for (Map<String, Object> vector : file(folder, "malformed")) malformed(vector);
@@ -87,16 +87,19 @@ public final class VectorTest {
                 if (isKnown) check(Arrays.equals(Frame.bytes(opcode, frame.stream, body), bytes), what + ": encoded");
                 return;
             }
-            Object decoded = answer(opcode, frame.body);
+            boolean isGrouped = value.containsKey("groups");
+            Object decoded = answer(opcode, frame.body, isGrouped);
             check(isSame(value, decoded), what + ": " + decoded);
             byte[] longer = Arrays.copyOf(frame.body, frame.body.length + 4);
             System.arraycopy(HEX.parseHex("deadbeef"), 0, longer, frame.body.length, 4);
             // A scan's end and a handle's are told by what stands last.
-            if (opcode != Opcode.BOUND) check(isSame(value, answer(opcode, longer)), what + ": with bytes of a newer node");
+            if (opcode != Opcode.BOUND) {
+                check(isSame(value, answer(opcode, longer, isGrouped)), what + ": with bytes of a newer node");
+            }
             int needed = frame.body.length - number(vector, "trailingBytes") - number(vector, "optionalBytes");
             for (int length = 0; length < needed; length++) {
                 try {
-                    answer(opcode, Arrays.copyOf(frame.body, length));
+                    answer(opcode, Arrays.copyOf(frame.body, length), isGrouped);
                     check(false, what + ": cut to " + length + " bytes");
                 } catch (Malformed e) {
                     checks++;
@@ -119,6 +122,7 @@ public final class VectorTest {
             // What people read about a dataset is nothing for a bus.
             if (wanted.remove("summary") instanceof Map<?, ?> summary) {
                 ((Map<String, Object>) wanted).put("keepsChanges", summary.get("changes"));
+                ((Map<String, Object>) wanted).put("orders", summary.get("orders"));
             }
             return found.keySet().containsAll(wanted.keySet())
                     && found.keySet().stream().allMatch(name -> isSame(wanted.get(name), found.get(name)));
@@ -146,7 +150,7 @@ public final class VectorTest {
                 info.stalenessMillis(), "schemaVersion", info.schemaVersion(), "disclosure", info.disclosure());
     }
 
-    private static Object answer(Opcode opcode, byte[] body) throws Malformed {
+    private static Object answer(Opcode opcode, byte[] body, boolean isGrouped) throws Malformed {
         Input in = new Input(body);
         switch (opcode) {
             case WELCOME:
@@ -196,8 +200,11 @@ public final class VectorTest {
                 return members("info", info(changed.info()), "begins", changed.begins(), "rows", told, "whole",
                         changed.isWhole(), "position", hex(changed.position()));
             case COUNTED:
-                Answers.Counted counted = Answers.Counted.read(in);
-                return members("info", info(counted.info()), "records", counted.records(), "token", hex(counted.token()));
+                Answers.Counted counted = Answers.Counted.read(in, isGrouped);
+                List<?> groups =
+                        counted.groups().stream().map(it -> members("value", it.value(), "records", it.records())).toList();
+                return members("info", info(counted.info()), "records", counted.records(), "token", hex(counted.token()),
+                        "groups", groups);
             case WRITTEN:
                 Answers.Written written = Answers.Written.read(in);
                 return members("info", info(written.info()), "index", written.index());
@@ -224,8 +231,9 @@ public final class VectorTest {
         }
         return members("id", it.number(), "code", it.code(), "name", it.name(), "owner", it.owner(), "keyName",
                 it.keyName(), "class", it.sharing().ordinal() + 1, "actions",
-                it.actions().stream().mapToInt(action -> 1 << action.ordinal()).sum(), "schemaVersion",
-                it.schemaVersion(), "fields", fields, "writeOnly", writeOnly, "keepsChanges", it.keepsChanges());
+                it.actions().stream().mapToInt(action -> 1 << action.ordinal()).sum() + (it.mayProbe() ? 64 : 0),
+                "orders", it.orders(), "schemaVersion", it.schemaVersion(),
+                "fields", fields, "writeOnly", writeOnly, "keepsChanges", it.keepsChanges());
     }
 
     // What a client sends.
@@ -255,9 +263,9 @@ public final class VectorTest {
             case GET -> Requests.get(context, dataset, fields, Bytes.utf8(text(value, "key")));
             case MULTIGET -> Requests.multiGet(context, dataset, fields,
                     ((List<String>) value.get("keys")).stream().map(Bytes::utf8).toList());
-            case COUNT -> Requests.count(context, dataset, selection(value), token);
+            case COUNT -> Requests.count(context, dataset, selection(value), token, text(value, "group"));
             case SCAN -> Requests.scan(context, dataset, fields, selection(value), longNumber(value, "limit"),
-                    number(value, "batchRecords"), number(value, "credit"), token);
+                    number(value, "batchRecords"), number(value, "credit"), token, text(value, "order"));
             case WATCH -> Requests.watch(context, dataset, fields, Bytes.utf8(text(value, "prefix")),
                     (Boolean) value.get("fromNow"), number(value, "waitMilliseconds"), number(value, "rows"),
                     HEX.parseHex(text(value, "position")));
@@ -323,7 +331,7 @@ public final class VectorTest {
             Opcode opcode = Opcode.of(frame.opcode);
             // A node refuses these; a client never gets them.
             if (opcode == null || !opcode.isAnswer()) return;
-            answer(opcode, frame.body);
+            answer(opcode, frame.body, true);
             outcome = "accepted";
         } catch (EOFException e) {
             outcome = "INCOMPLETE";

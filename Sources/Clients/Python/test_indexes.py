@@ -1,0 +1,52 @@
+"""Orders, groups and unique values at a node that fails at a moment that only a script can choose."""
+
+import struct
+
+import kho
+from test_changes import Scripted, error
+from test_reload import text
+
+
+def lose(_):
+    raise OSError("the connection ends")
+
+
+class Indexes(Scripted):
+    def ordered(self, *later):
+        """A scan that has returned the record of its first batch."""
+        self.script = [lambda _: self.batch(["zz"], 2), *later]
+        scan = self.client.scan("d", order="name DESC")
+        self.assertEqual(next(scan).key, "zz")
+        return scan
+
+    def test_an_ordered_scan_goes_on_by_its_token(self):
+        bodies = []
+        scan = self.ordered(lose, lambda body: bodies.append(body) or self.batch(["aa"], 1))
+        self.assertEqual([each.key for each in scan], ["aa"])
+        self.assertTrue(bodies[0].endswith(text("t") + text("name DESC")) and b"zz" not in bodies[0])
+
+    def test_an_ordered_scan_fails_when_its_token_ends(self):
+        self.assertRaisesRegex(kho.Invalid, "KHO-3004 .*ordered scan", list, self.ordered(lambda _: error(3004, 6)))
+
+    def test_an_ordered_scan_fails_when_names_move(self):
+        scan = self.ordered(lambda _: self.rename() or self.batch(["aa"], 1))
+        self.assertRaisesRegex(kho.Invalid, "KHO-3004 .*ordered scan", next, scan)
+
+    def test_groups_are_added_up_and_begin_anew_when_their_token_ends(self):
+        def step(code, token):
+            groups = struct.pack(">IBiQBi1sQ", 2, 0, -1, 2, 7, 1, code, 3) if code else b""
+            return lambda _: (kho._COUNTED, self.info() + struct.pack(">Q", 5) + text(token) + groups)
+
+        self.script = [step(b"x", "t"), lambda _: error(3004, 6), step(b"b", "t"), step(None, "t"), step(b"a", "")]
+        self.assertEqual(list(self.client.dataset("d").count_by("name").items()), [(None, 4), ("a", 3), ("b", 3)])
+
+    def test_an_older_node_gets_no_order_and_no_group(self):
+        self.features, self.script = kho._FEATURE_WATCH, [lose]
+        self.assertRaisesRegex(kho.KhoError, "KHO-1010 node n1", list, self.client.scan("d", order="name"))
+        self.assertRaisesRegex(kho.KhoError, "KHO-1010 node n1", self.client.count_by, "d", "name")
+        self.assertEqual(self.script, [lose])
+
+    def test_a_duplicate_names_its_field_and_is_final_after_a_lost_attempt(self):
+        duplicate = struct.pack(">HBBIHHBI", 3010, 6, 0, 0, 0, 2, 0, 0xFFFFFFFF) + bytes(8)
+        self.script = [lose, lambda _: (kho._ERROR, duplicate)]
+        self.assertRaisesRegex(kho.Invalid, "KHO-3010 .*owner", self.put)
