@@ -36,7 +36,7 @@ extension WireError {
     /// be of one attempt alone (docs/protocol.md, section 12).
     var isFinal: Bool {
         [ErrorCode.conflict, .notFound, .schemaViolation, .invalidRequest].contains { $0.rawValue == number }
-            || number == Self.catalogueChanged.number
+            || number == Self.catalogueChanged.number || number == Self.duplicate.number
     }
 
     /// Whether the node says that the caller's certificate was revoked. That has no number of its own: the client port

@@ -215,7 +215,8 @@ package struct OpenAPIDocument: Sendable {
         [
             "description": .string(
                 "400 wrong request, 401 no token or a refused one, 403 no right, 404 nothing there or not shown, "
-                    + "412 another version, 422 a file that is not read as it is, 429 and 503 later"),
+                    + "409 a unique value that is taken, or changed fields, 412 another version, "
+                    + "422 a file that is not read as it is, 429 and 503 later"),
             "content": ["application/problem+json": ["schema": Self.reference("Problem")]],
         ]
     }

@@ -63,17 +63,28 @@ extension OpenAPIDocument {
 
     private var records: Document {
         Self.operation(
-            "getRecords", "A page of records in the order of their keys", Self.selection + [Self.limit],
+            "getRecords", "A page of records, in the order of their keys or of a column",
+            [Self.condition, Self.prefix, Self.chosen, Self.afterPage, Self.limit, Self.order],
             Self.read(Self.answer("The page", "application/json", Self.reference("Page"))))
     }
 
     private var count: Document {
-        let answer: Document = [
-            "type": "object", "required": ["count"], "properties": ["count": ["type": "integer", "format": "int64"]],
+        let number: Document = ["type": "integer", "format": "int64"]
+        let group: Document = [
+            "type": "object", "required": ["count"],
+            "properties": ["value": ["description": "A code, a truth value or null"], "count": number],
         ]
+        let groups: Document = [
+            "type": "array", "items": group, "description": "Only with `by`; ascending by value, null first.",
+        ]
+        let answer: Document = [
+            "type": "object", "required": ["count"], "properties": ["count": number, "groups": groups],
+        ]
+        let by = groupName.map { Self.parameter("by", "Count for each value of this field", $0) }
+        let parameters = [Self.condition, Self.prefix] + [by].compactMap { $0 }
         let response = Self.read(Self.answer("The number", "application/json", answer))
         return [
-            "get": Self.operation("countRecords", "The number of records", [Self.condition, Self.prefix], response),
+            "get": Self.operation("countRecords", "The number of records", parameters, response),
             "post": Self.posted("queryCount", "CountQuestion", response),
         ]
     }
@@ -95,8 +106,10 @@ extension OpenAPIDocument {
             "where": text, "prefix": Self.partOfKey, "after": Self.partOfKey, "fields": Self.fieldNames,
         ]
         let csv = Document.object((file.members ?? []) + Self.dialect.map { Document.Member($0.name, $0.schema) })
+        var count: [Document.Member] = [.init("where", text), .init("prefix", Self.partOfKey)]
+        if let groupName { count.append(.init("by", groupName)) }
         return (actions.scan ? [question("FileQuestion", file), question("CSVQuestion", csv)] : [])
-            + (actions.count ? [question("CountQuestion", ["where": text, "prefix": Self.partOfKey])] : [])
+            + (actions.count ? [question("CountQuestion", .object(count))] : [])
     }
 
     private static func question(_ properties: Document, _ edition: Edition) -> Document {
@@ -119,8 +132,8 @@ extension OpenAPIDocument {
         var all: [Document.Member] = []
         if actions.scan {
             let properties: Document = [
-                "where": ["type": "string"], "prefix": Self.partOfKey, "after": Self.partOfKey, "limit": Self.most,
-                "fields": Self.fieldNames,
+                "where": ["type": "string"], "prefix": Self.partOfKey, "after": Self.keyOrToken, "limit": Self.most,
+                "fields": Self.fieldNames, "order": Self.column,
             ]
             all.append(.init("Question", Self.question(properties, edition)))
         }
@@ -144,6 +157,13 @@ extension OpenAPIDocument {
         let names = readable.map { Document.string($0.name) }
         // An empty list of values is not allowed.
         return names.isEmpty ? ["type": "string"] : ["type": "string", "enum": .array(names)]
+    }
+
+    /// The name of a field that records can be counted by; nil if there is none.
+    private var groupName: Document? {
+        guard code != Self.anyCode else { return ["type": "string"] }
+        let names = readable.filter { $0.kind == .bool || $0.codeList != nil }.map { Document.string($0.name) }
+        return names.isEmpty ? nil : ["type": "string", "enum": .array(names)]
     }
 
     private static let fieldNames: Document = ["type": "array", "items": reference("FieldName")]
@@ -210,7 +230,8 @@ extension OpenAPIDocument {
     private static let key: Document = ["name": "key", "in": "path", "required": true, "schema": wholeKey]
     private static let condition = parameter(
         "where",
-        "As SQL's WHERE: status = 'active' AND district IN ('220', '213'). A URL has at most 8,192 bytes; POST takes more",
+        "As SQL's WHERE: status = 'active' AND district IN ('220', '213'). fold(owner) STARTS WITH 'Nguyen' ignores "
+            + "capitals and tone marks. A URL has at most 8,192 bytes; POST takes more",
         ["type": "string"])
     static let prefix = parameter("prefix", "Only keys that begin so", partOfKey)
     private static let most: Document = [
@@ -218,6 +239,15 @@ extension OpenAPIDocument {
         "default": .int(Int64(Limits.webPageRecordsUsual)),
     ]
     private static let after = parameter("after", "Only keys behind this one", partOfKey)
+    private static let keyOrToken: Document = [
+        "type": "string", "maxLength": .int(Int64(Limits.pageTokenBytes / 3 * 4)),
+    ]
+    private static let afterPage = parameter(
+        "after", "Only keys after this one; with order, the token that `next` of the page before has", keyOrToken)
+    private static let column: Document = ["type": "string", "maxLength": .int(Int64(Limits.nameBytes))]
+    private static let order = parameter(
+        "order", "One column in place of the key: licence_date DESC, fold(owner). The dataset's `orders` lists some",
+        column)
     private static let selection = [condition, prefix, chosen, after]
     private static let limit = parameter("limit", "Records at most", most)
 }

@@ -48,6 +48,7 @@ extension OpenAPIService {
                 "keyTitle": described("The key's heading for people, if it has one"), "class": text,
                 "actions": ["type": "array", "items": text, "description": "What the caller may do"],
                 "changes": ["type": "boolean", "description": "The dataset keeps its changes; missing if it does not"],
+                "orders": ["type": "array", "items": text, "description": "What `order` takes without `where`"],
                 "fields": list(of: "Field"),
             ],
         ]

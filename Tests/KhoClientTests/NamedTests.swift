@@ -6,7 +6,7 @@ import Testing
 @testable import Wire
 
 /// Describes the dataset `danh-ba` by `catalogue`, and answers everything else by `script`.
-private final class NamingNode: Sendable {
+final class NamingNode: Sendable {
     /// The policy index, and the names of the fields 1, 2, …
     let catalogue = Shared((policy: UInt64(3), names: ["phone", "owner", "note"]))
 

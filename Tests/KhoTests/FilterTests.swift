@@ -19,6 +19,7 @@ import Testing
     @Test(arguments: [
         ("active = TRUE  AND name = 'a'", "active = TRUE  AND name = 'a'"), ("active = yes", "active = true"),
         ("since >= '31/12/2026'", "since >= '2026-12-31'"), ("name = 'e\u{301}'", "name = '\u{E9}'"),
+        ("fold(name) LIKE 'Đào-Văn%'", "fold(name) STARTS WITH 'dao van'"),
     ])
     func aFilterIsTakenAsPeopleWriteIt(_ text: String, _ sent: String) throws {
         #expect(Array(try Self.dataset.filter(text).utf8) == Array(sent.utf8))

@@ -48,6 +48,20 @@ import Testing
         #expect(all("$ref", in: record ?? []) == ["#/components/schemas/Fields_b"])
     }
 
+    @Test func pagesTakeAnOrderAndCountsTheFieldsThatHaveGroups() {
+        let fields = [
+            FieldDefinition(id: FieldID(1), name: "name", kind: .string),
+            FieldDefinition(id: FieldID(2), name: "unit", kind: .string, codeList: DatasetID(3)),
+            FieldDefinition(id: FieldID(3), name: "written", kind: .bool),
+        ]
+        let paths = OpenAPIDocument(
+            code: "a", name: "", keyName: "key", fields: fields, writeOnly: [FieldID(3)], url: Self.url
+        ).document(.three0)["paths"]
+        func last(_ path: String) -> Document? { paths?["/datasets/a/" + path]?["get"]?["parameters"]?.array?.last }
+        #expect(last("records")?["name"] == "order" && last("records.ndjson")?["name"] == "after")
+        #expect(last("count")?["name"] == "by" && last("count")?["schema"]?["enum"] == ["unit"])
+    }
+
     @Test func aCallerGetsItsOwnFieldsAndActions() {
         let writer = Self.service(write: true).document(.three1), paths = writer["paths"]
         #expect(paths?["/batch"] != nil && paths?["/datasets/a/files"] != nil && paths?["/datasets/b/files"] == nil)

@@ -120,13 +120,13 @@ final class ServedCluster: @unchecked Sendable {
 
     /// Sends a request on a connection of its own, which ends with the answer. Without a token it is anonymous.
     func send(
-        _ target: String, as token: String?, method: String = "GET", fields: [String] = [], body: String = "",
-        port: Int? = nil
+        _ target: String, as token: String?, method: String = "GET", fields: [String] = [],
+        type: String = "application/json", body: String = "", port: Int? = nil
     ) async throws -> SlowClient {
         let client = try await SlowClient(port: port ?? (token == nil ? open : bus).port, tls: nil)
         var head = ["\(method) \(target) HTTP/1.1", "Host: a", "Connection: close"] + fields
         if let token { head.append("Authorization: Bearer \(token)") }
-        if !body.isEmpty { head += ["Content-Type: application/json", "Content-Length: \(body.utf8.count)"] }
+        if !body.isEmpty { head += ["Content-Type: \(type)", "Content-Length: \(body.utf8.count)"] }
         client.send(head.joined(separator: "\r\n") + "\r\n\r\n" + body)
         return client
     }

@@ -6,7 +6,7 @@ import Testing
 
 /// The messages, by the vectors of the codec, whose bytes were made by an implementation of the specification that shares nothing with this one.
 @Suite struct CodecTests {
-    static let files = ["connection", "read", "scan", "watch", "write", "describe", "administration", "error"]
+    static let files = ["connection", "read", "scan", "watch", "indexes", "write", "describe", "administration", "error"]
 
     struct Vector {
         let description: String
@@ -84,6 +84,16 @@ import Testing
         for vector in Self.vectors where vector.optional > 0 || !withOptionalMembers.contains(vector.opcode) {
             let message = try decode(vector.opcode, vector.body + [0xDE, 0xAD, 0xBE, 0xEF])
             #expect(isSame(message, vector.message), "\(vector.description)")
+        }
+    }
+
+    @Test func withoutTheFeatureWhatFollowsATokenIsNoOrderAndNoGroup() throws {
+        for vector in Self.vectors where vector.optional > 0 && [.scan, .count].contains(vector.opcode) {
+            let text = try vector.body.reading { reader throws(DecodingError) in
+                if vector.opcode == .scan { return try Scan(from: &reader, features: Feature.watch).order }
+                return try Count(from: &reader, features: Feature.watch).group
+            }
+            #expect(text.isEmpty, "\(vector.description)")
         }
     }
 

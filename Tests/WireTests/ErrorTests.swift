@@ -17,8 +17,9 @@ import Testing
         }
         let changed = WireError.catalogueChanged
         #expect(text.contains("| \(changed.number) | `CATALOGUE_CHANGED` | 5 | 0 | 409 | \(changed.english) | \(changed.vietnamese) |"))
-        let none = WireError.noChanges
-        #expect(text.contains("| \(none.number) | `NO_CHANGES` | 6 | 0 | 400 | \(none.english) | \(none.vietnamese) |"))
+        for (error, name, status) in [(WireError.noChanges, "NO_CHANGES", 400), (.noIndex, "NO_INDEX", 400), (.duplicate, "DUPLICATE", 409)] {
+            #expect(text.contains("| \(error.number) | `\(name)` | 6 | 0 | \(status) | \(error.english) | \(error.vietnamese) |"))
+        }
         for opcode in Opcode.allCases {
             let number = "0x" + Hex.encode([opcode.rawValue]).uppercased()
             #expect(text.contains("| \(number) | `\(opcode.specName)` |"), "docs/protocol.md lacks \(number) \(opcode.specName)")

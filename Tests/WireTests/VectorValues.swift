@@ -98,6 +98,7 @@ extension DatasetSummary {
             records: UInt64(try json["records"].number), digest: digest, changedAt: try json.find("changedAt")?.number)
         self.init(ownerName: try json["ownerName"].text, figures: figures)
         keepsChanges = try json.find("changes")?.truth ?? false
+        orders = try json.find("orders")?.list.map { try $0.text } ?? []
         guard let said = json.find("about") else { return }
         var about = AboutDataset()
         about.keywords = try said["keywords"].list.map { try $0.text }
@@ -168,7 +169,8 @@ func message(_ opcode: Opcode, _ v: JSON) throws -> any WireMessage {
     case .scan:
         return Scan(
             preamble: try preamble(), selection: try Selection(try v["selection"]), limit: UInt32(try v["limit"].number),
-            batchRecords: UInt16(try v["batchRecords"].number), credit: UInt16(try v["credit"].number), token: try v["token"].hex)
+            batchRecords: UInt16(try v["batchRecords"].number), credit: UInt16(try v["credit"].number), token: try v["token"].hex,
+            order: try v.find("order")?.text ?? "")
     case .scanCredit: return ScanCredit(batches: UInt16(try v["batches"].number))
     case .scanBatch:
         let progress: [String: ScanProgress] = ["more": .more, "complete": .complete, "paused": .paused]
@@ -177,8 +179,21 @@ func message(_ opcode: Opcode, _ v: JSON) throws -> any WireMessage {
             info: try info(), rows: try v["rows"].list.map { ScanBatch.Row(key: try $0["key"].utf8, record: try $0["record"].hex) },
             progress: progress,
             token: try v["token"].hex)
-    case .count: return Count(preamble: try preamble(), selection: try Selection(try v["selection"]), token: try v["token"].hex)
-    case .counted: return Counted(info: try info(), records: UInt64(try v["records"].number), token: try v["token"].hex)
+    case .count:
+        return Count(
+            preamble: try preamble(), selection: try Selection(try v["selection"]), token: try v["token"].hex,
+            group: try v.find("group")?.text ?? "")
+    case .counted:
+        let groups = try (v.find("groups")?.list ?? []).map { group in
+            let value: Value =
+                switch try group["value"] {
+                case let .bool(truth): .bool(truth)
+                case let .string(code): .string(code)
+                default: .null
+                }
+            return Counted.Group(value: value, records: UInt64(try group["records"].number))
+        }
+        return Counted(info: try info(), records: UInt64(try v["records"].number), token: try v["token"].hex, groups: groups)
     case .put, .update, .delete, .batch:
         var write = Write(
             batch: try v["operations"].list.map(WriteOperation.init(vector:)), preamble: try preamble(),

@@ -209,6 +209,37 @@ extension ErrorGuide {
             hint: "kho export to read the whole dataset, or ask its owner to set changes: true",
             overHTTP: "Ask the dataset's owner to have it keep its changes. Until then, read all its records."),
         Entry(
+            3009, "no index serves this order",
+            causes: [
+                "No index of the dataset ends in this column, or it is still being built.",
+                "The filter does not give a value to each column before it in the index.",
+                "The index also holds records or values that you may not see.",
+            ],
+            remedies: [
+                "Ask an administrator for the reason: `kho index explain` names each index and why it is not used.",
+                "Until then, read the records without an order and sort them yourself.",
+            ],
+            hint: "leave out --order; kho index explain shows an administrator the reason",
+            overHTTP: """
+                Choose one of the “orders” of GET /v1/datasets/{dataset}, leave out “order”, or ask the dataset's \
+                owner for an index.
+                """),
+        Entry(
+            3010, "another record has this value, which must be unique",
+            causes: [
+                "The record exists already under another key.", "The value has a typing error.",
+                "Two records of a batch or a file have the same value.",
+            ],
+            remedies: [
+                "Find the other record with `kho scan --where`, and correct one of the two.",
+                "To exchange the values of two records, write both in one batch.",
+            ],
+            hint: "kho scan with --where on this field to find the other record",
+            overHTTP: """
+                Nothing was written. Give the field that the answer names another value, or change the record that \
+                has this one.
+                """),
+        Entry(
             3011, "the catalogue has changed since the dataset was described",
             causes: ["An administrator changed the catalogue, so a name may now belong to another field."],
             remedies: ["Check the names of the fields with `kho dataset show`, then repeat the command."],

@@ -17,7 +17,7 @@ package struct Problem: Error, Equatable, Sendable {
     package var detailVietnamese: String?
     /// The place in a batch, from 0.
     package var operation: Int?
-    /// The name of the field that breaks a rule, and the rule.
+    /// The name of the field that breaks a rule or whose value is taken, and the rule.
     package var field: String?
     package var rule: String?
     /// The byte of a condition where its fault is.
@@ -109,6 +109,14 @@ extension ErrorCode {
     }
 }
 
+extension WireError {
+    /// That of its code, but 409 for a changed catalogue and for a unique value that is taken.
+    var webStatus: HTTPResponseStatus {
+        [Self.catalogueChanged.number, Self.duplicate.number].contains(number)
+            ? .conflict : (code ?? .internal).webStatus
+    }
+}
+
 extension Problem {
     /// What a call to the cluster ended with.
     ///
@@ -122,8 +130,7 @@ extension Problem {
                 self = hasToken && !error.isRevocation ? .tokenRefused : .serviceRefused
                 return
             }
-            let isChanged = error.number == WireError.catalogueChanged.number
-            self.init(error.code ?? .internal, status: isChanged ? .conflict : nil)
+            self.init(error.code ?? .internal, status: error.webStatus)
             number = error.number
             title = error.english
             titleVietnamese = error.vietnamese
@@ -136,6 +143,10 @@ extension Problem {
                 detail =
                     "ask for fewer keys or without personal fields, wait for midnight in Vietnam (Retry-After), "
                     + "or ask the dataset's owner to raise recordsADay of the agreement"
+            } else if error.number == WireError.duplicate.number {
+                detail = "give the field another value, or change the record that has this one; nothing was written"
+            } else if error.code == .unsupported, !error.detail.isEmpty {
+                detail = "the cluster's version cannot do this: ask the data centre to upgrade it"
             }
         case .unreachable, .timedOut, .brokenAnswer: self.init(.unavailable)
         case .outcomeUnknown:

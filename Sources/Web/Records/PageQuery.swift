@@ -10,13 +10,17 @@ struct PageQuery: Sendable, Equatable {
     var prefix = ""
     /// Names of fields; nil for all.
     var fields: [String]?
-    /// The last key of the page before.
+    /// As `licence_date DESC`; empty: by key.
+    var order = ""
+    /// Of a count: the name of the field to count by; empty for none.
+    var group = ""
+    /// The last key of the page before; with an order its page token, in base64url.
     var after = ""
     var limit = Limits.webPageRecordsUsual
     /// Of a CSV file.
     var dialect = CSVDialect()
 
-    static let parameters = ["where", "prefix", "fields", "after", "limit"]
+    static let parameters = ["where", "prefix", "fields", "order", "after", "limit"]
 
     init() {}
 
@@ -32,6 +36,8 @@ struct PageQuery: Sendable, Equatable {
         condition = given["where"] ?? ""
         prefix = given["prefix"] ?? ""
         fields = given["fields"].map(Self.names)
+        order = given["order"] ?? ""
+        group = given["by"] ?? ""
         after = given["after"] ?? ""
         try setDialect(separator: given["separator"], bom: given["bom"])
         if let limit = given["limit"] {
@@ -59,16 +65,23 @@ struct PageQuery: Sendable, Equatable {
 
     func check() throws(Problem) {
         guard (1...Limits.webPageRecords).contains(limit) else { throw Self.wrongLimit }
-        try RecordKey.check(after, "after", mayBeEmpty: true)
+        if order.isEmpty { try RecordKey.check(after, "after", mayBeEmpty: true) }
         try RecordKey.check(prefix, "prefix", mayBeEmpty: true)
         guard condition.utf8.count <= Limits.conditionTextBytes else {
             throw Problem(.tooLarge, detail: "where has more than \(Limits.conditionTextBytes) bytes")
         }
     }
 
-    /// From the next key that there can be behind `after`.
+    /// What an ordered page goes on with; empty for the first, and without an order.
+    func token() throws(Problem) -> [UInt8] {
+        let text = order.isEmpty ? [] : Array(after.utf8)
+        guard let token = Base64.decode(text.span), token.count <= Limits.pageTokenBytes else { throw .wrongPageToken }
+        return token
+    }
+
+    /// Without an order, from the next key that there can be behind `after`.
     var selection: Selection {
-        var from = Array(after.utf8)
+        var from = order.isEmpty ? Array(after.utf8) : []
         if from.count == Limits.recordKeyBytes {
             // No longer key begins so. UTF-8 has no byte 255.
             from[from.count - 1] += 1

@@ -8,40 +8,48 @@ struct RecordPage: Sendable {
     /// The records as a JSON array.
     var records = JSONText(.http, capacity: 4_096)
     var count = 0
-    /// The last record's key if there may be more behind it.
+    /// The `after` of the next page, if there may be one: the last record's key, or under an order the page token.
     var next: String?
     /// Its first id in the disclosure log; 0 without one.
     var disclosure: UInt64 = 0
+
+    /// It has as many bytes as a request may hold.
+    var isFull: Bool { records.bytes.count >= Limits.webBodyBytes }
 }
 
 extension Caller {
     /// Finds a page. What takes longer than `milliseconds` ends with what was found, if that is anything; so does what would
     /// need more memory than a request may, or meets a daily limit.
+    ///
+    /// An ordered page has whole batches only, since a token goes on after a batch.
     func page(
         of code: String, _ query: PageQuery, context: RequestContext, began: MonotonicTime, within milliseconds: Int
     ) async throws(Problem) -> RecordPage {
         let end = began.adding(milliseconds: UInt64(milliseconds))
         return try await consistent(code) { view throws(Problem) in
             let fields = try query.fields.map { names throws(Problem) in try view.fields(named: names) }
+            try view.check(order: query.order)
+            let isByKey = query.order.isEmpty
             let options = ReadOptions(fields: fields, consistency: self.consistency, context: context)
             let text = RecordText(view, fields: fields)
             // One more than asked for tells whether there is a next page. Only the public never causes a line by it.
-            let asked = self.kind == .anonymous ? query.limit + 1 : query.limit
+            let asked = self.kind == .anonymous && isByKey ? query.limit + 1 : query.limit
             let selection = view.forNode(query.selection)
             let scan = self.client.scan(
-                view.description.id, selection, limit: UInt32(asked), batchRecords: UInt16(asked), options)
-            var batches = scan.batches.makeAsyncIterator()
+                view.description.id, selection, order: query.order, limit: UInt32(asked), batchRecords: UInt16(asked),
+                options)
+            var batches = scan.batches(behind: try query.token()).makeAsyncIterator()
             var page = RecordPage()
             var last: [UInt8] = []
+            var goesOn = false
             page.records.beginArray()
             search: while true {
                 let rows: [ScanBatch.Row]?
                 do throws(KhoError) { rows = try await batches.next() } catch {
                     guard error.isLimitReached, page.count > 0 else {
-                        throw view.explained(self.problem(error, view), filter: query.condition).disclosing(
-                            page.disclosure)
+                        throw view.explained(self.problem(error, view), of: query).disclosing(page.disclosure)
                     }
-                    page.next = String(decoding: last, as: UTF8.self)
+                    goesOn = true
                     break
                 }
                 guard let rows else { break }
@@ -49,8 +57,8 @@ extension Caller {
                 let policy = batches.info?.policyIndex ?? view.policy
                 guard try await self.isShown(by: view, policy) else { return (policy, page) }
                 for row in rows {
-                    if page.count == query.limit || page.records.bytes.count >= Limits.webBodyBytes {
-                        page.next = String(decoding: last, as: UTF8.self)
+                    if isByKey, page.count == query.limit || page.isFull {
+                        goesOn = true
                         break search
                     }
                     try text.append(row.key, row.record, to: &page.records)
@@ -61,24 +69,24 @@ extension Caller {
                 if page.count == asked {
                     // A look behind a page that was logged could be logged and charged too: keys may be personal, which
                     // no description says. An empty last page costs less.
-                    var hasMore = true
+                    goesOn = true
                     if page.disclosure == 0 {
-                        hasMore = await self.mayHaveMore(
-                            view, selection, options, after: last, batches.token, until: end)
+                        goesOn = await self.mayHaveMore(
+                            view, selection, query.order, options, after: last, batches.token, until: end)
                     }
-                    if hasMore { page.next = String(decoding: last, as: UTF8.self) }
                     break
                 }
-                guard MonotonicTime.now() >= end else { continue }
+                guard MonotonicTime.now() >= end || page.isFull && !isByKey else { continue }
                 guard page.count > 0 else {
                     throw Problem(
                         .unavailable,
                         detail: "no record was found within the time; narrow the condition or use a prefix"
                     ).disclosing(page.disclosure)
                 }
-                page.next = String(decoding: last, as: UTF8.self)
+                goesOn = true
                 break
             }
+            if goesOn { page.next = isByKey ? String(decoding: last, as: UTF8.self) : Base64.encodeURL(batches.token) }
             page.records.endArray()
             return (view.policy, page)
         }.value
@@ -87,17 +95,18 @@ extension Caller {
     /// Looks for one record behind a page that needed no line, so neither its keys nor its filter are personal.
     /// False only if there is none: no page fails for this look.
     private func mayHaveMore(
-        _ view: DatasetView, _ selection: Selection, _ options: ReadOptions, after last: [UInt8], _ token: [UInt8],
-        until end: MonotonicTime
+        _ view: DatasetView, _ selection: Selection, _ order: String, _ options: ReadOptions, after last: [UInt8],
+        _ token: [UInt8], until end: MonotonicTime
     ) async -> Bool {
         var (selection, options, token) = (selection, options, token)
         // The page's token makes the look no request of its own, but holds for the page's fields alone.
         let personal = view.description.schema.fields.filter { $0.sensitivity >= .personal }
         if personal.contains(where: { options.fields?.contains($0.id) ?? true }) {
+            guard order.isEmpty else { return true }
             (selection.from, options.fields, token) = (last + [0], [], [])
         }
-        var batches = client.scan(view.description.id, selection, limit: 1, options).steadyBatches(behind: token)
-            .makeAsyncIterator()
+        var batches = client.scan(view.description.id, selection, order: order, limit: 1, options)
+            .steadyBatches(behind: token).makeAsyncIterator()
         do throws(KhoError) {
             while let rows = try await batches.next() {
                 if !rows.isEmpty || MonotonicTime.now() >= end { return true }

@@ -57,11 +57,17 @@ extension JSONText {
         if let title = dataset.keyTitle { member("keyTitle", title) }
         member("class", "\(dataset.sharing)")
         if dataset.summary?.keepsChanges == true { member("changes", true) }
+        if let orders = dataset.summary?.orders, !orders.isEmpty {
+            name("orders")
+            beginArray()
+            for order in orders { string(order) }
+            endArray()
+        }
         name("actions")
         beginArray()
         let actions: [(DatasetActions, String)] = [
             (.get, "get"), (.scan, "scan"), (.count, "count"), (.watch, "watch"), (.export, "export"),
-            (.write, "write"),
+            (.write, "write"), (.probe, "probe"),
         ]
         for (action, name) in actions where dataset.actions.contains(action) { string(name) }
         endArray()

@@ -9,7 +9,7 @@ extension WebService {
         let body = try JSONBody(request, known: PageQuery.parameters + ["keys"])
         let context = try request.context()
         if let keys = try body.texts("keys") {
-            guard ["where", "prefix", "after", "limit"].allSatisfy({ body[$0] == nil }) else {
+            guard ["where", "prefix", "order", "after", "limit"].allSatisfy({ body[$0] == nil }) else {
                 throw .invalid("keys goes with no other member than fields")
             }
             let (records, disclosure) = try await caller.records(
@@ -42,6 +42,8 @@ extension PageQuery {
         condition = try body.text("where") ?? ""
         prefix = try body.text("prefix") ?? ""
         fields = try body.texts("fields")
+        order = try body.text("order") ?? ""
+        group = try body.text("by") ?? ""
         after = try body.text("after") ?? ""
         let bom = body["bom"].map { value in if case let .bool(flag) = value { String(flag) } else { "" } }
         try setDialect(separator: body.text("separator"), bom: bom)

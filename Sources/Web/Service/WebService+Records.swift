@@ -52,59 +52,10 @@ extension WebService {
     }
 
     /// The same question for the next page. It is relative, since proxies have other paths.
-    private static func next(_ request: WebRequest, after key: String) -> String {
+    private static func next(_ request: WebRequest, after place: String) -> String {
         let kept = request.query.filter { $0.name != "after" }.map {
             "\($0.name)=\(PercentEncoding.encoded($0.value))"
         }
-        return "?" + (kept + ["after=\(PercentEncoding.encoded(key))"]).joined(separator: "&")
-    }
-
-    /// `GET` and `POST /v1/datasets/D/count`
-    func count(_ code: String, _ request: WebRequest, _ caller: Caller) async throws(Problem) -> WebResponse {
-        let query = try PageQuery(request, known: ["where", "prefix"])
-        let count = try await caller.count(
-            code, query.selection, context: try request.context(),
-            until: request.began.adding(milliseconds: UInt64(patience.pageMilliseconds)))
-        return try WebResponse.json { json in
-            json.begin()
-            json.member("count", Int(clamping: count.records))
-            json.end()
-        }.disclosing(count.disclosure)
-    }
-}
-
-extension Caller {
-    func count(
-        _ code: String, _ selection: Selection, context: RequestContext, until end: MonotonicTime
-    ) async throws(Problem) -> (records: UInt64, disclosure: UInt64) {
-        let view = try await view(code)
-        do throws(Problem) { return try await count(view, selection, context: context, until: end) } catch {
-            guard error.status != .serviceUnavailable else { throw error }
-            guard let newer = try await newer(than: view, code) else { throw error }
-            return try await count(newer, selection, context: context, until: end)
-        }
-    }
-
-    private func count(
-        _ view: DatasetView, _ selection: Selection, context: RequestContext, until end: MonotonicTime
-    ) async throws(Problem) -> (records: UInt64, disclosure: UInt64) {
-        let options = ReadOptions(consistency: consistency, context: context)
-        let sent = view.forNode(selection)
-        var (total, disclosure): (UInt64, UInt64) = (0, 0)
-        var token: [UInt8] = []
-        while true {
-            do throws(KhoError) {
-                let step = try await client.countStep(view.description.id, sent, token, options)
-                total += step.records
-                token = step.token
-                if disclosure == 0 { disclosure = step.info.disclosure }
-            } catch { throw view.explained(problem(error, view), filter: selection.filter).disclosing(disclosure) }
-            if token.isEmpty { return (total, disclosure) }
-            guard MonotonicTime.now() < end else {
-                throw Problem(
-                    .unavailable, detail: "not all was counted within the time; narrow the condition or use a prefix"
-                ).disclosing(disclosure)
-            }
-        }
+        return "?" + (kept + ["after=\(PercentEncoding.encoded(place))"]).joined(separator: "&")
     }
 }

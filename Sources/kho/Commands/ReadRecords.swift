@@ -122,32 +122,3 @@ struct SelectionOptions: ParsableArguments {
             filter: try filter.map { (text) throws(CommandError) in try dataset.filter(text) } ?? "")
     }
 }
-
-/// `kho count`
-struct CountCommand: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(commandName: "count", abstract: "Count the records of a dataset.")
-    @Argument(help: "Dataset code.") var dataset: String
-    @OptionGroup var selection: SelectionOptions
-    @OptionGroup var reading: ReadingOptions
-    @OptionGroup var cluster: ClusterOptions
-    @OptionGroup var output: OutputOptions
-
-    func run() async throws {
-        let client = try await cluster.client()
-        defer { client.close() }
-        let dataset = try await client.dataset(named: dataset)
-        let selection = try selection.selection(in: dataset)
-        let reply: KhoReply<UInt64>
-        do throws(KhoError) {
-            reply = try await client.count(dataset.id, selection, reading.options())
-        } catch {
-            throw CommandError(error)
-        }
-        output.print(Report(
-            schema: "kho.count/1",
-            body: [
-                "dataset": .string(dataset.code), "records": .int(Int64(clamping: reply.value)), "index": .int(Int64(clamping: reply.info.appliedIndex.rawValue)),
-            ],
-            rows: nil, columns: [.init("RECORDS", "records", .count)]))
-    }
-}

@@ -1,6 +1,7 @@
 import ArgumentParser
 import Console
 import KhoClient
+import Messages
 
 /// `kho scan`
 struct ScanCommand: AsyncParsableCommand {
@@ -13,6 +14,9 @@ struct ScanCommand: AsyncParsableCommand {
             """)
     @OptionGroup var records: RecordOptions
     @OptionGroup var selection: SelectionOptions
+    @Option(help: ArgumentHelp(
+        "Order by this column, such as \"licence_date DESC\" or \"fold(owner)\". Needs an index.", valueName: "column"))
+    var order = ""
     @Option(help: ArgumentHelp("Maximum number of records.", valueName: "number"))
     var limit: UInt32?
     @OptionGroup var cluster: ClusterOptions
@@ -23,15 +27,32 @@ struct ScanCommand: AsyncParsableCommand {
         defer { client.close() }
         let (rows, options) = try await records.looked(up: client)
         let selection = try selection.selection(in: rows.dataset)
+        if !order.isEmpty { _ = try rows.dataset.field(named: Column.fieldName(inOrder: order)) }
         var pages = RecordPages(rows: rows, format: output.output, terminal: .current())
         StandardStreams.write(pages.begin())
         do throws(KhoError) {
-            var records = client.scan(rows.dataset.id, selection, limit: limit, options).makeAsyncIterator()
+            var records = client.scan(rows.dataset.id, selection, order: order, limit: limit, options).makeAsyncIterator()
             while let record = try await records.next() { StandardStreams.write(pages.take(record)) }
         } catch {
             StandardStreams.write(pages.flush())
-            throw CommandError(error)
+            guard error.isNoIndex else { throw CommandError(error) }
+            throw Self.noIndex(order, selection.filter, rows.dataset, principal: try? await client.identity().principal)
         }
         StandardStreams.write(pages.end())
+    }
+
+    /// Names the orders that there are, and the command by which an administrator sees why this is none.
+    ///
+    /// - Parameter principal: `role/agency/system`.
+    static func noIndex(_ order: String, _ filter: String, _ dataset: DatasetDescription, principal: String?) -> CommandError {
+        let system = principal?.split(separator: "/").suffix(2).joined(separator: "/") ?? "AGENCY/SYSTEM"
+        let orders = dataset.summary?.orders ?? []
+        var error = CommandError(WireError.noIndex)
+        if !orders.isEmpty { error.details = ["orders that need no filter: \(orders.joined(separator: ", "))"] }
+        error.remedy =
+            filter.isEmpty
+            ? "kho index explain \(dataset.code) --as \(system) --order \(shell: order)"
+            : "kho index explain \(dataset.code) --as \(system) --where \(shell: filter) --order \(shell: order)"
+        return error
     }
 }

@@ -65,6 +65,7 @@ struct WritingOptions: ParsableArguments {
         wire.operation = nil
         var told = CommandError(wire, target: target)
         if let rule = wire.rule, let field = wire.field.flatMap({ dataset.schema.field($0) }) { told.details = ["\(field.name): \(Message.relayed(rule.text))"] }
+        if error.isDuplicate, let field = wire.field.flatMap({ dataset.schema.field($0) }) { told.details = ["the value of field \(field.name) is taken"] }
         return told
     }
 }

@@ -19,7 +19,10 @@ struct Caller: Sendable {
         case "describe":
             if step["dataset"] != nil {
                 let found = try await client.describe(code: dataset.code)
-                return ["dataset": found?.document ?? .null, "changes": .bool(found?.summary?.keepsChanges == true)]
+                return [
+                    "dataset": found?.document ?? .null, "changes": .bool(found?.summary?.keepsChanges == true),
+                    "orders": .array((found?.summary?.orders ?? []).map { .string($0) }),
+                ]
             }
             return ["datasets": .array(try await client.describe().map { .string($0.code) })]
         case "get":
@@ -34,7 +37,8 @@ struct Caller: Sendable {
         case "scan":
             let limit = step["limit"]?.int.map { Int($0) }
             let records = dataset.scan(
-                prefix: prefix, from: from, to: to, where: step.string("where"), limit: limit, fields: fields)
+                prefix: prefix, from: from, to: to, where: step.string("where"), order: step.string("order"),
+                limit: limit, fields: fields)
             var rows: [Document] = []
             var ids: [Document] = []
             var isDisclosed = false
@@ -50,6 +54,10 @@ struct Caller: Sendable {
         case "count":
             let count = try await dataset.count(prefix: prefix, from: from, to: to, where: step.string("where"))
             return ["count": .int(Int64(count))]
+        case "countBy":
+            let groups = try await dataset.countBy(
+                step.string("by"), prefix: prefix, from: from, to: to, where: step.string("where"))
+            return ["groups": .array(groups.map { [$0.value.document, .int(Int64($0.records))] })]
         case "changes": return try await changes(of: dataset, step, fields)
         case "put": return written(try await dataset.put(key, try step.record(), if: step.condition))
         case "update": return written(try await dataset.update(key, try step.record(), if: step.condition))

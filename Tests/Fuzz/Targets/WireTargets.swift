@@ -115,5 +115,8 @@ private func wireSeeds() throws -> [[UInt8]] {
         try frame(
             Changes(
                 info: info, begins: true, rows: [.init(key: [65], record: [1]), .init(key: [66], record: nil)], isWhole: true, position: [1])),
+        try frame(Scan(preamble: preamble, selection: Selection(filter: "fold(a) = 'x'"), token: [1], order: "b DESC")),
+        try frame(Count(preamble: preamble, selection: Selection(), group: "a")),
+        try frame(Counted(info: info, records: 3, groups: [Value.null, .bool(true), .string("x")].map { .init(value: $0, records: 1) })),
     ]
 }

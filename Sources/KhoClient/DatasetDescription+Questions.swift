@@ -1,0 +1,19 @@
+import Records
+import Wire
+
+// What a door needs to word a refusal of an order or a group. The node still decides.
+extension DatasetDescription {
+    /// The fields by which this caller can count: truth values, and those with a code list that it sees.
+    package var groupFields: [FieldDefinition] {
+        schema.fields.filter { ($0.kind == .bool || $0.codeList != nil) && !writeOnly.contains($0.id) }
+    }
+}
+
+extension Column {
+    /// The field's name in an order such as `licence_date DESC` or `fold(owner)`.
+    package static func fieldName(inOrder order: String) -> String {
+        var words = order.utf8.split(separator: UInt8(ascii: " ")).map { String(decoding: $0, as: UTF8.self) }
+        if words.count > 1, ["asc", "desc"].contains(words[words.count - 1].lowercased()) { words.removeLast() }
+        return parts(of: words.joined(separator: " ")).name
+    }
+}
