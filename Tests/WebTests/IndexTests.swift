@@ -1,7 +1,6 @@
 import Core
 import Harness
 import JSON
-import TestSupport
 import Testing
 
 /// Orders, groups, `fold` and unique values through `kho-http` and `kho`, on a real cluster.
@@ -97,8 +96,9 @@ import Testing
 
     @Test func thePublicOrdersAndGroupsByAHiddenFieldAsByAnUnknownOne() async throws {
         let shops = try await Shops("public")
-        try await until("the public's copy has the shops") {
-            try await shops.get("/count", isPublic: true)["count"] == 5
+        let end = MonotonicTime.now().adding(milliseconds: 15_000)
+        while try await shops.get("/count", isPublic: true)["count"] != 5 {
+            try #require(MonotonicTime.now() < end, "the public does not see the shops")
         }
         #expect(try await shops.pages("order=licence&limit=4", isPublic: true) == ["3415", "2"])
         let orders = try await shops.get("", isPublic: true)["orders"]?.array?.compactMap(\.string)
