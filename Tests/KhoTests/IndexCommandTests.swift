@@ -49,7 +49,8 @@ import Testing
         }
         let one = IndexSummary([index { _ in }])
         #expect(look(level: 3, [IndexSummary([]), nil]).indexes == nil)
-        #expect(look(level: 3, [one, one]).indexes == .init(name: "indexes", holds: true, finding: "1 of 1 being built"))
+        #expect(
+            look(level: 3, [one, one]).indexes == .init(name: "indexes", holds: true, finding: "1 of 1 being built"))
         #expect(look(level: 3, [one, nil]).indexes?.holds == false)
         #expect(throws: CommandError.self) { try look(level: 3, [one, nil]).checkIndexesAreKnown() }
         // Below the level every node refuses them.
@@ -64,7 +65,8 @@ import Testing
         var search = DuplicateSearch(columns: [Column(FieldID(1), isFolded: true), Column(FieldID(2))])
         let records: [[Value]] = [
             [.string("Đỗ An"), .double(0)], [.string("x"), .null], [.string("do  an"), .double(-0.0)],
-            [.string("x"), .null], [.string("x"), .withheld], [.string("x"), .withheld], [.string("do an"), .double(1)],
+            [.string("x"), .null], [.string("x"), .withheld], [.string("x"), .withheld],
+            [.string("do an"), .double(1)],
             [.string(""), .double(1)], [.string("."), .double(1)],
         ]
         for (place, values) in records.enumerated() {

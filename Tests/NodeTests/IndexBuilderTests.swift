@@ -27,7 +27,8 @@ import Testing
             let (cluster, node) = (ClusterID(high: 1, low: 2), NodeID(1))
             store = try StateStore(directory: folder + "/state", cluster: cluster, options: .init(mapBytes: 64 << 20))
             let (log, recovered) = try SegmentLog.open(
-                directory: folder + "/log", identity: LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(1)),
+                directory: folder + "/log",
+                identity: LogIdentity(cluster: cluster, node: node, incarnation: Incarnation(1)),
                 options: LogOptions(segmentBytes: 16 << 20, lowSpaceBytes: isLowOnSpace ? 1 << 60 : 1))
             var options = ReplicaOptions(node: node)
             let member = Membership.Member(

@@ -34,7 +34,9 @@ package struct DuplicateSearch {
         for column in columns {
             let found = value(column.field)
             // −0 is 0.
-            guard let text = found == .double(0) ? "0.0" : found?.text else { return bytes.removeLast(bytes.count - start) }
+            guard let text = found == .double(0) ? "0.0" : found?.text else {
+                return bytes.removeLast(bytes.count - start)
+            }
             bytes += (column.isFolded ? Fold.text(text) : text).utf8
             bytes.append(Self.separator)
         }

@@ -58,7 +58,8 @@ extension ChangeOutcome {
         let updated = objects.map(\.result).filter { $0.kind == "dataset" && $0.effect == "updated" }
         for dataset in updated
         where lines.contains(where: { $0.objectName == dataset.objectName && $0.change.hasPrefix("+ index ") }) {
-            StandardStreams.note("new indexes are built in the background; kho index list \(dataset.code) shows how far")
+            StandardStreams.note(
+                "new indexes are built in the background; kho index list \(dataset.code) shows how far")
         }
     }
 }

@@ -17,7 +17,8 @@ extension IndexCommand {
             name: .customLong("as"),
             help: ArgumentHelp("Principal, or anonymous for the public.", valueName: "AGENCY/SYSTEM"))
         var principal: String
-        @Option(name: .customLong("where"), help: ArgumentHelp("The filter of kho scan or kho count.", valueName: "filter"))
+        @Option(
+            name: .customLong("where"), help: ArgumentHelp("The filter of kho scan or kho count.", valueName: "filter"))
         var filter: String?
         @Option(help: ArgumentHelp("The order of kho scan.", valueName: "column"))
         var order: String?

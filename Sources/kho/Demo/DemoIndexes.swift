@@ -51,7 +51,8 @@ extension DemoScript {
         let uses = try await indexesOfQueryNode().map { $0.uses ?? 0 }
         try report.check(
             "both find the household \(own.taxCode) of \(own.owner); the tax agency searches its district alone",
-            found == expected && uses.last ?? 0 > 0, expected: "\(expected) by indexes, found \(found) with \(uses) uses")
+            found == expected && uses.last ?? 0 > 0,
+            expected: "\(expected) by indexes, found \(found) with \(uses) uses")
     }
 
     private func indexesOfQueryNode() async throws -> [IndexFigures] {
