@@ -37,7 +37,7 @@ package struct CountTally: Sendable {
         token = step.token
         if disclosure == 0 { disclosure = step.info.disclosure }
         for group in step.groups {
-            let bytes = group.value.text.map { [1] + Array($0.utf8) } ?? []
+            let bytes: [UInt8] = group.value.text.map { [UInt8(1)] + Array($0.utf8) } ?? []
             sums[bytes, default: Counted.Group(value: group.value, records: 0)].records &+= group.records
         }
     }

@@ -202,7 +202,7 @@ public final class VectorTest {
             case COUNTED:
                 Answers.Counted counted = Answers.Counted.read(in, isGrouped);
                 List<?> groups =
-                        counted.groups().stream().map(it -> members("value", it.value(), "records", it.records())).toList();
+                        counted.groups().stream().map(one -> members("value", one.value(), "records", one.records())).toList();
                 return members("info", info(counted.info()), "records", counted.records(), "token", hex(counted.token()),
                         "groups", groups);
             case WRITTEN:
