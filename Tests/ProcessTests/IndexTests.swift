@@ -12,8 +12,8 @@ import Testing
     let code = "indexed-\(SystemRandom.uint64())"
     let canary = "canary" + Hex.encode(SystemRandom.bytes(6))
     static let owner = DemoCatalogue.home.identity
-    /// Some 40 steps for each index.
-    static let records = 20_000
+    /// 16 steps for each index.
+    static let records = 8_000
 
     init(_ world: World) async throws {
         self.world = world

@@ -32,11 +32,10 @@ package struct DuplicateSearch {
     package mutating func add(key: [UInt8], value: (FieldID) -> Value?) {
         let start = bytes.count
         for column in columns {
-            let found = value(column.field)
+            var found = value(column.field)
             // −0 is 0.
-            guard let text = found == .double(0) ? "0.0" : found?.text else {
-                return bytes.removeLast(bytes.count - start)
-            }
+            if case .double(let number)? = found, number == 0 { found = .double(0) }
+            guard let text = found?.text else { return bytes.removeLast(bytes.count - start) }
             bytes += (column.isFolded ? Fold.text(text) : text).utf8
             bytes.append(Self.separator)
         }
