@@ -114,7 +114,9 @@ import Testing
     @Test func countsHaveGroupsAndFiltersFold() async throws {
         let shops = try await Shops("counted")
         let units = try await shops.get("/count?by=unit")
-        let groups: Document = [["value": .null, "count": 1], ["value": "01", "count": 1], ["value": "02", "count": 3]]
+        let groups: Document = [
+            ["value": .null, "count": 1], ["value": "01", "count": 1], ["value": "02", "count": 3],
+        ]
         #expect(units["count"] == 5 && units["groups"] == groups)
         let body = #"{"by":"active","where":"fold(name) IN ('DAO', 'y', 'Ành')"}"#
         let truths: Document = [["value": false, "count": 1], ["value": true, "count": 2]]

@@ -12,7 +12,7 @@ def error(number, kind):
 
 
 class Scripted(AtANode):
-    """A node with one dataset of texts. Each write, scan or count is answered by the next function of `script`, if any."""
+    """A node with one dataset of texts. The next function of `script`, if any, answers each write, scan or count."""
 
     def setUp(self):
         self.fields, self.policy = ["name", "owner"], 10

@@ -58,7 +58,8 @@ struct CountCommand: AsyncParsableCommand {
                 (value, name) = (.string(code), names[Array(code.utf8)].map(Document.string) ?? .null)
             }
             let records = Document.int(Int64(group.records))
-            return hasNames ? ["value": value, "name": name, "records": records] : ["value": value, "records": records]
+            return hasNames
+                ? ["value": value, "name": name, "records": records] : ["value": value, "records": records]
         }
         let total = reply.value.reduce(Int64(0)) { $0 + Int64($1.records) }
         var body = members(dataset, total, reply.info)
