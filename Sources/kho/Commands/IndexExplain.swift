@@ -38,9 +38,10 @@ extension IndexCommand {
             let advice: Message? =
                 answer.needs.isEmpty ? nil : "add \(line) to the indexes of \(dataset), and run kho apply"
             if let refusal = answer.refusal {
-                let other: Message =
-                    answer.indexes.isEmpty
-                    ? "kho access explain --as \(principal) --dataset \(dataset)" : "kho index list \(dataset)"
+                let rights: Message =
+                    principal == "anonymous"
+                    ? "kho dataset show \(dataset)" : "kho access explain --as \(principal) --dataset \(dataset)"
+                let other: Message = answer.indexes.isEmpty ? rights : "kho index list \(dataset)"
                 throw CommandError.checkFailed(
                     "this question would be refused", details: [.relayed(refusal)], remedy: advice ?? other)
             }
