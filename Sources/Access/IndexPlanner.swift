@@ -46,7 +46,8 @@ package struct IndexPlanner {
 
     /// - Parameter shown: fields that every record of the answer shows. Their visibility narrows the ranges, and the
     ///   ranges must imply it: otherwise their size would tell which part of a row condition holds.
-    private func path(through index: IndexDefinition, showing shown: FieldMask) -> Result<IndexPath, IndexPath.Obstacle> {
+    private func path(through index: IndexDefinition, showing shown: FieldMask) -> Result<IndexPath, IndexPath.Obstacle>
+    {
         var work = Self.workMax
         let choices = bounds(of: index.columns, by: .all([filter, visibility(of: shown)]), &work)
         guard let narrowest = choices.last else { return .failure(.tooManyRanges) }
@@ -89,7 +90,9 @@ package struct IndexPlanner {
             guard choices.count < columns.count, ranges.allSatisfy(\.next.isDiscrete) else { return choices }
             prefixes.removeAll(keepingCapacity: true)
             for range in ranges {
-                for place in 0..<range.next.count { prefixes.append(range.leading + [range.next[place].value ?? .null]) }
+                for place in 0..<range.next.count {
+                    prefixes.append(range.leading + [range.next[place].value ?? .null])
+                }
             }
         }
     }

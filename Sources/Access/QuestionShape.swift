@@ -79,7 +79,8 @@ extension IndexPlanner {
         guard let column = index.columns.last,
             plan.grants.contains(where: { $0.actions.contains(.scan) && $0.fields.contains(column.field) })
         else { return false }
-        return (try? IndexPlanner(Question(orderedBy: column), through: plan, schema: schema).path(through: index).get())
+        return
+            (try? IndexPlanner(Question(orderedBy: column), through: plan, schema: schema).path(through: index).get())
             != nil
     }
 }

@@ -5,7 +5,7 @@ import Records
 import Store
 import Wire
 
-/// COUNT, step by step: by the entries of an index where they decide it, otherwise by records in the order of their keys.
+/// COUNT, step by step: by the entries of an index where they decide it, otherwise by records in key order.
 extension Answering {
     /// - Parameter receipt: of a count that begins again.
     func count(_ message: Count, receipt: Receipt = Receipt(), _ view: borrowing ReadView, _ plans: inout PlanCache) {

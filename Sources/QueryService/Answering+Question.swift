@@ -122,10 +122,12 @@ extension Answering {
         // Nodes of release 0.1.0 go on with no other tokens than their own; above the first level there is none.
         let rights: PageToken.Rights =
             view.catalogue.level == .first ? .policy(view.state.policyIndex) : .plan(plan.rights)
-        return PageToken(use: paging.use, principal: principal, dataset: plan.dataset, rights: rights, position: position)
-            .sealed(
-                key: view.catalogue.tokenKey, selection: paging.selection, fields: paging.fields,
-                arrangement: paging.arrangement)
+        return PageToken(
+            use: paging.use, principal: principal, dataset: plan.dataset, rights: rights, position: position
+        )
+        .sealed(
+            key: view.catalogue.tokenKey, selection: paging.selection, fields: paging.fields,
+            arrangement: paging.arrangement)
     }
 
     /// Writes the `asked` line of a request that selects, orders or groups by personal data, unless a limit refuses it.

@@ -31,7 +31,9 @@ extension LoopWorker {
     /// Answers the write. The caller hands the turn's lines to the log.
     func refuse(_ write: RefusedWrite, on stream: UInt32, of connection: ClientConnection, _ view: borrowing ReadView) {
         let error = WireError(write.rejection)
-        guard let line = line(of: write, on: stream, of: connection, view) else { return connection.fail(stream, error) }
+        guard let line = line(of: write, on: stream, of: connection, view) else {
+            return connection.fail(stream, error)
+        }
         // A retry gets the session's answer from a node that can write the line.
         guard canLog else { return connection.fail(stream, WireError(.outcomeUnknown, retryAfterMilliseconds: 200)) }
         turnLines.probe(line)
@@ -49,7 +51,9 @@ extension LoopWorker {
         let plan = AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: view.state.time)
         guard writer.probes || plan.probed.union(plan.needsProbe).contains(field) else { return nil }
         var line = DisclosureLine(.asked, principal: plan.usageKey.principal)
-        (line.index, line.gateway) = (view.state.position.index.rawValue, writer.party == nil ? "" : connection.principalText)
+        (line.index, line.gateway) = (
+            view.state.position.index.rawValue, writer.party == nil ? "" : connection.principalText
+        )
         (line.dataset, line.operation) = (dataset.code, write.name.uppercased())
         var purposes: [String] = []
         for grant in plan.grants where grant.actions.contains(.probe) && grant.fields.contains(field) {
@@ -58,14 +62,17 @@ extension LoopWorker {
             if let purpose = catalogue.agreement(code: code)?.purpose, !purpose.isEmpty { purposes.append(purpose) }
         }
         // The refusal names one field, and tells of all that are unique together with it.
-        let unique = dataset.indexes.map(\.uniqueFields).filter { $0.contains(field) }.reduce(FieldMask([field])) { $0.union($1) }
+        let unique = dataset.indexes.map(\.uniqueFields).filter { $0.contains(field) }.reduce(FieldMask([field])) {
+            $0.union($1)
+        }
         var values: [String] = []
         for field in dataset.schema.fields where unique.contains(field.id) {
             line.fields.append(field.name)
             if let text = operation.value(of: field.id)?.text { values.append("\(field.name) = \(text)") }
         }
         line.selection = [
-            .init("key", String(decoding: operation.key, as: UTF8.self)), .init("taken", values.joined(separator: ", ")),
+            .init("key", String(decoding: operation.key, as: UTF8.self)),
+            .init("taken", values.joined(separator: ", ")),
         ]
         let signed = writer.party == nil ? nil : connection.presented?.context(of: writer.handle)
         line.set(signed: signed ?? RequestContext(), said: connection.requestContexts[stream] ?? RequestContext())

@@ -33,7 +33,9 @@ struct QuestionFigures {
         if let known = shapes[key] {
             shape = known
         } else {
-            if shapes.count >= Self.shapesMax, let least = shapes.min(by: { $0.value.nanoseconds < $1.value.nanoseconds }) {
+            if shapes.count >= Self.shapesMax,
+                let least = shapes.min(by: { $0.value.nanoseconds < $1.value.nanoseconds })
+            {
                 shapes[least.key] = nil
             }
             shape.columns = IndexPlanner(question, through: plan, schema: dataset.schema).advice(for: dataset)
@@ -52,7 +54,9 @@ struct QuestionFigures {
             shape.nanoseconds += sums[key]?.nanoseconds ?? 0
             sums[key] = shape
         }
-        let sorted = sums.values.sorted { ($1.nanoseconds, $0.dataset, $0.text) < ($0.nanoseconds, $1.dataset, $1.text) }
+        let sorted = sums.values.sorted {
+            ($1.nanoseconds, $0.dataset, $0.text) < ($0.nanoseconds, $1.dataset, $1.text)
+        }
         return Array(sorted.prefix(shapesMax))
     }
 }

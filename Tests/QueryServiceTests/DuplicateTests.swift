@@ -31,7 +31,8 @@ import Wire
     private func write(_ asker: Asker, ownerOf house: Int, session: SessionID = .none) throws -> UInt32 {
         let dataset = asker.preamble.dataset
         let operations = [
-            WriteOperation(kind: .update, dataset: dataset, key: World.key(3), fields: [.init(FieldID(1), .string("x"))]),
+            WriteOperation(
+                kind: .update, dataset: dataset, key: World.key(3), fields: [.init(FieldID(1), .string("x"))]),
             WriteOperation(
                 kind: .update, dataset: dataset, key: World.key(0),
                 fields: [.init(FieldID(3), .string("OWNER-CANARY-\(house)!"))]),

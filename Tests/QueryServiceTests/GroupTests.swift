@@ -55,7 +55,9 @@ import Wire
     func groupsAreTheSameWithAndWithoutIndexesAndLeaveOutWhatIsWithheld(_ indexes: [[String]]) async throws {
         let world = try await world(shops: 13) { $0.examinedMax = 1 }
         try await world.index(indexes, of: "shops")
-        let (owner, near) = (try await Asker(world, as: "own", about: "shops"), try await Asker(world, as: "near", about: "shops"))
+        let (owner, near) = (
+            try await Asker(world, as: "own", about: "shops"), try await Asker(world, as: "near", about: "shops")
+        )
         #expect(text(try await near.count(by: "unit")) == "13: u0 5 u1 4 u2 4")
         #expect(try world.lines().isEmpty)
         #expect(text(try await near.count(by: "ill")) == "5: null 1 false 2 true 2")
@@ -95,7 +97,7 @@ import Wire
         await world.stop()
     }
 
-    /// More counts than a loop keeps snapshots for, each of many steps, while shops move between the first and the last unit.
+    /// More counts than a loop keeps snapshots for, each of many steps, while shops move between two units.
     @Test func aRecordThatMovesDuringACountIsCountedOnce() async throws {
         let world = try await world(shops: 300) { ($0.examinedMax, $0.stepMilliseconds) = (2, .infinity) }
         try await world.index([["unit"]], of: "shops")
@@ -105,7 +107,9 @@ import Wire
         var askers: [Asker] = []
         for _ in 0..<3 { askers.append(try await Asker(world, as: "own", about: "shops")) }
         let streams = try askers.flatMap { asker in
-            try (0..<4).map { _ in (asker, try asker.send(Count(preamble: asker.preamble, selection: Selection(), group: "unit"))) }
+            try (0..<4).map { _ in
+                (asker, try asker.send(Count(preamble: asker.preamble, selection: Selection(), group: "unit")))
+            }
         }
         for (asker, stream) in streams {
             let counted: Counted = try await asker.answer(to: stream)

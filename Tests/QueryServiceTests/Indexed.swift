@@ -26,8 +26,11 @@ extension World {
 
 extension Asker {
     /// One batch.
-    func page(_ filter: String = "", order: String = "", limit: UInt32 = 0, after token: [UInt8] = []) async throws -> ScanBatch {
-        let scan = Scan(preamble: preamble, selection: Selection(filter: filter), limit: limit, token: token, order: order)
+    func page(_ filter: String = "", order: String = "", limit: UInt32 = 0, after token: [UInt8] = []) async throws
+        -> ScanBatch
+    {
+        let scan = Scan(
+            preamble: preamble, selection: Selection(filter: filter), limit: limit, token: token, order: order)
         return try await answer(to: try send(scan))
     }
 

@@ -65,7 +65,8 @@ import Wire
         for order in ["", "capital"] {
             let selection = Selection(filter: "capital > 1003")
             streams.append(
-                try owner.send(Scan(preamble: owner.preamble, selection: selection, batchRecords: 3, credit: 1, order: order)))
+                try owner.send(
+                    Scan(preamble: owner.preamble, selection: selection, batchRecords: 3, credit: 1, order: order)))
             _ = try await owner.client.answer(streams[streams.count - 1])
         }
         #expect(await world.server.indexUses().values.reduce(0, +) == 2)

@@ -24,9 +24,16 @@ import Testing
                 let (asked, path) = (draws.asked(), round % 4 == 0 ? "a/sys" : "b/sys")
                 guard let (answer, way) = try world.ask(asked, as: path) else { continue }
                 try #require(answer == (try world.expected(asked, as: path)), "seed \(seed), \(path): \(asked)")
-                guard way.efforts[0].index != nil, answer.keys.count > 1 || answer.counts.first ?? .int64(0) != .int64(0)
+                guard way.efforts[0].index != nil,
+                    answer.keys.count > 1 || answer.counts.first ?? .int64(0) != .int64(0)
                 else { continue }
-                if way.countsEntries { byEntries += 1 } else if asked.order.isEmpty { byRecords += 1 } else { ordered += 1 }
+                if way.countsEntries {
+                    byEntries += 1
+                } else if asked.order.isEmpty {
+                    byRecords += 1
+                } else {
+                    ordered += 1
+                }
             }
         }
         #expect(ordered >= 10 && byEntries >= 20 && byRecords >= 40, "\(ordered), \(byEntries), \(byRecords)")
@@ -125,7 +132,8 @@ import Testing
         let (principal, dataset) = (try world.fixture.principal("b/sys"), try world.fixture.dataset("d"))
         func explain(_ filter: String, order: String = "") throws -> Document {
             try world.fixture.store.withReadView { view throws(StoreError) in
-                try view.explainQuestion(principal: principal, dataset: dataset, filter: filter, order: order, group: "")
+                try view.explainQuestion(
+                    principal: principal, dataset: dataset, filter: filter, order: order, group: "")
             }
         }
         let lookup = try explain("name = 'n4'")

@@ -14,7 +14,9 @@ import Testing
 
     /// Asks in the world and in three twins; how each question was answered, or nil where it was refused.
     @discardableResult
-    private func compare(_ questions: [Asked], in world: QuestionWorld, _ label: String = "") throws -> [QuestionWorld.Way?] {
+    private func compare(_ questions: [Asked], in world: QuestionWorld, _ label: String = "") throws -> [QuestionWorld
+        .Way?]
+    {
         var ways = [QuestionWorld.Way?](repeating: nil, count: questions.count)
         for action in [Actions.scan, .count] {
             let places = questions.indices.filter { questions[$0].action == action }
@@ -70,7 +72,8 @@ import Testing
         try world.index([["commune", "secret"]])
         try world.set(QuestionWorld.keys.map { ($0, world.row()) })
         let filters = [
-            "commune = '219'", "commune = '219' AND secret = 'x'", "commune = '219' AND (secret = 'x' OR secret IS NULL)",
+            "commune = '219'", "commune = '219' AND secret = 'x'",
+            "commune = '219' AND (secret = 'x' OR secret IS NULL)",
             "commune = '219' AND secret = 'x' OR commune = '220'", "commune = '219' AND NOT secret > 'x'",
         ]
         let ways = try compare(filters.flatMap { [Asked(filter: $0), Asked(action: .count, filter: $0)] }, in: world)
@@ -87,7 +90,9 @@ import Testing
         #expect(try served(questions, by: [["day"], ["commune"], index], under: rights) == [index, index, index])
     }
 
-    @Test(arguments: ["commune = $principal.gone", "commune <> $principal.gone", "commune NOT IN ('220', $principal.gone)"])
+    @Test(arguments: [
+        "commune = $principal.gone", "commune <> $principal.gone", "commune NOT IN ('220', $principal.gone)",
+    ])
     func aMissingAttributeOfThePrincipalOpensNoRange(_ condition: String) throws {
         let rights = [condition, "commune = '219'"].map { Right(fields: QuestionWorld.names, condition: $0) }
         let questions = [Asked(order: "day"), Asked(filter: "day = 1")]

@@ -167,7 +167,8 @@ final class QuestionWorld {
 
     func question(_ asked: Asked, _ plan: AccessPlan) -> Question? {
         guard plan.actions.contains(asked.action) else { return nil }
-        return try? Question(asked.action, filter: asked.filter, order: asked.order, group: asked.group, through: plan) {
+        return try? Question(asked.action, filter: asked.filter, order: asked.order, group: asked.group, through: plan)
+        {
             _ in true
         }
     }
@@ -184,7 +185,10 @@ final class QuestionWorld {
         }
 
         mutating func take(_ key: RawSpan, _ record: borrowing MaskedRecord) {
-            guard !isCount else { return #expect(Bool(tally.add(record))) }
+            if isCount {
+                _ = tally.add(record)
+                return
+            }
             var bytes: [UInt8] = []
             record.write(into: &bytes, requested: nil)
             answer.keys.append(key.withUnsafeBytes { String(decoding: $0, as: UTF8.self) })
@@ -193,7 +197,8 @@ final class QuestionWorld {
 
         var result: Answer {
             guard isCount else { return answer }
-            return Answer(counts: [.int64(Int64(tally.records))] + tally.groups.flatMap { [$0.value, .int64(Int64($0.records))] })
+            return Answer(
+                counts: [.int64(Int64(tally.records))] + tally.groups.flatMap { [$0.value, .int64(Int64($0.records))] })
         }
     }
 

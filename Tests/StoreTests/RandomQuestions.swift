@@ -59,14 +59,18 @@ struct RandomQuestions {
     private mutating func condition(depth: Int, isFilter: Bool) -> String {
         if chance(7) { return "NOT (\(condition(depth: depth, isFilter: isFilter)))" }
         guard depth == 0 else {
-            let parts = [condition(depth: depth - 1, isFilter: isFilter), condition(depth: depth - 1, isFilter: isFilter)]
+            let parts = [
+                condition(depth: depth - 1, isFilter: isFilter), condition(depth: depth - 1, isFilter: isFilter),
+            ]
             return "(" + parts.joined(separator: chance(3) ? " OR " : " AND ") + ")"
         }
         let column = column(folds: isFilter)
         let values = QuestionWorld.fields.first { $0.name == Column.parts(of: column).name }?.values ?? []
         let kind = values[0].kind
         func operand(_ draws: inout Self) -> String {
-            if !isFilter, kind == .string, draws.chance(6) { return draws.pick(["$principal.district", "$principal.gone"]) }
+            if !isFilter, kind == .string, draws.chance(6) {
+                return draws.pick(["$principal.district", "$principal.gone"])
+            }
             let text = draws.pick(values).text ?? ""
             return kind == .string || kind == .date ? "'\(text)'" : text
         }

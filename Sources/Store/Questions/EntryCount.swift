@@ -78,7 +78,9 @@ package struct EntryCount {
         of entry: RawSpan, _ parts: IndexKey.Parts, column: RawSpan, _ tally: inout Tally, _ search: inout Search,
         _ view: borrowing ReadView
     ) throws(StoreError) -> Int? {
-        if let field = tally.field, let value = IndexKey.value(ofColumn: column, field) { return tally.place(of: value) }
+        if let field = tally.field, let value = IndexKey.value(ofColumn: column, field) {
+            return tally.place(of: value)
+        }
         var (place, isFound) = (Int?.none, false)
         _ = try view.visit(entry.extracting(parts.key), &search) { _, record in
             (place, isFound) = (tally.place(of: record), true)

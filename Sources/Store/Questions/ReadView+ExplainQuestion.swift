@@ -5,7 +5,7 @@ import Records
 
 extension ReadView {
     /// Which indexes a principal's question may use, and why the others are not used. Reads the catalogue and the
-    /// indexes' status, no entry and no record. The question is a COUNT if it has a group or the principal may not scan.
+    /// indexes' status, no entry and no record. It is a COUNT if it has a group or the principal may not scan.
     ///
     /// Members: `dataset`; `action`; `refused`, the reason if the request would fail, else null; `indexes`, each with
     /// `fields`, `permitted`, `ranges` and `because`; `needs`, the columns of an index that would serve better, if any.
@@ -33,7 +33,8 @@ extension ReadView {
         }
         let question: Question
         do throws(Question.Failure) {
-            question = try Question(counts ? .count : .scan, filter: filter, order: order, group: group, through: found) {
+            question = try Question(counts ? .count : .scan, filter: filter, order: order, group: group, through: found)
+            {
                 plan($0)?.actions.isEmpty == false
             }
         } catch { return document(refused: error.message) }

@@ -104,7 +104,8 @@ extension ReadView {
         var heads = [[UInt8]](repeating: [], count: ranges.count)
         func advance(_ place: Int) throws(StoreError) -> Bool {
             guard !ranges[place].isEmpty else { return false }
-            let isUsedUp = try walkEntries(from: ranges[place].low, to: ranges[place].high, backwards: backwards) { entry in
+            let isUsedUp = try walkEntries(from: ranges[place].low, to: ranges[place].high, backwards: backwards) {
+                entry in
                 heads[place].removeAll(keepingCapacity: true)
                 entry.withUnsafeBytes { heads[place].append(contentsOf: $0) }
                 return false

@@ -84,7 +84,8 @@ extension ReadView {
     }
 
     /// Reads the records of the smallest keys, ascending.
-    func read(_ found: FoundKeys, _ search: inout Search, examinedMax: Int, _ body: Found) throws(StoreError) -> ScanEnd {
+    func read(_ found: FoundKeys, _ search: inout Search, examinedMax: Int, _ body: Found) throws(StoreError) -> ScanEnd
+    {
         search.effort.index = found.index
         let (bytes, places) = (found.bytes, found.places)
         func precedes(_ a: Int, _ b: Int) -> Bool {
