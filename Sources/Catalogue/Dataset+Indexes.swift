@@ -31,7 +31,9 @@ extension Dataset {
     ) throws(CatalogueError) -> [IndexDefinition] {
         guard reader.members.contains(where: { $0.name == "indexes" }) else {
             let kept = old?.indexes ?? []
-            guard let gone = kept.flatMap(\.columns).first(where: { schema.field($0.field) == nil }) else { return kept }
+            guard let gone = kept.flatMap(\.columns).first(where: { schema.field($0.field) == nil }) else {
+                return kept
+            }
             throw Self.deletion(of: old?.schema.field(gone.field)?.name ?? "", path: "removed")
         }
         let documents = try reader.array("indexes") ?? []
@@ -52,7 +54,8 @@ extension Dataset {
             guard columns.starts(with: unique) else {
                 throw CatalogueError(
                     path: own.child("unique"),
-                    message: "expected the first of the index's fields, in their order; move the unique ones to the front")
+                    message:
+                        "expected the first of the index's fields, in their order; move the unique ones to the front")
             }
             func isSame(_ other: IndexDefinition) -> Bool {
                 other.columns == columns && other.uniqueColumns == unique.count

@@ -76,16 +76,19 @@ import Testing
         #expect(world.houses.indexes.map(\.id) == [9])
     }
 
-    @Test(arguments: [
-        ("name", "indexes"), (["name"], "indexes[0]"), (.array(Array(repeating: byOwner, count: 9)), "indexes"),
-        ([byOwner, byOwner], "indexes[1]"), ([["field": ["name"]]], "indexes[0].field"),
-        ([["fields": []]], "indexes[0].fields"), ([["fields": ["name", "unit", "rate", "owner"]]], "indexes[0].fields"),
-        ([["fields": ["name", "name"]]], "indexes[0].fields[1]"), ([["fields": ["nme"]]], "indexes[0].fields[0]"),
-        ([["fields": [7]]], "indexes[0].fields[0]"), ([["fields": ["key"]]], "indexes[0].fields[0]"),
-        ([["fields": ["fold(rate)"]]], "indexes[0].fields[0]"), ([["fields": ["file"]]], "indexes[0].fields[0]"),
-        ([["fields": ["tags"]]], "indexes[0].fields[0]"), ([["fields": ["name"], "unique": true]], "indexes[0].unique"),
-        ([["fields": ["name", "unit"], "unique": ["unit"]]], "indexes[0].unique"),
-    ] as [(Document, String)])
+    @Test(
+        arguments: [
+            ("name", "indexes"), (["name"], "indexes[0]"), (.array(Array(repeating: byOwner, count: 9)), "indexes"),
+            ([byOwner, byOwner], "indexes[1]"), ([["field": ["name"]]], "indexes[0].field"),
+            ([["fields": []]], "indexes[0].fields"),
+            ([["fields": ["name", "unit", "rate", "owner"]]], "indexes[0].fields"),
+            ([["fields": ["name", "name"]]], "indexes[0].fields[1]"), ([["fields": ["nme"]]], "indexes[0].fields[0]"),
+            ([["fields": [7]]], "indexes[0].fields[0]"), ([["fields": ["key"]]], "indexes[0].fields[0]"),
+            ([["fields": ["fold(rate)"]]], "indexes[0].fields[0]"), ([["fields": ["file"]]], "indexes[0].fields[0]"),
+            ([["fields": ["tags"]]], "indexes[0].fields[0]"),
+            ([["fields": ["name"], "unique": true]], "indexes[0].unique"),
+            ([["fields": ["name", "unit"], "unique": ["unit"]]], "indexes[0].unique"),
+        ] as [(Document, String)])
     func aWrongListIsRefusedWithItsPlace(list: Document, path: String) throws {
         var world = try world()
         let more: [Document] = [

@@ -41,7 +41,9 @@ import Testing
     @Test func theFirstStepsOfOneEntryAreBoundedAndEmptyDatasetsAreBuiltAtOnce() throws {
         let world = try Fixture.withFirms(512)
         try world.send(world.put("houses", "1", [(1, .string("x"))]))
-        let fields = ["name", "district", "owner", "note"].flatMap { [Fixture.index($0), Fixture.index($0, "capital")] }
+        let fields = ["name", "district", "owner", "note"].flatMap {
+            [Fixture.index($0), Fixture.index($0, "capital")]
+        }
         try world.edit(.dataset, ["code": "late", "owner": "a", "class": "open", "fields": [Fixture.field("name")]])
         try world.edit(.dataset, ["code": "last", "owner": "a", "class": "open", "fields": [Fixture.field("name")]])
         try world.send(world.put("late", "1", []))

@@ -25,7 +25,9 @@ extension Fixture {
                 kind: .put, dataset: dataset, key: Array(key(number).utf8), condition: .none,
                 fields: [.init(FieldID(1), .string("n\(number)"))])
         }
-        if count > 0 { _ = try world.write(puts) }
+        for start in stride(from: 0, to: count, by: Limits.batchOperations) {
+            _ = try world.write(Array(puts[start...].prefix(Limits.batchOperations)))
+        }
         try world.declare(indexes)
         return world
     }

@@ -104,7 +104,9 @@ import Testing
     @Test(arguments: seeds) func atEveryLogIndexAnIndexHoldsExactlyTheRecordsUpToItsCursor(seed: UInt64) throws {
         var (random, model) = (SeededRandom(seed: seed), Model())
         let world = try Fixture.withFirms()
-        try world.editFields { $0.append(["name": "file", "kind": "bytes", "sensitivity": "public", "maxBytes": 300_000]) }
+        try world.editFields {
+            $0.append(["name": "file", "kind": "bytes", "sensitivity": "public", "maxBytes": 300_000])
+        }
         let other = try world.copyBySnapshot()
         var replayed = world.log.count
         for turn in 1...200 {

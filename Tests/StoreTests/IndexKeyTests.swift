@@ -63,7 +63,8 @@ import Testing
         #expect(Self.column(.string("a\0")) == [1, 0x62, 1, 0] && Self.column(.null) == [0])
         #expect(Self.column(.date(CalendarDate(day: 1))) == [1, 0x80, 0, 0, 1])
         #expect(Self.column(.double(-1)) == [1, 0x40, 0x0F] + [UInt8](repeating: 0xFF, count: 6))
-        #expect(Hex.encode(Array(Self.column(.string(Self.long + "a")).suffix(17))) == "012a2c60fe96afac9151d4bd932fdb45be")
+        #expect(
+            Hex.encode(Array(Self.column(.string(Self.long + "a")).suffix(17))) == "012a2c60fe96afac9151d4bd932fdb45be")
     }
 
     @Test(arguments: values) func aKeyIsSplitIntoItsValuesAndNoPartOfItIsOne(_ values: [Value]) throws {

@@ -88,7 +88,9 @@ import Testing
     @Test func aWalkKeepsToItsRangeInBothDirections() throws {
         let world = try Fixture.withFirms(5, byName)
         let keys = try world.entryKeys, first = Array(keys[0].prefix(4))
-        let bounds = [first] + keys.flatMap { [$0, $0 + [0]] } + [IndexKey.end(ofPrefix: first)]
+        var bounds = [first]
+        for key in keys { bounds += [key, key + [0]] }
+        bounds.append(IndexKey.end(ofPrefix: first))
         for (place, low) in bounds.enumerated() {
             for high in bounds[place...] {
                 let wanted = keys.filter { !$0.lexicographicallyPrecedes(low) && $0.lexicographicallyPrecedes(high) }

@@ -108,10 +108,11 @@ import Testing
         return world
     }
 
-    @Test(arguments: [
-        (["get", "watch", "export"], "*", .null), (["scan", "count"], "*", "district = '219'"),
-        (["scan", "count"], ["name"], .null), (["probe"], ["name"], .null),
-    ] as [(Document, Document, Document)])
+    @Test(
+        arguments: [
+            (["get", "watch", "export"], "*", .null), (["scan", "count"], "*", "district = '219'"),
+            (["scan", "count"], ["name"], .null), (["probe"], ["name"], .null),
+        ] as [(Document, Document, Document)])
     func aWriterWithoutProbeIsDeniedTakenAndFreeValuesAlike(actions: Document, fields: Document, rows: Document) throws
     {
         let world = try writer(actions, fields, where: rows)

@@ -57,7 +57,8 @@ extension Applier {
         let bytes = entries.bytes
         for entry in found { try insert(entry, in: bytes.span.bytes, intoIndexAt: place, &transaction) }
         // A damaged key may have misled the search for the cursor, or ended the dataset early.
-        if status.isBuilt, try statuses[place].status.entries + status.longKeys != records(of: dataset.id, transaction) {
+        if status.isBuilt, try statuses[place].status.entries + status.longKeys != records(of: dataset.id, transaction)
+        {
             throw .corruptRecord(dataset: dataset.id)
         }
         return found.count + Int(status.longKeys - before)
