@@ -6,7 +6,7 @@ import Testing
 
 @testable import kho
 
-/// A dataset of its own in the shared cluster, in whose keys and values a canary sits. The tax agency sees district `a`.
+/// A dataset of its own in the shared cluster, with a canary in keys and values. The tax agency sees district `a`.
 @Processes private struct IndexedDataset {
     let world: World
     let code = "indexed-\(SystemRandom.uint64())"
@@ -27,8 +27,10 @@ import Testing
 
     func describe(indexes: String) async throws -> CommandResult {
         let text = """
-            {kind: data, code: \(code), owner: \(DemoCatalogue.home.agency), class: sharedOnRequest, indexes: \(indexes),
-             fields: [{name: number, kind: string, sensitivity: internal}, {name: district, kind: string, sensitivity: public},
+            {kind: data, code: \(code), owner: \(DemoCatalogue.home.agency), class: sharedOnRequest,
+             indexes: \(indexes),
+             fields: [{name: number, kind: string, sensitivity: internal},
+                      {name: district, kind: string, sensitivity: public},
                       {name: name, kind: string, sensitivity: internal}]}
             """
         try Files.write(text, to: world.folder + "/indexed.yaml")

@@ -51,7 +51,7 @@ final class IndexBuilder: Sendable {
         }
     }
 
-    /// - Parameter idleAt: the policy index of the last look that found nothing. Only a change of the catalogue makes work.
+    /// - Parameter idleAt: the policy index of the last look that found nothing. Only the catalogue makes work.
     private func hasWork(idleAt: inout LogIndex?) -> Bool {
         guard !replica.isDamaged, store.applied.policyIndex != idleAt else { return false }
         let found = try? store.withReadView { view throws(StoreError) in
