@@ -36,12 +36,15 @@ package struct IndexPlanner {
         if let order = question.order, index.columns.last != order.column { return .failure(.otherOrder) }
         var arranged = FieldMask.none
         if let field = question.arrangedBy { arranged.insert(field) }
-        let needed = filter.neededFields.subtracting(alwaysShown)
-        let found = path(through: index, showing: needed.union(arranged))
-        // The index may know nothing of where another field of the filter is shown. The records decide that then.
-        let indexed = needed.intersection(fields(of: index.columns[...]))
-        guard case .failure(.hiddenEntries) = found, indexed != needed else { return found }
-        return path(through: index, showing: indexed.union(arranged))
+        var needed = filter.neededFields.subtracting(alwaysShown)
+        var found = path(through: index, showing: needed.union(arranged))
+        // The index may know nothing of where a field of the filter is shown. The records decide that then.
+        for kept in [fields(of: index.columns[...]), .none] where !needed.isSubset(of: kept) {
+            guard case .failure(.hiddenEntries) = found else { break }
+            needed = needed.intersection(kept)
+            found = path(through: index, showing: needed.union(arranged))
+        }
+        return found
     }
 
     /// - Parameter shown: fields that every record of the answer shows. Their visibility narrows the ranges, and the

@@ -71,7 +71,8 @@ struct RandomQuestions {
             if !isFilter, kind == .string, draws.chance(6) {
                 return draws.pick(["$principal.district", "$principal.gone"])
             }
-            let text = draws.pick(values).text ?? ""
+            // An agreement's text has no control characters.
+            let text = (draws.pick(values).text ?? "").filter { isFilter || $0 != "\u{0}" }
             return kind == .string || kind == .date ? "'\(text)'" : text
         }
         switch pick(Array(0..<9)) {
