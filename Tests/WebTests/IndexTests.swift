@@ -67,7 +67,7 @@ import Testing
             while let query = next, pages.count < 9 {
                 let page = try await get("/records" + query, isPublic: isPublic)
                 try #require(page.status == 200, "\(page.text)")
-                pages.append(page.keys)
+                pages.append(page.pageKeys)
                 next = page["next"]?.string
             }
             return pages
@@ -82,7 +82,7 @@ import Testing
         let first = try await shops.post(shops.path + "/query", #"{"order":"licence","limit":3}"#)
         let token = try #require(first["after"]?.string)
         let second = try await shops.post(shops.path + "/query", #"{"order":"licence","after":"\#(token)"}"#)
-        #expect(first.keys == "341" && second.keys == "52" && second["after"] == nil)
+        #expect(first.pageKeys == "341" && second.pageKeys == "52" && second["after"] == nil)
 
         // A token under another order, a key in its place, and a token in the place of a key.
         for after in ["order=licence%20DESC&after=\(token)", "order=licence&after=2", "order=licence&after=2400"] {
@@ -184,7 +184,7 @@ import Testing
 
 extension ServedAnswer {
     /// Of a page's records, joined.
-    fileprivate var keys: String { (self["records"]?.array ?? []).compactMap { $0["key"]?.string }.joined() }
+    fileprivate var pageKeys: String { (self["records"]?.array ?? []).compactMap { $0["key"]?.string }.joined() }
 
     fileprivate func expectRefusal(
         _ status: Int, _ number: Int, naming word: String, sourceLocation: SourceLocation = #_sourceLocation
