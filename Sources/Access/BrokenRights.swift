@@ -66,6 +66,7 @@ package enum BrokenRights {
         guard var same = before else { return false }
         (same.purpose, same.recordsADay, same.starBound) = (after.purpose, after.recordsADay, after.starBound)
         if same.fields.intersection(existing) == after.fields.intersection(existing) { same.fields = after.fields }
+        if same.actions.union(.probe) == after.actions.union(.probe) { same.actions = after.actions }
         if same.until.map({ time < $0 }) ?? true { same.until = after.until }
         return same == after
     }

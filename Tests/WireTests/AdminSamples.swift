@@ -112,6 +112,20 @@ struct AdminSamples {
             return .init(
                 .tokenCheck, [["token": "", "issuer": "i"], ["token": "t", "issuer": "i", "gateway": "a/s"]],
                 ["issuer": "i", "time": "2026-01-01T00:00:00Z", "principal": .null, "rules": [rule]])
+        case .indexList:
+            let index: Document = [
+                "dataset": "d", "number": 7, "fields": ["a", "fold(b)"], "unique": ["a"], "state": "ready",
+                "records": 2, "entries": 2, "duplicates": 1, "longKeys": 0, "uses": .null,
+            ]
+            return .init(.indexList, [["dataset": "d"]], [index])
+        case .indexExplain:
+            let index: Document = ["fields": ["a"], "permitted": true, "ranges": 1, "because": "why"]
+            return .init(
+                .indexExplain, [["as": "a/s", "dataset": "d", "where": "a = 1", "order": "a", "by": "b"]],
+                ["dataset": "d", "action": "scan", "refused": .null, "indexes": [index], "needs": ["a"]])
+        case .indexAdvise:
+            let row: Document = ["dataset": "d", "question": "SCAN", "requests": 1, "microseconds": 2, "needs": ["a"]]
+            return .init(.indexAdvise, [.null], [row])
         case .disclosureSearch:
             let place: Document = ["job": 7, "piece": 1], log: Document = ["log": "8f", "node": "q1", "here": true]
             return .init(

@@ -67,6 +67,8 @@ final class ApplyLane: LaneWork {
         /// Operations of these.
         var unappliedOperations = 0
         var load = TransactionLoad()
+        /// Entries of indexes that `load` counts as operations: they are known only once their writes are staged.
+        var indexEntries = 0
         /// When readers are to see them at the latest.
         var due = MonotonicTime(nanoseconds: 0)
         /// Of the last entry, seen or not.
@@ -286,6 +288,9 @@ final class ApplyLane: LaneWork {
         swap(&entries, &unseen.value.unapplied)
         unseen.value.unappliedOperations = 0
         guard !entries.isEmpty, let outcomes = try judging({ () throws(StoreError) in try machine.stage(entries) }) else { return ([], []) }
+        let indexEntries = machine.stagedIndexEntries
+        unseen.value.load.operations += indexEntries - unseen.value.indexEntries
+        unseen.value.indexEntries = indexEntries
         return (entries, outcomes)
     }
 

@@ -15,6 +15,8 @@ package protocol StateMachine: Sendable {
     var fullness: Fullness { get }
     /// Bytes that applying has written since the machine was opened, as far as known: what checkpoints have to make durable.
     var writtenBytes: Int { get }
+    /// Entries of indexes that the staged writes have changed. By the lane that applies.
+    var stagedIndexEntries: Int { get }
     /// Why the state must not be used any more; nil if nothing is known against it. Survives any stop.
     var damage: String? { get }
     /// Notes that durably, until a snapshot is installed. By the lane that applies.
@@ -90,4 +92,9 @@ final class StoreSnapshot: IncomingSnapshot {
     func write(_ chunk: [UInt8]) throws(StoreError) { try sink.write(chunk) }
     func prepare() throws(StoreError) { try sink.prepare() }
     func install() throws(StoreError) { try store.install(sink) }
+}
+
+extension StateMachine {
+    /// Of a machine without indexes.
+    package var stagedIndexEntries: Int { 0 }
 }
