@@ -57,7 +57,8 @@ package final class AccessPlan: Sendable {
     /// Unique fields that the principal may neither put nor update, since a refusal would tell that a value is taken:
     /// it may not scan or count an index's unique fields in every record, and has no `probe` on them.
     package let needsProbe: FieldMask
-    /// Unique fields of which the principal learns that a value is taken by `probe` alone, not by a right to read.
+    /// Unique fields whose refusals are logged: the principal learns by `probe` alone that a value is taken, or the value
+    /// is personal and not its own agency's.
     package let probed: FieldMask
     /// Whether there is a field that every record shows, so that its reader knows which keys there are.
     package let showsEveryKey: Bool
@@ -200,10 +201,25 @@ package final class AccessPlan: Sendable {
         var (barred, probed) = (FieldMask.none, FieldMask.none)
         let probing = grants.reduce(FieldMask.none) { $1.actions.contains(.probe) ? $0.union($1.fields) : $0 }
         for fields in dataset.indexes.map(\.uniqueFields) {
-            if showsAll(fields, by: grants, to: [.scan]) || showsAll(fields, by: grants, to: [.count]) { continue }
+            if showsAll(fields, by: grants, to: [.scan]) || showsAll(fields, by: grants, to: [.count]) {
+                let isPersonal = !fields.intersection(dataset.personalFields).isEmpty
+                if isPersonal, !grants.contains(where: { $0.source == .owner }) { probed = probed.union(fields) }
+                continue
+            }
             if fields.isSubset(of: probing) { probed = probed.union(fields) } else { barred = barred.union(fields) }
         }
         return (barred, probed)
+    }
+
+    /// The codes of the agreements by which the principal learns that a value of one of these fields is taken.
+    package func agreementsProbing(_ fields: FieldMask) -> [String] {
+        grants.compactMap { grant in
+            let reads = grant.condition == nil && !grant.actions.isDisjoint(with: [.scan, .count])
+            guard reads || grant.actions.contains(.probe), !grant.fields.intersection(fields).isEmpty,
+                case let .agreement(code) = grant.source
+            else { return nil }
+            return code
+        }
     }
 
     /// Whether some of the grants cover all the fields, and one of the fields only under a condition.

@@ -175,6 +175,7 @@ struct Answering {
         var writer = Writer(principal: principal, party: party, handle: handle)
         guard writer.mayWrite else { return deny(message.operations[0].dataset) }
         guard let denial = WriteCheck.denied(message, by: &writer, view: view, plans: &plans) else {
+            guard !worker.isAtLimit(writer, view) else { return connection.fail(stream, limitReached) }
             let check = WriteCheck.description(of: message, view)
             return worker.propose(message, check, stream: stream, by: writer, from: connection)
         }

@@ -26,10 +26,23 @@ struct RefusedWrite {
     }
 }
 
-/// `DUPLICATE` tells that a value is taken. Unless the writer could read that, it leaves after an `asked` line.
+/// `DUPLICATE` tells that a value is taken. It leaves after an `asked` line (`AccessPlan.probed`).
 extension LoopWorker {
+    /// Whether every agreement by which the write could learn of a value has reached its daily limit. Asked before the
+    /// write is tried: afterwards that refusal would tell that the value is taken.
+    func isAtLimit(_ writer: Writer, _ view: borrowing ReadView) -> Bool {
+        guard !writer.probesBy.isEmpty else { return false }
+        for code in writer.probesBy {
+            guard let limit = view.catalogue.agreement(code: code)?.recordsADay else { return false }
+            if let charged = try? turnLines.charged(to: code, view), charged < limit { return false }
+        }
+        return true
+    }
+
     /// Answers the write. The caller hands the turn's lines to the log.
     func refuse(_ write: RefusedWrite, on stream: UInt32, of connection: ClientConnection, _ view: borrowing ReadView) {
+        // No line could say what such a retry is told.
+        guard write.operation != nil else { return connection.fail(stream, WireError(.invalidRequest)) }
         let error = WireError(write.rejection)
         guard let line = line(of: write, on: stream, of: connection, view) else {
             return connection.fail(stream, error)
@@ -40,7 +53,7 @@ extension LoopWorker {
         connection.fail(stream, error, after: unsynced.ticket)
     }
 
-    /// Nil if the writer may read the field in every record, and could when it sent the write.
+    /// Nil if the refusal needs none, and needed none when the write was sent.
     private func line(
         of write: RefusedWrite, on stream: UInt32, of connection: ClientConnection, _ view: borrowing ReadView
     ) -> DisclosureLine? {
@@ -56,8 +69,7 @@ extension LoopWorker {
         )
         (line.dataset, line.operation) = (dataset.code, write.name.uppercased())
         var purposes: [String] = []
-        for grant in plan.grants where grant.actions.contains(.probe) && grant.fields.contains(field) {
-            guard case let .agreement(code) = grant.source else { continue }
+        for code in plan.agreementsProbing(FieldMask([field])) {
             line.right.append(DisclosureLine.right(ofAgreement: code))
             if let purpose = catalogue.agreement(code: code)?.purpose, !purpose.isEmpty { purposes.append(purpose) }
         }

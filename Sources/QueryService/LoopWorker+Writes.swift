@@ -15,8 +15,9 @@ struct Writer {
     var party: PresentedHandles.Party?
     /// By which the party asks.
     var handle: UInt32 = 0
-    /// The write names a unique field that the writer knows of by `probe` alone.
-    var probes = false
+    /// The agreements by which the write can tell that a value of `AccessPlan.probed` is taken.
+    var probesBy: [String] = []
+    var probes: Bool { !probesBy.isEmpty }
 
     /// Goes with the command, so that it is refused if the token stands for nobody when it is applied.
     var bearer: Bearer? { if case let .token(bearer)? = party?.ground { bearer } else { nil } }
@@ -41,7 +42,8 @@ extension LoopWorker {
             allowed = try store.withReadView { view throws(StoreError) in
                 guard WriteCheck.description(of: write, view) == .inEntry else { return nil }
                 guard var writer = writer(caller, from: connection, view) else { return nil }
-                return WriteCheck.denied(write, by: &writer, view: view, plans: &plans) == nil ? writer : nil
+                guard WriteCheck.denied(write, by: &writer, view: view, plans: &plans) == nil else { return nil }
+                return isAtLimit(writer, view) ? nil : writer
             }
         } catch {
             connection.fail(stream, WireError(.internal))

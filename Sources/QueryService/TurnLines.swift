@@ -209,14 +209,26 @@ final class TurnLines {
                 allowances.append(nil)
                 continue
             }
-            if chargedElsewhere[code] == nil {
-                let own = log.numbers
-                chargedElsewhere[code] = try view.charges(toAgreement: code, on: today)
-                    .reduce(0) { own.contains($1.log) ? $0 : $0 &+ $1.records }
-            }
+            if chargedElsewhere[code] == nil { chargedElsewhere[code] = try marked(to: code, view) }
             allowances.append(limit - min(limit, chargedElsewhere[code] ?? 0))
         }
         return allowances
+    }
+
+    /// What other nodes' marks have charged to the agreement today.
+    private func marked(to code: String, _ view: borrowing ReadView) throws(StoreError) -> UInt64 {
+        let own = log.numbers
+        return try view.charges(toAgreement: code, on: today).reduce(0) { own.contains($1.log) ? $0 : $0 &+ $1.records }
+    }
+
+    /// The same, and what this node has.
+    func charged(to code: String, _ view: borrowing ReadView) throws(StoreError) -> UInt64 {
+        var own: UInt64 = 0
+        _ = charges.update(on: today) { records in
+            own = records[code] ?? 0
+            return true
+        }
+        return try own &+ marked(to: code, view)
     }
 
     /// Sets `rights` to all of the plan, for an answer that does not come from one record.

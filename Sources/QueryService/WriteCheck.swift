@@ -37,7 +37,7 @@ enum WriteCheck {
     }
 
     /// The first operation that is not allowed; nil if all are.
-    /// Notes in `writer` whether the write can tell by `probe` that a value is taken.
+    /// Notes in `writer` by which agreements the write can tell that a value is taken.
     static func denied(_ write: WriteBody, by writer: inout Writer, view: borrowing ReadView, plans: inout PlanCache) -> Denial? {
         let principal = writer.principal
         guard let who = view.catalogue.principal(principal), who.active else {
@@ -53,7 +53,9 @@ enum WriteCheck {
             }
             if !plan.probed.isEmpty, operation.kind != .delete {
                 let fields = operation.kind == .put ? FieldMask.all : operation.mask(in: write.bytes)
-                if !fields.intersection(plan.probed).isEmpty { writer.probes = true }
+                for code in plan.agreementsProbing(fields.intersection(plan.probed)) where !writer.probesBy.contains(code) {
+                    writer.probesBy.append(code)
+                }
             }
         }
         return nil

@@ -78,6 +78,29 @@ import Wire
         await world.stop()
     }
 
+    @Test func aPartnerThatMayCountAPersonalFieldHasLinesToo() async throws {
+        let world = try await world(actions: ["write"])
+        try await world.change(
+            .agreement,
+            [
+                "code": "near-counts", "dataset": "houses", "consumer": "near/sys", "actions": ["count"],
+                "fields": ["owner"], "purpose": "test",
+            ])
+        #expect(try await error(try await Asker(world, as: "near"), ownerOf: 1)?.number == WireError.duplicate.number)
+        #expect(try world.lines().map(\.right) == [["near-counts"]])
+        await world.stop()
+    }
+
+    @Test func atTheDailyLimitTakenAndFreeValuesAreRefusedAlike() async throws {
+        while LocalDay(at: WallClock.now()).end - WallClock.now() < 30_000 { try await Task.sleep(for: .seconds(1)) }
+        let world = try await world(actions: ["write", "probe"])
+        try await world.change(.agreement, ["code": "near-writes", "recordsADay": 2])
+        let near = try await Asker(world, as: "near")
+        for house in [1, 2] { #expect(try await error(near, ownerOf: house)?.number == WireError.duplicate.number) }
+        for house in [4, 99] { #expect(try await error(near, ownerOf: house)?.number == WireError.limitReached.number) }
+        await world.stop()
+    }
+
     @Test func theRefusalWaitsForItsLineAndWithoutALogNoValueIsTried() async throws {
         let disk = GatedDisk()
         let world = try await world(actions: ["write", "probe"], disk: disk)

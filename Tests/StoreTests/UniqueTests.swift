@@ -57,7 +57,7 @@ import Testing
         #expect(try world.status().duplicates == 0 && world.rescanned() != nil)
     }
 
-    @Test func oldDuplicatesAreCountedAndListedAndNoWriteAddsOne() throws {
+    @Test func oldDuplicatesAreCountedAndNoWriteAddsOne() throws {
         let world = try Fixture.withFirms(600)
         _ = try world.write(["a", "b", "c", "z"].map { try world.firm($0, "same") })
         try world.declare([byName])
@@ -68,20 +68,6 @@ import Testing
         try world.send(world.firm("d", "n599"), world.update("a", 2, "other"))
         #expect(try world.finishSteps() == 1 && world.status().isUsable && world.status().duplicates == 4)
         #expect(try world.refusal(world.removal("a"), world.removal("b"), world.firm("e", "same")) == duplicate(2))
-
-        let index = try world.indexes[0]
-        func portion(_ position: [UInt8], as path: String = "a/sys") throws -> DuplicateKeys? {
-            try world.following(as: path) { view, plan throws(StoreError) in
-                try view.duplicateKeys(in: index, after: position, through: plan, examinedMax: 1)
-            }
-        }
-        var (pairs, position) = ([String](), Optional([UInt8]()))
-        while let start = position {
-            let found = try #require(try portion(start))
-            pairs += found.pairs.map { String(decoding: $0.other + [0x3D] + $0.key, as: UTF8.self) }
-            position = found.position
-        }
-        #expect(try pairs == ["d=k0599", "b=c", "c=z", "z=a"] && portion([], as: "b/sys") == nil)
         try world.send(world.removal("a"), world.update("b", 1, nil), world.update("c", 1, "c"), world.removal("d"))
         #expect(try world.status().duplicates == 0 && world.rescanned() != nil)
     }

@@ -145,6 +145,7 @@ final class Applier {
         case let .level(level, actor): return try raise(to: level, by: actor, at: entry, &transaction)
         case let .mark(mark): return try take(mark, at: entry, &transaction)
         case let .indexStep(index):
+            guard catalogue.level.knowsIndexes else { throw .unknownCommand(entry.index) }
             try step(index: index, &transaction)
             return .written(entry.index)
         case let .openSession(principal):

@@ -3,19 +3,6 @@ import Catalogue
 import Core
 import LMDB
 
-/// Records that share the values of an index's unique columns: one portion of them, in the index's order.
-package struct DuplicateKeys: Equatable, Sendable {
-    package struct Pair: Equatable, Sendable {
-        /// A record's key, and that of the record before it in the index, which has the same values.
-        package let key: [UInt8], other: [UInt8]
-    }
-
-    /// All portions together have `IndexStatus.duplicates` pairs.
-    package var pairs: [Pair] = []
-    /// Where the next portion begins; nil after the last. It holds a record's values and key.
-    package var position: [UInt8]?
-}
-
 extension ReadView {
     /// The status of an index. One that this snapshot does not have is neither built nor usable.
     package func status(of index: IndexDefinition) throws(StoreError) -> IndexStatus {
@@ -47,33 +34,5 @@ extension ReadView {
     ) throws(StoreError) -> Bool {
         try IndexEntries.walk(
             from: low.span.bytes, to: high.span.bytes, backwards: backwards, reader.transaction, databases, body)
-    }
-
-    /// The records that share unique values, among the next `examinedMax` entries. Nil unless the index is one of the
-    /// plan's dataset, and the plan hides nothing of that.
-    ///
-    /// - Parameter position: of the portion before; empty for the first.
-    package func duplicateKeys(
-        in index: IndexDefinition, after position: [UInt8] = [], through plan: AccessPlan, examinedMax: Int
-    ) throws(StoreError) -> DuplicateKeys? {
-        Self.check(plan, state.policyIndex)
-        guard plan.hidesNothing, let dataset = catalogue.dataset(plan.dataset), dataset.indexes.contains(index) else {
-            return nil
-        }
-        let (layout, prefix) = (IndexKey(index, dataset.schema), IndexKey.prefix(of: index.id))
-        var (found, last, examined) = (DuplicateKeys(), [UInt8](), 0)
-        // From the position itself, which the next entry may be a duplicate of.
-        let low = position.starts(with: prefix) ? position : prefix
-        let isWhole = try walkEntries(from: low, to: IndexKey.end(ofPrefix: prefix)) { key throws(StoreError) in
-            let (entry, unique) = (key.withUnsafeBytes { [UInt8]($0) }, try layout.uniqueBytes(of: key))
-            if unique > 0, last.starts(with: entry[..<unique]) {
-                let (own, other) = (try layout.parts(of: key).key, try layout.parts(of: last.span.bytes).key)
-                found.pairs.append(.init(key: Array(entry[own]), other: Array(last[other])))
-            }
-            (last, examined) = (entry, examined + 1)
-            return examined <= max(1, examinedMax)
-        }
-        found.position = isWhole ? nil : last
-        return found
     }
 }
