@@ -18,13 +18,13 @@ extension ClusterLook {
 
     private var lackingIndexes: [Node] { nodes.filter { $0.replica != nil && $0.replica?.indexes == nil } }
 
-    /// Throws if a member that answers knows the level of indexes, but not them: the first builds of release 0.4.0.
+    /// Throws if a member that answers knows the level of changes and indexes, but not them: the first builds of release 0.4.0.
     /// It would refuse the change that the others make.
     func checkIndexesAreKnown() throws(CommandError) {
         guard Level(rawValue: UInt16(clamping: level)).knowsIndexes, !lackingIndexes.isEmpty else { return }
         let names = lackingIndexes.map(\.name).joined(separator: ", ")
         throw .checkFailed(
-            "not every member knows indexes and the action probe", details: ["nothing was applied"],
+            "not every member knows changes, indexes and the action probe", details: ["nothing was applied"],
             remedy: "install the new release on \(names), then systemctl restart khod there")
     }
 }
@@ -48,7 +48,8 @@ extension IndexFigures {
 extension ObjectChange {
     /// Whether it has a word that a node without indexes would refuse.
     var needsIndexes: Bool {
-        document["indexes"] != nil || document["actions"]?.array?.contains("probe") == true
+        document["indexes"] != nil || document["changes"] != nil
+            || document["actions"]?.array?.contains("probe") == true
     }
 }
 
