@@ -1,41 +1,56 @@
 import Core
 import Records
 
-extension OpenDataPages {
-    /// Everything about one dataset, with its first records and its downloads. `count`: the number of its records,
-    /// where its figures are not told. `catalogue`: other datasets, for the names of code lists.
-    package func dataset(
-        _ dataset: PublishedDataset, first records: [Record], count: UInt64? = nil, of catalogue: OpenCatalogue,
-        in language: Language
-    ) -> HTML {
-        let words = Words.of(language)
-        let about: HTML =
-            dataset.description(in: language).map { text in
-                let paragraphs: [HTML] = text.split(separator: "\n").map { "<p>\(isolated: String($0))</p>" }
-                return "\(paragraphs)"
-            } ?? ""
-        return page(
-            title: dataset.name(in: language), path: "/datasets/\(dataset.code)", in: language,
+/// The pages of one dataset in one language.
+struct DatasetPages {
+    let site: OpenDataPages
+    let dataset: BrowsedDataset
+    let language: Language
+
+    var words: Words { Words.of(language) }
+    var name: String { dataset.published.name(in: language) }
+    /// The address of the dataset's own page.
+    var address: String { site.root(language) + dataset.path }
+    /// The way to the dataset's own page.
+    private var agencyTrail: [(title: String, path: String)] {
+        [(dataset.published.publisher.name, "/agencies/\(dataset.published.publisher.code)")]
+    }
+    /// The way to the pages below it.
+    var trail: [(title: String, path: String)] { agencyTrail + [(name, dataset.path)] }
+
+    /// Everything about the dataset, with its first records and its downloads.
+    func overview(_ listing: RecordListing) -> HTML {
+        let about: [HTML] = (dataset.published.description(in: language) ?? "").split(separator: "\n").map {
+            "<p>\(isolated: String($0))</p>"
+        }
+        let command = "curl -o \(dataset.published.code).csv \(site.url)\(Download.csv.path(of: dataset.published.code))"
+        return site.page(
+            title: name, path: dataset.path, trail: agencyTrail, in: language,
             """
-            <h1>\(isolated: dataset.name(in: language))</h1>
+            <p class="kind">\(words.dataset)</p>
+            <h1>\(isolated: name)</h1>
             \(about)
-            \(facts(dataset, count: dataset.figures?.records ?? count, in: language))
-            <section><h2 id="download">\(words.download)</h2>
+            \(facts(count: listing.total))
+            <p class="screen"><a class="button" href="\(address)/records">\(words.browse)</a></p>
+            <section class="screen"><h2 id="download">\(words.download)</h2>
             <p>\(words.downloadHint)</p>
-            \(downloads(dataset, in: language))</section>
+            \(downloads(listing.choice))
+            <p>\(words.commandHint)</p><pre tabindex="0"><code>\(command)</code></pre>
+            <p><a href="\(address)/api">\(words.api)</a></p></section>
             <section><h2 id="records">\(words.firstRecords)</h2>
-            \(table(records, of: dataset, in: language))</section>
+            \(searchForm(listing.choice))
+            \(table(listing))</section>
             <section><h2 id="fields">\(words.fields)</h2>
-            \(fields(dataset, of: catalogue, in: language))</section>
+            \(fields)</section>
             """)
     }
 
-    private func facts(_ dataset: PublishedDataset, count: UInt64?, in language: Language) -> HTML {
-        let words = Words.of(language)
+    private func facts(count: RecordCount) -> HTML {
+        let dataset = self.dataset.published
         var facts: [(String, HTML)] = []
-        let agency = "\(root(language))/agencies/\(dataset.publisher.code)"
+        let agency = "\(site.root(language))/agencies/\(dataset.publisher.code)"
         facts.append((words.publisher, "<a href=\"\(agency)\">\(isolated: dataset.publisher.name)</a>"))
-        if let count { facts.append((words.records, "\(Readable.number(count, in: language))")) }
+        facts.append((words.records, "\(words.count(count))"))
         if let time = dataset.figures?.changedAt {
             facts.append((words.changed, "\(Readable.time(time, in: language))"))
         }
@@ -53,7 +68,7 @@ extension OpenDataPages {
         }
         if !dataset.about.keywords.isEmpty {
             let links: [HTML] = dataset.about.keywords.map {
-                "<a href=\"\(root(language))/?q=\($0.percentEncoded)\">\(isolated: $0)</a>"
+                "<a href=\"\(site.root(language))/?q=\($0.percentEncoded)\" rel=\"nofollow\">\(isolated: $0)</a>"
             }
             facts.append((words.keywords, links.joined(by: ", ")))
         }
@@ -61,8 +76,8 @@ extension OpenDataPages {
         return "<dl>\(rows)</dl>"
     }
 
-    private func downloads(_ dataset: PublishedDataset, in language: Language) -> HTML {
-        let words = Words.of(language)
+    /// The chosen records as files.
+    func downloads(_ choice: RecordChoice) -> HTML {
         let links: [HTML] = Download.allCases.map { format in
             let hint =
                 switch format {
@@ -70,44 +85,22 @@ extension OpenDataPages {
                 case .csv: words.csvHint
                 case .ndjson: words.jsonHint
                 }
-            let address = base.text + format.path(of: dataset.code)
-            return
-                "<li><a class=\"button\" href=\"\(address)\" download>\(format.title)</a> <span>\(hint)</span></li>\n"
+            let file = site.base.text + format.path(of: dataset.published.code) + choice.apiParameters.query
+            return """
+                <li><a class="button" href="\(file)" rel="nofollow" download>\(format.title)</a> \
+                <span class="soft">\(hint)</span></li>
+
+                """
         }
-        let command = "curl -o \(dataset.code).csv \(url)\(Download.csv.path(of: dataset.code))"
-        return """
-            <ul class="downloads">\(links)</ul>
-            <p>\(words.commandHint)</p><pre tabindex="0"><code>\(command)</code></pre>
-            """
+        return "<ul class=\"downloads\">\(links)</ul>"
     }
 
-    private func table(_ records: [Record], of dataset: PublishedDataset, in language: Language) -> HTML {
-        let words = Words.of(language)
-        guard !records.isEmpty else { return "<p>\(words.noRecords)</p>" }
-        let head: [HTML] = dataset.schema.fields.map { "<th scope=\"col\">\(isolated: $0.shownTitle)</th>" }
-        let rows: [HTML] = records.map { record in
-            let cells: [HTML] = dataset.schema.fields.map { field in
-                let text = Readable.value(record[field.id], in: language).shortened(toBytes: 200)
-                return field.kind.isNumber ? "<td class=\"number\">\(text)</td>" : "<td>\(isolated: text)</td>"
-            }
-            let key = String(decoding: record.key, as: UTF8.self)
-            return "<tr><th scope=\"row\">\(isolated: key)</th>\(cells)</tr>\n"
-        }
-        return """
-            <p>\(words.more)</p>
-            <div class="wide" role="region" aria-labelledby="records" tabindex="0"><table>
-            <thead><tr><th scope="col">\(isolated: dataset.keyTitle ?? dataset.keyName)</th>\(head)</tr></thead>
-            <tbody>\(rows)</tbody></table></div>
-            """
-    }
-
-    private func fields(_ dataset: PublishedDataset, of catalogue: OpenCatalogue, in language: Language) -> HTML {
-        let words = Words.of(language)
-        let rows: [HTML] = dataset.schema.fields.map { field in
+    private var fields: HTML {
+        let rows: [HTML] = dataset.fields.map { field in
             var kind: HTML = "\(Words.kind(field.kind, in: language))"
-            if let list = field.codeList.flatMap({ id in catalogue.datasets.first { $0.id == id } }) {
-                let address = "\(root(language))/datasets/\(list.code)"
-                kind = "\(kind), \(words.codeList) <a href=\"\(address)\">\(isolated: list.name(in: language))</a>"
+            if let list = dataset.codeLists[field.id] {
+                let page = "\(site.root(language))/datasets/\(list.code)"
+                kind = "\(kind), \(words.codeList) <a href=\"\(page)\">\(isolated: list.name(in: language))</a>"
             }
             return """
                 <tr><th scope="row"><code>\(field.name)</code></th><td>\(isolated: field.shownTitle)</td><td>\(kind)</td></tr>
@@ -115,24 +108,16 @@ extension OpenDataPages {
                 """
         }
         var key: HTML = "\(words.key)"
-        if let title = dataset.keyTitle { key = "\(isolated: title) (\(key))" }
+        if let title = dataset.published.keyTitle { key = "\(isolated: title) (\(key))" }
         return """
             <div class="wide" role="region" aria-labelledby="fields" tabindex="0"><table>
             <thead><tr><th scope="col">\(words.field)</th><th scope="col">\(words.meaning)</th>\
             <th scope="col">\(words.kind)</th></tr></thead>
-            <tbody><tr><th scope="row"><code>\(dataset.keyName)</code></th><td>\(key)</td>\
+            <tbody><tr><th scope="row"><code>\(dataset.published.keyName)</code></th><td>\(key)</td>\
             <td>\(Words.kind(.string, in: language))</td></tr>
             \(rows)</tbody></table></div>
             """
     }
-}
-
-extension FieldDefinition {
-    fileprivate var shownTitle: String { title.isEmpty ? name : title }
-}
-
-extension ValueKind {
-    fileprivate var isNumber: Bool { self == .int64 || self == .double || self == .decimal }
 }
 
 extension String {

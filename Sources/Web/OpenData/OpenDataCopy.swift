@@ -35,14 +35,21 @@ package final class OpenDataSource: Sendable {
     /// Every dataset that everybody sees; nil if the cluster cannot be asked.
     package typealias Question = @Sendable () async -> [DatasetDescription]?
 
+    let bounds: QuestionBounds
+    /// For the steps of searches and counts of all pages.
+    let gate: QuestionGate
+    let counts = KeptCounts()
     private let question: Question
     private let state = Mutex(State())
 
-    package init(_ question: @escaping Question) { self.question = question }
+    init(bounds: QuestionBounds = QuestionBounds(), _ question: @escaping Question) {
+        (self.bounds, self.question) = (bounds, question)
+        gate = QuestionGate(running: bounds.running, waiting: bounds.waiting)
+    }
 
     /// Asks the cluster.
-    convenience init(caller: Caller) {
-        self.init {
+    convenience init(caller: Caller, bounds: QuestionBounds = QuestionBounds()) {
+        self.init(bounds: bounds) {
             let deadline = Duration.milliseconds(Limits.webCopyQuestionMilliseconds)
             let consistency = Consistency.stale(maxAgeMilliseconds: UInt32(Limits.webCopyMilliseconds))
             return try? await caller.client.descriptions(consistency: consistency, deadline: deadline)

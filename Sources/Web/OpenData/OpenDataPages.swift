@@ -26,7 +26,8 @@ package struct OpenDataPages: Sendable {
             ? "<p>\(words.noneYet)</p>"
             : "<p>\(words.noneFound) \u{201C}\(isolated: question)\u{201D}. <a href=\"\(root(language))/\">\(words.showAll)</a></p>"
         return page(
-            title: site.name(in: language), path: "/", question: question, in: language,
+            title: site.name(in: language), path: "/",
+            query: question.isEmpty ? "" : "?q=" + question.percentEncoded, isIndexed: question.isEmpty, in: language,
             """
             <h1>\(site.name(in: language))</h1>
             <p class="lead">\(site.description(in: language))</p>
@@ -41,10 +42,11 @@ package struct OpenDataPages: Sendable {
         let words = Words.of(language)
         let datasets = catalogue.datasets.filter { $0.publisher == publisher }
         return page(
-            title: publisher.name, path: "/agencies/\(publisher.code)", in: language,
+            title: publisher.name, path: "/agencies/\(publisher.code)", trail: [], in: language,
             """
+            <p class="kind">\(words.agency)</p>
             <h1>\(isolated: publisher.name)</h1>
-            <h2>\(words.datasets)</h2>
+            <h2>\(words.datasets) <small>(\(words.number(UInt64(datasets.count))))</small></h2>
             \(items(datasets, in: language))
             """)
     }
@@ -56,19 +58,20 @@ package struct OpenDataPages: Sendable {
             <label for="q">\(words.search)</label>
             <div><input type="search" id="q" name="q" value="\(question)" maxlength="200" aria-describedby="hint">
             <button>\(words.searchButton)</button></div>
-            <p id="hint">\(words.searchHint)</p>
+            <p id="hint" class="soft">\(words.searchHint)</p>
             </form>
             """
     }
 
     private func groups(_ datasets: [PublishedDataset], in language: Language) -> HTML {
-        var publishers: [Publisher] = []
-        for dataset in datasets where publishers.last != dataset.publisher { publishers.append(dataset.publisher) }
-        let groups: [HTML] = publishers.map { publisher in
+        let words = Words.of(language)
+        let groups: [HTML] = OpenCatalogue(datasets).publishers.map { publisher in
+            let own = datasets.filter { $0.publisher == publisher }
             let address = "\(root(language))/agencies/\(publisher.code)"
             return """
-                <section><h3><a href="\(address)">\(isolated: publisher.name)</a></h3>
-                \(items(datasets.filter { $0.publisher == publisher }, in: language))</section>
+                <section class="agency"><h3><span class="kind">\(words.agency)</span>
+                <a href="\(address)">\(isolated: publisher.name)</a> <small>\(words.datasets(own.count))</small></h3>
+                \(items(own, in: language))</section>
 
                 """
         }
@@ -105,17 +108,38 @@ package struct OpenDataPages: Sendable {
         return message(words.unavailable, words.unavailableText, in: language)
     }
 
-    private func message(_ title: String, _ text: String, in language: Language) -> HTML {
-        page(
-            title: title, path: "/", in: language,
-            "<h1>\(title)</h1><p>\(text)</p><p><a href=\"\(root(language))/\">\(Words.of(language).home)</a></p>")
+    /// A page that says why there is no other. `way`: the link that leads on, if not to the home page.
+    func message(_ title: String, _ text: String, way: HTML? = nil, in language: Language) -> HTML {
+        let home: HTML = "<a href=\"\(root(language))/\">\(Words.of(language).home)</a>"
+        return page(
+            title: title, path: "/", isIndexed: false, in: language,
+            "<h1>\(title)</h1><p>\(text)</p><p>\(way ?? home)</p>")
     }
 
-    /// The frame that all pages share. `path`: the page's address without its language.
-    func page(title: String, path: String, question: String = "", in language: Language, _ content: HTML) -> HTML {
+    /// The links from the home page down to a page. `trail`: those between them, with paths as in `page`.
+    private func breadcrumb(_ trail: [(title: String, path: String)], in language: Language) -> HTML {
+        let words = Words.of(language)
+        let links: [HTML] = ([(title: words.home, path: "/")] + trail).map {
+            "<li><a href=\"\(root(language))\($0.path)\">\(isolated: $0.title)</a></li>"
+        }
+        return "<nav class=\"trail\" aria-label=\"\(words.trail)\"><ol>\(links)</ol></nav>\n"
+    }
+
+    /// The frame that all pages share.
+    ///
+    /// - Parameters:
+    ///   - path: the page's address without base, language and query.
+    ///   - isIndexed: false tells crawlers to neither list the page nor follow its links.
+    ///   - isWide: for a table that needs the whole window.
+    func page(
+        title: String, path: String, query: String = "", trail: [(title: String, path: String)]? = nil,
+        isIndexed: Bool = true, isWide: Bool = false, in language: Language, _ content: HTML
+    ) -> HTML {
         let words = Words.of(language)
         let other = language.other
-        let query = question.isEmpty ? "" : "?q=" + question.percentEncoded
+        let robots: HTML = isIndexed ? "" : "<meta name=\"robots\" content=\"noindex, nofollow\">\n"
+        let body: HTML = isWide ? "<body class=\"full\">" : "<body>"
+        let above: HTML = trail.map { breadcrumb($0, in: language) } ?? ""
         let name = site.name(in: language)
         let fullTitle = title.utf8.elementsEqual(name.utf8) ? title : "\(title) – \(name)"
         return """
@@ -124,22 +148,23 @@ package struct OpenDataPages: Sendable {
             <head>
             <meta charset="utf-8">
             <meta name="viewport" content="width=device-width, initial-scale=1">
-            <title>\(fullTitle)</title>
+            \(robots)<title>\(fullTitle)</title>
             <link rel="stylesheet" href="\(base.text)/style.css">
-            <link rel="alternate" hreflang="\(other.rawValue)" href="\(url)\(other.path)\(path)">
+            <link rel="alternate" hreflang="\(other.rawValue)" href="\(url)\(other.path)\(path)\(query)">
             <link rel="alternate" type="application/ld+json" href="\(base.text)/catalog.jsonld">
             </head>
-            <body>
+            \(body)
             <a class="skip" href="#main">\(words.skip)</a>
             <header><a class="home" href="\(root(language))/">\(name)</a>
             <a href="\(root(other))\(path)\(query)" hreflang="\(other.rawValue)" lang="\(other.rawValue)">\(words.otherLanguage)</a></header>
             <main id="main">
-            \(content)
+            \(above)\(content)
             </main>
             <footer><p>\(isolated: site.publisher)</p>
             <p>\(words.machines): <a href="\(base.text)/catalog.jsonld">JSON-LD</a>, \
             <a href="\(base.text)/catalog.ttl">Turtle</a>, \
-            <a href="\(base.text)/v1/datasets/">JSON</a></p></footer>
+            <a href="\(base.text)/v1/datasets/">JSON</a>, \
+            <a href="\(base.text)/v1/openapi.json">OpenAPI</a></p></footer>
             </body>
             </html>
 

@@ -24,6 +24,10 @@ package struct PublishedDataset: Equatable, Sendable {
     package var schema: Schema
     /// Nil where something is hidden from everybody, since the figures would tell of it.
     package var figures: DatasetSummary.Figures?
+    /// The columns by which everybody can sort it, as `licence_date` or `fold(name)`.
+    package var orders: [String] = []
+    /// The rights under which it was described.
+    package var policy = LogIndex(0)
 
     package func name(in language: Language) -> String {
         language == .english ? about.nameEnglish ?? name : name
@@ -42,7 +46,7 @@ extension PublishedDataset {
             id: dataset.id, code: dataset.code, name: dataset.name, about: dataset.summary?.about ?? AboutDataset(),
             publisher: Publisher(code: dataset.owner, name: dataset.summary?.ownerName ?? dataset.owner),
             keyName: dataset.keyName, keyTitle: dataset.keyTitle, schema: dataset.schema,
-            figures: dataset.summary?.figures)
+            figures: dataset.summary?.figures, orders: dataset.summary?.orders ?? [], policy: dataset.describedAt)
     }
 }
 
@@ -66,6 +70,11 @@ package struct OpenCatalogue: Equatable, Sendable {
             // In the order of the agencies' codes, which does not change with their names.
             ($0.publisher.code, $0.code) < ($1.publisher.code, $1.code)
         }
+    }
+
+    /// Each once, in the order of the datasets.
+    var publishers: [Publisher] {
+        datasets.reduce(into: []) { if $0.last != $1.publisher { $0.append($1.publisher) } }
     }
 
     package func dataset(code: some StringProtocol) -> PublishedDataset? {

@@ -2,47 +2,63 @@ import Records
 
 /// What the pages say in each language, but for the data.
 struct Words: Sendable {
-    let skip, home, search, searchHint, searchButton, datasets, noneFound, showAll, noneYet: String
-    let publisher, records, changed, licence, noLicence, frequency, contact, keywords: String
-    let download, downloadHint, excelHint, csvHint, jsonHint, commandHint, fields, field, meaning, kind,
-        codeList: String
-    let key, firstRecords, notFound, notFoundText, unavailable, unavailableText, otherLanguage: String
-    let machines, yes, no, noRecords, more: String
+    let language: Language
 
-    static func of(_ language: Language) -> Words { language == .english ? english : vietnamese }
+    static func of(_ language: Language) -> Words { Words(language: language) }
 
-    static let vietnamese = Words(
-        skip: "Đến nội dung chính", home: "Trang chủ", search: "Tìm tập dữ liệu",
-        searchHint: "Gõ có dấu hay không dấu đều được.", searchButton: "Tìm", datasets: "Các tập dữ liệu",
-        noneFound: "Không có tập dữ liệu nào khớp với", showAll: "Xem tất cả",
-        noneYet: "Chưa có tập dữ liệu mở nào.", publisher: "Cơ quan cung cấp", records: "Số bản ghi",
-        changed: "Cập nhật lần cuối", licence: "Giấy phép", noLicence: "Cơ quan cung cấp chưa nêu giấy phép.",
-        frequency: "Chu kỳ cập nhật", contact: "Liên hệ", keywords: "Từ khóa", download: "Tải về",
-        downloadHint: "Toàn bộ dữ liệu, luôn là bản mới nhất.", excelHint: "mở bằng Excel hoặc LibreOffice",
-        csvHint: "cho phần mềm xử lý dữ liệu", jsonHint: "mỗi dòng một bản ghi",
-        commandHint: "Hoặc tải bằng dòng lệnh:",
-        fields: "Các trường", field: "Trường", meaning: "Ý nghĩa", kind: "Kiểu", codeList: "theo danh mục mã",
-        key: "khóa của bản ghi", firstRecords: "Các bản ghi đầu tiên", notFound: "Không tìm thấy trang",
-        notFoundText: "Địa chỉ sai, hoặc dữ liệu không còn được công khai.",
-        unavailable: "Tạm thời chưa đọc được dữ liệu",
-        unavailableText: "Xin thử lại sau ít phút.", otherLanguage: "English", machines: "Danh mục cho phần mềm",
-        yes: "có", no: "không", noRecords: "Chưa có bản ghi nào.",
-        more: "Trang này chỉ hiện các bản ghi đầu tiên; tệp tải về có tất cả.")
+    func say(_ vietnamese: String, _ english: String) -> String { language == .english ? english : vietnamese }
+    func number(_ number: UInt64) -> String { Readable.number(number, in: language) }
 
-    static let english = Words(
-        skip: "Skip to the main content", home: "Home", search: "Search datasets",
-        searchHint: "With or without tone marks.", searchButton: "Search", datasets: "Datasets",
-        noneFound: "No dataset matches", showAll: "Show all", noneYet: "There is no open dataset yet.",
-        publisher: "Publisher", records: "Records", changed: "Last change", licence: "Licence",
-        noLicence: "The publisher has not stated a licence.", frequency: "Updated", contact: "Contact",
-        keywords: "Keywords", download: "Download", downloadHint: "The whole dataset, always as it is now.",
-        excelHint: "opens in Excel and LibreOffice", csvHint: "for programs that process data",
-        jsonHint: "a record a line", commandHint: "Or from a command line:", fields: "Fields", field: "Field",
-        meaning: "Meaning", kind: "Type", codeList: "codes of", key: "the record's key", firstRecords: "First records",
-        notFound: "Page not found", notFoundText: "The address is wrong, or the data is no longer public.",
-        unavailable: "The data cannot be read at the moment", unavailableText: "Please try again in some minutes.",
-        otherLanguage: "Tiếng Việt", machines: "Catalogue for programs", yes: "yes", no: "no",
-        noRecords: "There are no records yet.", more: "This page shows the first records only; the files have all.")
+    var skip: String { say("Đến nội dung chính", "Skip to the main content") }
+    var home: String { say("Trang chủ", "Home") }
+    var search: String { say("Tìm tập dữ liệu", "Search datasets") }
+    var searchHint: String { say("Gõ có dấu hay không dấu đều được.", "With or without tone marks.") }
+    var searchButton: String { say("Tìm", "Search") }
+    var datasets: String { say("Các tập dữ liệu", "Datasets") }
+    var noneFound: String { say("Không có tập dữ liệu nào khớp với", "No dataset matches") }
+    var showAll: String { say("Xem tất cả", "Show all") }
+    var noneYet: String { say("Chưa có tập dữ liệu mở nào.", "There is no open dataset yet.") }
+    var publisher: String { say("Cơ quan cung cấp", "Publisher") }
+    var records: String { say("Số bản ghi", "Records") }
+    var changed: String { say("Cập nhật lần cuối", "Last change") }
+    var licence: String { say("Giấy phép", "Licence") }
+    var noLicence: String { say("Cơ quan cung cấp chưa nêu giấy phép.", "The publisher has not stated a licence.") }
+    var frequency: String { say("Chu kỳ cập nhật", "Updated") }
+    var contact: String { say("Liên hệ", "Contact") }
+    var keywords: String { say("Từ khóa", "Keywords") }
+    var download: String { say("Tải về", "Download") }
+    var downloadHint: String {
+        say("Toàn bộ dữ liệu, luôn là bản mới nhất.", "The whole dataset, always as it is now.")
+    }
+    var excelHint: String { say("mở bằng Excel hoặc LibreOffice", "opens in Excel and LibreOffice") }
+    var csvHint: String { say("cho phần mềm xử lý dữ liệu", "for programs that process data") }
+    var jsonHint: String { say("mỗi dòng một bản ghi", "a record a line") }
+    var commandHint: String { say("Hoặc tải bằng dòng lệnh:", "Or from a command line:") }
+    var fields: String { say("Các trường", "Fields") }
+    var field: String { say("Trường", "Field") }
+    var meaning: String { say("Ý nghĩa", "Meaning") }
+    var kind: String { say("Kiểu", "Type") }
+    var codeList: String { say("theo danh mục mã", "codes of") }
+    var key: String { say("khóa của bản ghi", "the record's key") }
+    var firstRecords: String { say("Các bản ghi đầu tiên", "First records") }
+    var notFound: String { say("Không tìm thấy trang", "Page not found") }
+    var notFoundText: String {
+        say("Địa chỉ sai, hoặc dữ liệu không còn được công khai.", "The address is wrong, or the data is no longer public.")
+    }
+    var unavailable: String { say("Tạm thời chưa đọc được dữ liệu", "The data cannot be read at the moment") }
+    var unavailableText: String { say("Xin thử lại sau ít phút.", "Please try again in some minutes.") }
+    var otherLanguage: String { say("English", "Tiếng Việt") }
+    var machines: String { say("Danh mục cho phần mềm", "Catalogue for programs") }
+    var yes: String { say("có", "yes") }
+    var no: String { say("không", "no") }
+    var noRecords: String { say("Chưa có bản ghi nào.", "There are no records yet.") }
+    var agency: String { say("Cơ quan", "Agency") }
+    var dataset: String { say("Tập dữ liệu", "Dataset") }
+    var trail: String { say("Vị trí trang", "Breadcrumb") }
+
+    func datasets(_ count: Int) -> String {
+        number(UInt64(count)) + say(" tập dữ liệu", count == 1 ? " dataset" : " datasets")
+    }
 
     static func kind(_ kind: ValueKind, in language: Language) -> String {
         switch (kind, language) {

@@ -1,0 +1,71 @@
+import Core
+import Records
+
+/// An open dataset with what its pages can offer: which fields are searched, filtered and sorted.
+struct BrowsedDataset: Sendable {
+    let published: PublishedDataset
+    /// The code lists of its fields, as far as they are open too.
+    let codeLists: [FieldID: PublishedDataset]
+    /// The node knows `fold` and groups. Nodes before release 0.4.0 do not.
+    let hasQuestions: Bool
+
+    init(_ dataset: PublishedDataset, of catalogue: OpenCatalogue, hasQuestions: Bool = true) {
+        published = dataset
+        self.hasQuestions = hasQuestions
+        codeLists = dataset.schema.fields.reduce(into: [:]) { lists, field in
+            lists[field.id] = field.codeList.flatMap { id in catalogue.datasets.first { $0.id == id } }
+        }
+    }
+
+    var fields: [FieldDefinition] { published.schema.fields }
+
+    /// The address of its page without base and language.
+    var path: String { "/datasets/\(published.code)" }
+
+    /// The fields whose values are counted and offered as filters.
+    var filtered: [FieldDefinition] {
+        hasQuestions ? fields.filter { $0.kind == .bool || codeLists[$0.id] != nil } : []
+    }
+
+    /// The text fields that can be searched, first the one that most people mean.
+    var searched: [FieldDefinition] {
+        guard hasQuestions else { return [] }
+        let texts = fields.filter { $0.kind == .string && codeLists[$0.id] == nil }
+        let first =
+            texts.first { published.orders.contains(Column($0.id, isFolded: true).text($0.name)) }
+            ?? texts.first { ["name", "ten"].contains($0.name) }
+        return texts.filter { $0.id == first?.id } + texts.filter { $0.id != first?.id }
+    }
+
+    /// The column by which an index sorts this field; nil without one. Folded text comes nearest to the alphabet.
+    func order(by field: FieldDefinition) -> String? {
+        guard hasQuestions else { return nil }
+        return [Column(field.id, isFolded: true).text(field.name), field.name].first(where: published.orders.contains)
+    }
+}
+
+extension PublishedDataset {
+    /// The field that says what a record is called, by the usual names of such fields; else the first text.
+    func nameField(in language: Language) -> FieldDefinition? {
+        let texts = schema.fields.filter { $0.kind == .string && $0.codeList == nil }
+        let english = language == .english ? ["full_name_en", "name_en", "ten_tieng_anh"] : []
+        for name in english + ["full_name", "ten_day_du", "name", "ten"] {
+            if let field = texts.first(where: { $0.name == name }) { return field }
+        }
+        return texts.first { $0.name.hasPrefix("ten_") || $0.name.hasSuffix("_name") } ?? texts.first
+    }
+
+    var shownKeyTitle: String { keyTitle ?? keyName }
+}
+
+extension FieldDefinition {
+    var shownTitle: String { title.isEmpty ? name : title }
+}
+
+/// The names of the codes on one page.
+struct CodeNames: Sendable {
+    /// By code list, then by code.
+    var lists: [DatasetID: [String: String]] = [:]
+
+    func name(of code: String, in field: FieldDefinition) -> String? { field.codeList.flatMap { lists[$0]?[code] } }
+}

@@ -1,0 +1,42 @@
+import Records
+
+extension DatasetPages {
+    /// Help for programmers: commands with the dataset's own fields, and its OpenAPI document.
+    var api: HTML {
+        let path = "/v1/datasets/\(dataset.published.code)"
+        let document = "\(site.base.text)\(path)/openapi.json"
+        func example(_ title: String, _ text: String, _ target: String, _ parameters: String...) -> HTML {
+            let options = parameters.map { " \\\n  --data-urlencode \"\($0)\"" }.joined()
+            let command = "curl \(parameters.isEmpty ? "" : "-G ")\(site.url)\(path)\(target)\(options)"
+            let about: HTML = text.isEmpty ? "" : "<p>\(text)</p>"
+            return "<h2>\(title)</h2>\(about)<pre tabindex=\"0\"><code>\(command)</code></pre>\n"
+        }
+        var examples = [
+            example(words.apiFields, "", ""),
+            example(words.apiPages, words.apiPagesText, "/records", "limit=100"),
+            example(words.apiRecord, words.apiRecordText, "/records/KEY"),
+        ]
+        let search = dataset.searched.first.map { "fold(\($0.name)) STARTS WITH 'a'" }
+        if let condition = search ?? dataset.fields.first.map({ "\($0.name) IS NOT NULL" }) {
+            examples.append(example(words.apiSearch, words.apiSearchText, "/records", "where=\(condition)"))
+        }
+        let orders = dataset.fields.compactMap(dataset.order)
+        if let order = orders.first {
+            let text = "\(words.apiSortText) \(orders.joined(separator: ", "))."
+            examples.append(example(words.apiSort, text, "/records", "order=\(order) DESC"))
+        }
+        let byField = dataset.filtered.first.map { example(words.apiCount, "", "/count", "by=\($0.name)") }
+        examples += [byField ?? example(words.apiCount, "", "/count"), example(words.apiFile, "", "/records.csv")]
+        return site.page(
+            title: "\(words.api) – \(name)", path: dataset.path + "/api", trail: trail, in: language,
+            """
+            <h1>\(isolated: name) <small>\(words.api)</small></h1>
+            <p>\(words.apiText) \(words.apiLimitText)</p>
+            <h2>\(words.apiDocument)</h2>
+            <p>\(words.apiDocumentText)</p>
+            <p><a class="button" href="\(document)">OpenAPI 3.1</a>
+            <a class="button" href="\(document)?version=3.0" rel="nofollow">OpenAPI 3.0</a></p>
+            \(examples)
+            """)
+    }
+}

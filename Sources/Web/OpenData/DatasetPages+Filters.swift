@@ -1,0 +1,80 @@
+import Core
+import Records
+
+/// The values of a field with their counts: the most frequent beside the table, and all on a page of their own.
+extension DatasetPages {
+    func filters(_ listing: RecordListing) -> HTML {
+        guard !listing.filters.isEmpty else { return "" }
+        let choice = listing.choice
+        let sections: [HTML] = listing.filters.map { counts in
+            let values = counts.frequent(with: choice.value(of: counts.field))
+            let page = "\(address)/values/\(counts.field.name)\(choice.firstPage.parameters(of: dataset).query)"
+            let all: HTML = "<p><a href=\"\(page)\" rel=\"nofollow\">\(words.allValues(counts.tally.groups.count))</a></p>"
+            let more: HTML = counts.tally.groups.count > values.count ? all : ""
+            return """
+                <section><h3>\(isolated: counts.field.shownTitle)</h3>
+                \(bars(values, of: counts, choice, listing.names))\(more)</section>
+
+                """
+        }
+        return "<aside aria-labelledby=\"filters\"><h2 id=\"filters\">\(words.filters)</h2>\n\(sections)</aside>"
+    }
+
+    /// - Parameter values: those of this page by code, after the first `choice.seen`.
+    func values(_ values: [String], of counts: FieldCounts, _ choice: RecordChoice, names: CodeNames) -> HTML {
+        let (field, all) = (counts.field, counts.tally.groups.count)
+        let path = "/values/" + field.name
+        // Only the names of one page are read, so a longer list stays in the order of its codes.
+        let byName = values.map { (Fold.text(names.name(of: $0, in: field) ?? $0), $0) }.sorted { $0 < $1 }.map(\.1)
+        var next = choice
+        next.seen += UInt64(values.count)
+        let nextPage = address + path + next.parameters(of: dataset).query
+        let more: HTML =
+            next.seen < all ? "<a class=\"button\" href=\"\(nextPage)\" rel=\"nofollow\">\(words.nextPage)</a> " : ""
+        let unfinished: HTML = counts.tally.isComplete ? "" : countNotice(at: path, choice)
+        return site.page(
+            title: "\(field.shownTitle) – \(name)", path: dataset.path + path,
+            query: choice.parameters(of: dataset).query, trail: trail, isIndexed: false, in: language,
+            """
+            <p class="kind">\(words.filters)</p>
+            <h1>\(isolated: field.shownTitle) <small>(\(words.number(UInt64(all))))</small></h1>
+            \(conditions(choice, names))\(unfinished)
+            <div class="values">\(bars(values.count == all ? byName : values, of: counts, choice, names))</div>
+            <p class="pager">\(more)\(link(to: choice.firstPage, "", "\(words.backToRecords)"))</p>
+            """)
+    }
+
+    /// Says that counts are unfinished. Its link loads the page again, which goes on with them.
+    func countNotice(at path: String, _ choice: RecordChoice) -> HTML {
+        let again = address + path + choice.parameters(of: dataset).query
+        return "<p class=\"notice\">\(words.countStopped) <a href=\"\(again)\" rel=\"nofollow\">\(words.countOn)</a></p>"
+    }
+
+    /// A value of a filter for people.
+    func label(_ value: String, of field: FieldDefinition, _ names: CodeNames) -> HTML {
+        if value.isEmpty { return "\(words.empty)" }
+        return field.kind == .bool ? "\(value == "true" ? words.yes : words.no)" : named(value, in: field, names)
+    }
+
+    /// Each value is a link that chooses it; the chosen one's link removes the filter. A bar's length is an attribute,
+    /// because the content security policy allows no `style`.
+    private func bars(_ values: [String], of counts: FieldCounts, _ choice: RecordChoice, _ names: CodeNames) -> HTML {
+        let (field, tally) = (counts.field, counts.tally)
+        guard !values.isEmpty else {
+            return "<p class=\"soft\">\(tally.isComplete ? words.noneChosen : words.notCounted)</p>"
+        }
+        let most = max(tally.groups.values.max() ?? 1, 1)
+        let items: [HTML] = values.map { value in
+            let (records, isChosen) = (tally.groups[value] ?? 0, choice.value(of: field) == value)
+            let percent = (records * 100 + most - 1) / most
+            let content: HTML = """
+                <span>\(label(value, of: field, names))</span> \
+                <b>\(tally.isComplete ? "" : "≥ ")\(words.number(records))</b>\
+                <svg aria-hidden="true" width="100%" height="6"><rect width="\("\(percent)")%" height="6"/></svg>
+                """
+            let state: HTML = isChosen ? " aria-current=\"true\" title=\"\(words.remove)\"" : ""
+            return "<li>\(link(to: choice.filtering(field, by: isChosen ? nil : value), state, content))</li>\n"
+        }
+        return "<ul class=\"bars\">\(items)</ul>"
+    }
+}

@@ -1,0 +1,125 @@
+import Core
+import Records
+
+/// The page on which records are searched, filtered and sorted, and the page of one record.
+extension DatasetPages {
+    func records(_ listing: RecordListing) -> HTML {
+        let choice = listing.choice
+        let title = choice.isNarrowed ? words.chosenRecords : words.allRecords
+        let jump: HTML = listing.filters.isEmpty ? "" : "<a href=\"#filters\">\(words.filters)</a> "
+        let unfinished: HTML = listing.isCounted ? "" : countNotice(at: "/records", choice)
+        let json = "\(site.base.text)/v1/datasets/\(dataset.published.code)/records\(choice.apiParameters.query)"
+        return site.page(
+            title: "\(title) – \(name)", path: dataset.path + "/records", query: choice.parameters(of: dataset).query,
+            trail: trail, isIndexed: choice.isPlain, isWide: true, in: language,
+            """
+            <h1>\(isolated: name) <small>\(title)</small></h1>
+            \(searchForm(choice))
+            \(conditions(choice, listing.names))\(unfinished)
+            <p class="jump">\(jump)<a href="#download">\(words.download)</a></p>
+            <div class="browse"><div class="found">
+            \(table(listing))
+            </div>\(filters(listing))</div>
+            <section class="screen"><h2 id="download">\(words.download)</h2>
+            <p>\(choice.isNarrowed ? words.downloadChosen : words.downloadHint)</p>
+            \(downloads(choice))
+            <p><a href="\(address)/api">\(words.api)</a>: <a href="\(json)" rel="nofollow">JSON</a></p></section>
+            """)
+    }
+
+    /// Keeps the filters and the order. Empty where the node cannot search.
+    func searchForm(_ choice: RecordChoice) -> HTML {
+        guard dataset.hasQuestions else { return "" }
+        let key = (name: dataset.published.keyName, title: "\(dataset.published.shownKeyTitle) (\(words.key))")
+        let options: [HTML] = (dataset.searched.map { (name: $0.name, title: $0.shownTitle) } + [key]).map {
+            let selected: HTML = $0.name == choice.searched?.name ?? key.name ? " selected" : ""
+            return "<option value=\"\($0.name)\"\(selected)>\($0.title)</option>"
+        }
+        let kept: [HTML] = choice.withoutText.parameters(of: dataset).map {
+            "<input type=\"hidden\" name=\"\($0.name)\" value=\"\($0.value)\">"
+        }
+        return """
+            <form role="search" class="fields" action="\(address)/records" method="get">
+            <p><label for="in">\(words.searchIn)</label><select id="in" name="in">\(options)</select></p>
+            <p class="text"><label for="q">\(words.beginsWith)</label>\
+            <input type="search" id="q" name="q" value="\(choice.text)" maxlength="160" aria-describedby="hint"></p>
+            <button>\(words.searchButton)</button>\(kept)
+            <p id="hint" class="soft">\(words.beginningHint)</p>
+            </form>
+            """
+    }
+
+    /// What narrows the table, each with a link that removes it.
+    func conditions(_ choice: RecordChoice, _ names: CodeNames) -> HTML {
+        var parts: [(text: HTML, without: RecordChoice)] = choice.filters.map {
+            (
+                "\(isolated: $0.field.shownTitle): \(label($0.value, of: $0.field, names))",
+                choice.filtering($0.field, by: nil)
+            )
+        }
+        if !choice.text.isEmpty {
+            let title = choice.searched?.shownTitle ?? dataset.published.shownKeyTitle
+            parts.insert(("\(isolated: title): “\(isolated: choice.text)…”", choice.withoutText), at: 0)
+        }
+        guard !parts.isEmpty else { return "" }
+        let items: [HTML] = parts.map {
+            let cross: HTML = "<span aria-hidden=\"true\">&nbsp;×</span>"
+            let content: HTML = "<span class=\"unseen\">\(words.remove) </span>\($0.text)\(cross)"
+            return "<li>\(link(to: $0.without, " class=\"chip\"", content))</li>"
+        }
+        let all = link(to: RecordChoice(of: dataset).sorted(choice.sort), "", "\(words.removeAll)")
+        let clear: HTML = parts.count > 1 ? "<li class=\"screen\">\(all)</li>" : ""
+        return "<ul class=\"conditions\">\(items)\(clear)</ul>\n"
+    }
+
+    // MARK: One record
+
+    func record(_ record: Record, names: CodeNames) -> HTML {
+        let (published, key) = (dataset.published, String(decoding: record.key, as: UTF8.self))
+        let called = published.nameField(in: language).map { Readable.value(record[$0.id], in: language) } ?? ""
+        let title = called.isEmpty ? key : called.cell
+        let rows: [HTML] = dataset.fields.map {
+            "<div><dt>\(isolated: $0.shownTitle)</dt><dd>\(value(record[$0.id], of: $0, names))</dd></div>\n"
+        }
+        // A browser takes these two keys for steps in the path, however they are escaped.
+        let json = "\(site.base.text)/v1/datasets/\(published.code)/records/\(key.percentEncoded)"
+        let api: HTML = [".", ".."].contains(key) ? "" : " · <a href=\"\(json)\" rel=\"nofollow\">JSON</a>"
+        return site.page(
+            title: "\(title) – \(name)", path: dataset.path + "/record", query: "?key=" + key.percentEncoded,
+            trail: trail, in: language,
+            """
+            <p class="kind">\(words.record)</p>
+            <h1>\(isolated: title)</h1>
+            <dl class="record"><div><dt>\(isolated: published.shownKeyTitle)</dt><dd>\(isolated: key)</dd></div>
+            \(rows)</dl>
+            <p class="screen"><a href="\(address)/records">\(words.allRecords)</a>\(api)</p>
+            """)
+    }
+
+    /// The whole value. A code leads to its record in the code list, and to the other records that have it.
+    private func value(_ value: Value?, of field: FieldDefinition, _ names: CodeNames) -> HTML {
+        let text = Readable.value(value, in: language)
+        guard !text.isEmpty else { return "<span class=\"soft\">\(words.empty)</span>" }
+        guard field.kind == .bool || field.codeList != nil else { return "\(isolated: text)" }
+        var shown: HTML = "\(isolated: text)"
+        if let list = dataset.codeLists[field.id], names.name(of: text, in: field) != nil {
+            shown = "<a href=\"\(address(ofRecord: text, in: list))\">\(named(text, in: field, names))</a>"
+        }
+        let same = RecordChoice(of: dataset).filtering(field, by: RecordChoice.Filter.text(of: value))
+        return "\(shown) <small class=\"screen\">· \(link(to: same, "", "\(words.sameValue)"))</small>"
+    }
+
+    // MARK: Refusals
+
+    /// For an address that asks for what the dataset does not offer. It repeats nothing of the address.
+    var wrongChoice: HTML {
+        let way = link(to: RecordChoice(of: dataset), "", "\(words.allRecords)")
+        return site.message(words.wrongChoice, words.wrongChoiceText, way: way, in: language)
+    }
+
+    /// For a page token that the node no longer takes.
+    func placeLost(_ choice: RecordChoice) -> HTML {
+        let way = link(to: choice.firstPage, "", "\(words.firstPage)")
+        return site.message(words.placeLost, words.placeLostText, way: way, in: language)
+    }
+}

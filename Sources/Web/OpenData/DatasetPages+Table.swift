@@ -1,0 +1,101 @@
+import Core
+import Records
+
+/// The table of records, with its headings that sort and its links to other pages.
+extension DatasetPages {
+    /// A link to chosen records. Crawlers are asked to follow only those to plain pages.
+    func link(to choice: RecordChoice, _ attributes: HTML = "", _ content: HTML) -> HTML {
+        let target = "\(address)/records\(choice.parameters(of: dataset).query)"
+        let relation: HTML = choice.isPlain ? "" : " rel=\"nofollow\""
+        return "<a href=\"\(target)\"\(relation)\(attributes)>\(content)</a>"
+    }
+
+    /// The key is in the query: browsers and proxies would resolve `..` and `//` in a path.
+    func address(ofRecord key: String, in dataset: PublishedDataset) -> String {
+        "\(site.root(language))/datasets/\(dataset.code)/record?key=\(key.percentEncoded)"
+    }
+
+    /// Says which rows these are, shows them, and says whether more follow.
+    func table(_ listing: RecordListing) -> HTML {
+        let (choice, records) = (listing.choice, listing.found.records)
+        guard !records.isEmpty else {
+            let none = choice.isFirstPage ? (choice.isNarrowed ? words.noneChosen : words.noRecords) : words.noFurther
+            let text = listing.found.ending == .last ? none : words.noneSoFar
+            return "<p class=\"rows\">\(text)</p>\n\(pager(listing))"
+        }
+        let rows: [HTML] = records.map { record in
+            let key = String(decoding: record.key, as: UTF8.self)
+            let cells = dataset.fields.map { cell(record[$0.id], of: $0, listing.names) }
+            let page = address(ofRecord: key, in: dataset.published)
+            return "<tr><th scope=\"row\"><a href=\"\(page)\">\(isolated: key.cell)</a></th>\(cells)</tr>\n"
+        }
+        let shown = words.rows(choice.seen + 1, to: choice.seen + UInt64(records.count), of: listing.total)
+        return """
+            <p class="rows" id="rows">\(shown)</p>
+            <div class="wide" role="region" aria-labelledby="rows" tabindex="0"><table>
+            <thead><tr>\(keyHeading(choice))\(dataset.fields.map { heading(of: $0, choice) })</tr></thead>
+            <tbody>\(rows)</tbody></table></div>
+            \(pager(listing))
+            """
+    }
+
+    private func keyHeading(_ choice: RecordChoice) -> HTML {
+        let title: HTML = "\(isolated: dataset.published.shownKeyTitle)"
+        guard choice.sort != nil else { return "<th scope=\"col\" aria-sort=\"ascending\">\(title)</th>" }
+        return "<th scope=\"col\">\(sortLink(title, "↕", to: choice.sorted(nil)))</th>"
+    }
+
+    private func heading(of field: FieldDefinition, _ choice: RecordChoice) -> HTML {
+        let title: HTML = "\(isolated: field.shownTitle)"
+        let start: HTML = field.kind.isNumber ? "<th scope=\"col\" class=\"number\"" : "<th scope=\"col\""
+        guard let column = dataset.order(by: field) else { return "\(start)>\(title)</th>" }
+        let current = choice.sort?.field.id == field.id ? choice.sort : nil
+        let other = choice.sorted(.init(field: field, column: column, isDescending: current?.isDescending == false))
+        guard let current else { return "\(start)>\(sortLink(title, "↕", to: other))</th>" }
+        let (state, arrow) = current.isDescending ? ("descending", "↓") : ("ascending", "↑")
+        return "\(start) aria-sort=\"\(state)\">\(sortLink(title, arrow, to: other))</th>"
+    }
+
+    private func sortLink(_ title: HTML, _ arrow: String, to choice: RecordChoice) -> HTML {
+        let hint = words.sort(descending: choice.sort?.isDescending == true)
+        return link(to: choice, " title=\"\(hint)\"", "\(title)<span aria-hidden=\"true\">&nbsp;\(arrow)</span>")
+    }
+
+    private func cell(_ value: Value?, of field: FieldDefinition, _ names: CodeNames) -> HTML {
+        let text = Readable.value(value, in: language)
+        if field.kind.isNumber { return "<td class=\"number\">\(text)</td>" }
+        return "<td>\(named(text, in: field, names))</td>"
+    }
+
+    /// A value, after its name if it is a code that has one.
+    func named(_ text: String, in field: FieldDefinition, _ names: CodeNames) -> HTML {
+        guard let name = names.name(of: text, in: field) else { return "\(isolated: text.cell)" }
+        return "\(isolated: name) <small>\(isolated: text.cell)</small>"
+    }
+
+    private func pager(_ listing: RecordListing) -> HTML {
+        let first: HTML = listing.choice.isFirstPage ? "" : link(to: listing.choice.firstPage, "", "\(words.firstPage)")
+        let content: HTML
+        var style = "pager"
+        switch listing.found.ending {
+        case .last:
+            if listing.found.records.isEmpty, listing.choice.isFirstPage { return "" }
+            content = "<p>\(words.ends)</p>"
+        case .more(let next):
+            content = "<p>\(words.goesOn)</p> \(link(to: next, " class=\"button\"", "\(words.nextPage)"))"
+        case .stopped(let next):
+            style += " notice"
+            content = "<p>\(words.searchStopped)</p> \(link(to: next, " class=\"button\"", "\(words.searchOn)"))"
+        }
+        return "<nav class=\"\(style)\" aria-label=\"\(words.pages)\">\(content) \(first)</nav>"
+    }
+}
+
+extension ValueKind {
+    fileprivate var isNumber: Bool { self == .int64 || self == .double || self == .decimal }
+}
+
+extension String {
+    /// As much as a table shows, with an ellipsis where that is not all.
+    var cell: String { utf8.count <= Limits.webCellBytes ? self : shortened(toBytes: Limits.webCellBytes) + "…" }
+}

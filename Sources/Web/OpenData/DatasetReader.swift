@@ -1,0 +1,149 @@
+import Core
+import KhoClient
+import Records
+
+/// Asks the cluster for what one page shows of a dataset: as the anonymous caller, and within `QuestionBounds`.
+struct DatasetReader {
+    let dataset: BrowsedDataset
+    private let language: Language
+    private let caller: Caller
+    private let source: OpenDataSource
+    private var countSteps = 0
+    private var countingSince: MonotonicTime?
+
+    init(_ dataset: BrowsedDataset, in language: Language, as caller: Caller, _ source: OpenDataSource) {
+        (self.dataset, self.language, self.caller, self.source) = (dataset, language, caller, source)
+    }
+
+    private func options(fields: [FieldID]? = nil) -> ReadOptions {
+        ReadOptions(
+            fields: fields, consistency: caller.consistency, deadline: .milliseconds(source.bounds.answerMilliseconds))
+    }
+
+    /// A page of the table with its total, and with the counts of these fields.
+    mutating func listing(
+        _ choice: RecordChoice, size: Int, filters: [FieldDefinition]
+    ) async throws(Problem) -> RecordListing {
+        var listing = RecordListing(choice: choice, found: try await records(choice, size: size))
+        for field in filters { listing.filters.append(await counts(of: field, choice)) }
+        listing.total = await total(of: listing)
+        let offered = listing.filters.flatMap { counts in
+            counts.frequent(with: nil).map { RecordChoice.Filter(field: counts.field, value: $0) }
+        }
+        listing.names = await names(of: choice.filters + offered, and: listing.found.records)
+        return listing
+    }
+
+    // MARK: Records
+
+    /// Nil if there is none.
+    func record(_ key: String) async throws(Problem) -> Record? {
+        do throws(KhoError) {
+            return try await caller.client.get(Array(key.utf8), from: dataset.published.id, options()).value
+        } catch { throw caller.problem(error) }
+    }
+
+    private func records(_ choice: RecordChoice, size: Int) async throws(Problem) -> FoundRecords {
+        try await FoundRecords.find(choice, size: size, steps: source.bounds.scanSteps) {
+            limit, token throws(Problem) in
+            // Without a filter the node reads no more records than it returns.
+            if choice.selection.filter.isEmpty { return try await step(choice, limit, token) }
+            return try await source.gate.pass { () throws(Problem) in try await step(choice, limit, token) }
+        }
+    }
+
+    /// One batch. The node's scan ends with its iterator.
+    private func step(
+        _ choice: RecordChoice, _ limit: Int, _ token: [UInt8]
+    ) async throws(Problem) -> (records: [Record], token: [UInt8]) {
+        let scan = caller.client.scan(
+            dataset.published.id, choice.selection, order: choice.order, limit: UInt32(limit),
+            batchRecords: UInt16(limit), options())
+        var batches = scan.steadyBatches(behind: token).makeAsyncIterator()
+        let rows: [ScanBatch.Row]
+        do throws(KhoError) { rows = try await batches.next() ?? [] } catch { throw caller.problem(error) }
+        do throws(RecordError) {
+            let records = try rows.map { row throws(RecordError) in try Record(decoding: row.record, key: row.key) }
+            return (records, batches.token)
+        } catch { throw Problem(.unavailable, detail: "a record was damaged on its way") }
+    }
+
+    // MARK: Counts
+
+    mutating func counts(of field: FieldDefinition, _ choice: RecordChoice) async -> FieldCounts {
+        FieldCounts(field: field, tally: await tally(choice.filtering(field, by: nil), by: field.name))
+    }
+
+    /// Counts only if neither the table, the dataset's figures nor the counts of a filter tell.
+    private mutating func total(of listing: RecordListing) async -> RecordCount {
+        let (choice, shown) = (listing.choice, UInt64(listing.found.records.count))
+        if choice.isFirstPage, listing.found.ending == .last { return RecordCount(records: shown) }
+        var total: RecordCount
+        if !choice.isNarrowed, let figures = dataset.published.figures {
+            total = RecordCount(records: figures.records)
+        } else if let counts = listing.filters.first {
+            let records = choice.value(of: counts.field).map { counts.tally.groups[$0] ?? 0 } ?? counts.tally.records
+            total = RecordCount(records: records, isComplete: counts.tally.isComplete)
+        } else {
+            let tally = await tally(choice.firstPage, by: "")
+            total = RecordCount(records: tally.records, isComplete: tally.isComplete)
+        }
+        // A kept count is older than the table.
+        total.records = max(total.records, choice.seen + shown)
+        return total
+    }
+
+    /// Goes on with a count as far as the page's steps reach. A page is of use without it, so a failure only stops it.
+    private mutating func tally(_ choice: RecordChoice, by group: String) async -> Tally {
+        let (selection, id, options, caller) = (choice.selection, dataset.published.id, options(), caller)
+        let question = KeptCounts.Question(
+            dataset: id, policy: dataset.published.policy, prefix: selection.prefix, filter: selection.filter,
+            group: group)
+        var tally = source.counts.tally(of: question)
+        while !tally.isComplete, takeCountStep() {
+            let token = tally.token
+            let step = try? await source.gate.pass { () throws(Problem) -> Counted in
+                do throws(KhoError) {
+                    return try await caller.client.countStep(id, selection, group: group, token, options)
+                } catch { throw caller.problem(error) }
+            }
+            guard let step else { break }
+            tally.add(step)
+            source.counts.keep(tally, of: question)
+        }
+        return tally
+    }
+
+    private mutating func takeCountStep() -> Bool {
+        let (now, bounds) = (MonotonicTime.now(), source.bounds)
+        let since = countingSince ?? now
+        (countingSince, countSteps) = (since, countSteps + 1)
+        return countSteps <= bounds.countSteps && now.milliseconds(since: since) < Double(bounds.countMilliseconds)
+    }
+
+    // MARK: Names
+
+    /// The names of these values and of the codes in these records. Codes stand alone where their list cannot be read.
+    func names(of values: [RecordChoice.Filter], and records: [Record] = []) async -> CodeNames {
+        var codes: [DatasetID: (list: PublishedDataset, codes: Set<String>)] = [:]
+        for field in dataset.fields {
+            guard let list = dataset.codeLists[field.id] else { continue }
+            let used =
+                values.filter { $0.field.id == field.id }.map(\.value)
+                + records.map { RecordChoice.Filter.text(of: $0[field.id]) }
+            codes[list.id, default: (list, [])].codes.formUnion(used)
+        }
+        var names = CodeNames()
+        for (list, codes) in codes.values {
+            let keys = codes.map { Array($0.utf8) }.filter { (1...Limits.recordKeyBytes).contains($0.count) }
+            guard let field = list.nameField(in: language), !keys.isEmpty,
+                let found = try? await caller.client.multiGet(keys, from: list.id, options(fields: [field.id]))
+            else { continue }
+            for case let record? in found.value {
+                guard case .string(let name)? = record[field.id], !name.isEmpty else { continue }
+                names.lists[list.id, default: [:]][String(decoding: record.key, as: UTF8.self)] = name.cell
+            }
+        }
+        return names
+    }
+}

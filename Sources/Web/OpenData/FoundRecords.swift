@@ -1,0 +1,76 @@
+import Core
+import Records
+
+/// The records of one page of a table, and what follows them.
+struct FoundRecords: Sendable {
+    enum Ending: Equatable, Sendable {
+        /// No further record is selected.
+        case last
+        /// There is a further record, on this page.
+        case more(RecordChoice)
+        /// The page has used up its steps. This one searches on.
+        case stopped(RecordChoice)
+    }
+
+    /// One step of a scan: at most `limit` records after a token, and the next token, which is empty at the end.
+    typealias Step = (_ limit: Int, _ token: [UInt8]) async throws(Problem) -> (records: [Record], token: [UInt8])
+
+    var records: [Record] = []
+    var ending = Ending.last
+
+    /// Finds up to `size` records, and whether another one follows, in at most `steps` steps.
+    static func find(
+        _ choice: RecordChoice, size: Int, steps: Int, by step: Step
+    ) async throws(Problem) -> FoundRecords {
+        var (records, token) = ([Record](), choice.token)
+        func next(byKey: Bool) -> RecordChoice {
+            var next = choice
+            next.seen += UInt64(records.count)
+            next.token = byKey ? [] : token
+            if byKey, let last = records.last { next.after = String(decoding: last.key, as: UTF8.self) }
+            return next
+        }
+        for _ in 0..<steps {
+            // A sorted table goes on by the token after its last row, so the look for a further one is a step of its own.
+            let room = size - records.count
+            let found = try await step(choice.sort == nil ? room + 1 : max(room, 1), token)
+            records += found.records.prefix(room)
+            if found.records.count > room {
+                return FoundRecords(records: records, ending: .more(next(byKey: choice.sort == nil)))
+            }
+            token = found.token
+            if token.isEmpty { return FoundRecords(records: records) }
+        }
+        return FoundRecords(records: records, ending: .stopped(next(byKey: false)))
+    }
+}
+
+/// A number of records, or a lower bound of it.
+struct RecordCount: Equatable, Sendable {
+    var records: UInt64
+    var isComplete = true
+}
+
+/// The values of one field among the chosen records. The field's own filter is left out, so that all can be chosen.
+struct FieldCounts: Sendable {
+    let field: FieldDefinition
+    let tally: Tally
+
+    /// The most frequent values, and the chosen one in any case.
+    func frequent(with chosen: String?) -> [String] {
+        let sorted = tally.groups.sorted { ($1.value, $0.key) < ($0.value, $1.key) }
+        let values = sorted.prefix(Limits.webFilterValues).map(\.key)
+        return values + [chosen].compactMap { $0 }.filter { !values.contains($0) }
+    }
+}
+
+/// All that a page of records shows.
+struct RecordListing: Sendable {
+    var choice: RecordChoice
+    var found = FoundRecords()
+    var total = RecordCount(records: 0)
+    var filters: [FieldCounts] = []
+    var names = CodeNames()
+
+    var isCounted: Bool { total.isComplete && filters.allSatisfy(\.tally.isComplete) }
+}

@@ -1,0 +1,71 @@
+import Core
+import KhoClient
+import Synchronization
+
+/// A count as far as it has come. Until it is complete, each of its numbers is a lower bound.
+struct Tally: Equatable, Sendable {
+    var records: UInt64 = 0
+    /// By the value as `RecordChoice.Filter` writes it.
+    var groups: [String: UInt64] = [:]
+    /// What the next step goes on with.
+    var token: [UInt8] = []
+    var steps = 0
+
+    var isComplete: Bool { steps > 0 && token.isEmpty }
+
+    mutating func add(_ step: Counted) {
+        records += step.records
+        for group in step.groups { groups[RecordChoice.Filter.text(of: group.value), default: 0] += group.records }
+        token = step.token
+        steps += 1
+    }
+}
+
+/// The counts of recent pages. Unfinished ones are kept too, so that the next request goes on where one has stopped.
+final class KeptCounts: Sendable {
+    struct Question: Hashable, Sendable {
+        let dataset: DatasetID
+        /// No count outlives a change of rights.
+        let policy: LogIndex
+        let prefix: [UInt8]
+        let filter: String
+        /// A field's name; empty for none.
+        let group: String
+    }
+
+    private struct Entry {
+        let tally: Tally
+        let countedAt: MonotonicTime
+    }
+
+    private let entries = Mutex<[Question: Entry]>([:])
+
+    /// What is known of a count; one without a step if nothing is.
+    func tally(of question: Question, now: MonotonicTime = .now()) -> Tally {
+        entries.withLock { $0[question].flatMap { Self.isFresh($0, now) ? $0.tally : nil } } ?? Tally()
+    }
+
+    /// Keeps a count unless another request has come further with it. The oldest ones make room.
+    func keep(_ tally: Tally, of question: Question, now: MonotonicTime = .now()) {
+        guard tally.groups.count <= Limits.webKeptGroups else { return }
+        entries.withLock { entries in
+            if let known = entries[question], Self.isFresh(known, now), !tally.isComplete,
+                known.tally.isComplete || known.tally.steps > tally.steps
+            {
+                return
+            }
+            entries[question] = Entry(tally: tally, countedAt: now)
+            var groups = entries.values.reduce(0) { $0 + $1.tally.groups.count }
+            while entries.count > Limits.webKeptCounts || groups > Limits.webKeptGroups,
+                let oldest = entries.min(by: { $0.value.countedAt < $1.value.countedAt })
+            {
+                groups -= oldest.value.tally.groups.count
+                entries[oldest.key] = nil
+            }
+        }
+    }
+
+    private static func isFresh(_ entry: Entry, _ now: MonotonicTime) -> Bool {
+        now < entry.countedAt.adding(milliseconds: UInt64(Limits.webKeptCountMilliseconds))
+    }
+}

@@ -1,0 +1,31 @@
+import Core
+
+/// The pages of open data.
+extension Limits {
+    /// Records on one page of a table. A dataset's own page has `webShownRecords`.
+    static let webTableRecords = 50
+    /// Bytes of a value in a table. The record's page has all of it.
+    static let webCellBytes = 200
+    /// Values of one filter beside a table, and on one page of all its values.
+    static let webFilterValues = 8, webListedValues = 1_000
+    /// Counts that are kept, and the groups that they have together: some 10 MB.
+    static let webKeptCounts = 512, webKeptGroups = 131_072
+    /// Milliseconds for which a count is kept after its last step.
+    static let webKeptCountMilliseconds = 60_000
+    /// Addresses in `sitemap.xml`, by its protocol.
+    static let webSitemapAddresses = 50_000
+}
+
+/// What anonymous visitors may cost a query node. A step is one request, which the node ends after about 250 ms.
+struct QuestionBounds: Sendable {
+    /// Steps of one page to find its records.
+    var scanSteps = 4
+    /// Steps of one page for all its counts. Most are short: a small dataset needs one for each filter.
+    var countSteps = 16
+    /// Milliseconds of a page's counting after which it begins no further step.
+    var countMilliseconds = 1_000
+    /// Milliseconds to wait for one answer of the node.
+    var answerMilliseconds = 5_000
+    /// Steps of all pages that run at a time, and that may wait for their turn: 4 s at most.
+    var running = 2, waiting = 32
+}

@@ -1,0 +1,81 @@
+import Core
+import KhoClient
+import NIOHTTP1
+import Records
+
+extension WebService {
+    /// The page at `path` below `/datasets/D`; nil where there is none.
+    func page(
+        _ path: [String], of published: PublishedDataset, _ copy: OpenDataCopy, _ request: WebRequest,
+        in language: Language
+    ) async throws(Problem) -> WebResponse? {
+        switch (path.first, path.count) {
+        case (nil, _):
+            let page = try await copy.page("\(language.path)/datasets/\(published.code)") { () throws(Problem) in
+                var (reader, pages) = try await open(published, copy, in: language)
+                let all = RecordChoice(of: reader.dataset)
+                return pages.overview(try await reader.listing(all, size: Limits.webShownRecords, filters: [])).bytes
+            }
+            return Self.document(Self.html, page)
+        case ("api", 1): return Self.page(try await open(published, copy, in: language).pages.api)
+        case ("record", 1):
+            let key = TextRules.normalised(request.target.query.first { $0.name == "key" }?.value ?? "")
+            guard (1...Limits.recordKeyBytes).contains(key.utf8.count) else { return nil }
+            let (reader, pages) = try await open(published, copy, in: language)
+            guard let record = try await reader.record(key) else { return nil }
+            return Self.page(pages.record(record, names: await reader.names(of: [], and: [record])))
+        case ("records", 1), ("values", 2):
+            let (reader, pages) = try await open(published, copy, in: language)
+            guard let choice = RecordChoice(request.target.query, of: reader.dataset) else {
+                return Self.page(pages.wrongChoice, status: .badRequest)
+            }
+            if path.count == 1 { return try await records(choice, reader, pages) }
+            guard let field = reader.dataset.filtered.first(where: { $0.name == path[1] }) else { return nil }
+            return await values(of: field, choice, reader, pages)
+        default: return nil
+        }
+    }
+
+    private func open(
+        _ published: PublishedDataset, _ copy: OpenDataCopy, in language: Language
+    ) async throws(Problem) -> (reader: DatasetReader, pages: DatasetPages) {
+        let caller = callers.anonymous
+        let features: UInt64
+        do throws(KhoError) {
+            features = try await caller.client.features(deadline: .milliseconds(openData.bounds.answerMilliseconds))
+        } catch { throw caller.problem(error) }
+        let dataset = BrowsedDataset(published, of: copy.catalogue, hasQuestions: features & Feature.orderAndGroups != 0)
+        return (
+            DatasetReader(dataset, in: language, as: caller, openData),
+            DatasetPages(site: pages, dataset: dataset, language: language)
+        )
+    }
+
+    private func records(
+        _ choice: RecordChoice, _ reader: DatasetReader, _ pages: DatasetPages
+    ) async throws(Problem) -> WebResponse {
+        var reader = reader
+        do throws(Problem) {
+            let filters = reader.dataset.filtered
+            let listing = try await reader.listing(choice, size: Limits.webTableRecords, filters: filters)
+            return Self.page(pages.records(listing), isFinal: listing.isCounted)
+        } catch {
+            if error.number == ErrorCode.invalidToken.rawValue {
+                return Self.page(pages.placeLost(choice), status: .badRequest)
+            }
+            // A field or an index has gone since the copy was taken.
+            guard error.status == .badRequest else { throw error }
+            return Self.page(pages.wrongChoice, status: .badRequest)
+        }
+    }
+
+    private func values(
+        of field: FieldDefinition, _ choice: RecordChoice, _ reader: DatasetReader, _ pages: DatasetPages
+    ) async -> WebResponse {
+        var reader = reader
+        let counts = await reader.counts(of: field, choice)
+        let values = Array(counts.tally.groups.keys.sorted().dropFirst(Int(choice.seen)).prefix(Limits.webListedValues))
+        let names = await reader.names(of: choice.filters + values.map { .init(field: field, value: $0) })
+        return Self.page(pages.values(values, of: counts, choice, names: names), isFinal: counts.tally.isComplete)
+    }
+}
