@@ -9,13 +9,36 @@ import Testing
     private let pages = OpenDataPages(url: "https://data.example.vn/du-lieu", site: Site())
     private let catalogue = OpenDataExamples.catalogue
 
+    private func own(_ dataset: PublishedDataset, in language: Language, hasQuestions: Bool = true) -> DatasetPages {
+        let dataset = BrowsedDataset(dataset, of: catalogue, hasQuestions: hasQuestions)
+        return DatasetPages(site: pages, dataset: dataset, language: language)
+    }
+
+    private func overview(_ dataset: PublishedDataset, total: RecordCount? = nil, in language: Language) -> HTML {
+        let pages = own(dataset, in: language)
+        let total = total ?? RecordCount(records: dataset.figures?.records ?? 0)
+        return pages.overview(RecordListing(choice: RecordChoice(of: pages.dataset), total: total))
+    }
+
+    /// Has a code of `units` and a truth value, and an index on its name.
+    private var shops: PublishedDataset {
+        var shops = OpenDataExamples.hostile
+        let fields = [
+            FieldDefinition(id: FieldID(2), name: "xa", kind: .string, codeList: OpenDataExamples.units.id),
+            FieldDefinition(id: FieldID(3), name: "mo", kind: .bool),
+        ]
+        (shops.schema, shops.orders) = (Schema(version: 1, fields: shops.schema.fields + fields), ["fold(ten)"])
+        return shops
+    }
+
     private var everyPage: [(name: String, text: String)] {
         Language.allCases.flatMap { language in
             [
                 ("list", pages.list(catalogue, in: language)),
                 ("search", pages.list(catalogue, question: "\"\u{301}><script>", in: language)),
-                ("units", pages.dataset(OpenDataExamples.units, first: [], of: catalogue, in: language)),
-                ("hostile", pages.dataset(OpenDataExamples.hostile, first: [], of: catalogue, in: language)),
+                ("units", overview(OpenDataExamples.units, in: language)),
+                ("hostile", overview(OpenDataExamples.hostile, in: language)),
+                ("api", own(OpenDataExamples.hostile, in: language).api),
                 ("agency", pages.agency(OpenDataExamples.hostile.publisher, catalogue, in: language)),
                 ("missing", pages.notFound(in: language)), ("down", pages.unavailable(in: language)),
             ].map { ("\($0.0)-\(language.rawValue)", $0.1.text) }
@@ -54,9 +77,59 @@ import Testing
         #expect(BasePath(of: "https://example.vn/v1").local(target) == target)
     }
 
-    @Test func aPageWithoutFiguresHasTheCount() {
-        let page = pages.dataset(OpenDataExamples.hostile, first: [], count: 1_737, of: catalogue, in: .vietnamese)
-        #expect(page.text.contains("<dt>Số bản ghi</dt><dd>1.737</dd>"))
+    @Test(arguments: [(true, "1.737"), (false, "ít nhất 1.737")])
+    func aPageWithoutFiguresHasTheCount(_ isComplete: Bool, _ text: String) {
+        let total = RecordCount(records: 1_737, isComplete: isComplete)
+        #expect(overview(shops, total: total, in: .vietnamese).text.contains("<dt>Số bản ghi</dt><dd>\(text)</dd>"))
+    }
+
+    @Test func anAgencySaysThatItIsOne() {
+        let list = SeenPage(pages.list(catalogue, in: .english).text)
+        #expect(list.text.contains("Agency\nSở Nội vụ 1 dataset"))
+        #expect(pages.agency(shops.publisher, catalogue, in: .english).text.contains(">Agency</p>\n<h1>"))
+        #expect(overview(shops, in: .english).text.contains(">Dataset</p>\n<h1>"))
+    }
+
+    @Test(arguments: [true, false])
+    func anOlderNodeIsNotAskedToFoldGroupOrSort(_ isNew: Bool) throws {
+        let pages = own(shops, in: .english, hasQuestions: isNew)
+        #expect(pages.dataset.filtered.map(\.name) == (isNew ? ["xa", "mo"] : []))
+        #expect(pages.searchForm(RecordChoice(of: pages.dataset)).text.isEmpty != isNew)
+        for word in ["fold(", "order=", "by="] { #expect(pages.api.text.contains(word) == isNew) }
+        for query in ["/?in=ten&q=a", "/?sort=ten"] {
+            #expect((RecordChoice(try RequestTarget(query).query, of: pages.dataset) != nil) == isNew)
+        }
+    }
+
+    @Test(arguments: [
+        "f.mo=yes", "f.ten=a", "in=mo", "sort=xa", "sort=-", "sort=ten&after=a", "seen=-1", "token=*",
+        "q=" + String(repeating: "a", count: 601), "in=ma&q=" + String(repeating: "a", count: 508),
+        "after=" + String(repeating: "a", count: 508), "f.xa=" + String(repeating: "a", count: 508),
+    ])
+    func anAddressThatAsksForWhatIsNotOfferedIsNoChoice(_ query: String) throws {
+        #expect(RecordChoice(try RequestTarget("/?" + query).query, of: own(shops, in: .english).dataset) == nil)
+    }
+
+    @Test func aChoiceHasOneAddress() throws {
+        let dataset = own(shops, in: .english).dataset
+        let query = try RequestTarget("/?fbclid=1&f.mo=true&sort=-ten&f.xa=1&f.xa=e%CC%81'&q=+a+").query
+        let choice = try #require(RecordChoice(query, of: dataset))
+        #expect(choice.parameters(of: dataset).query == "?q=a&in=ten&f.xa=%C3%A9%27&f.mo=true&sort=-ten")
+        #expect(choice.selection.filter == "xa = 'é''' AND mo = TRUE AND fold(ten) STARTS WITH 'a'")
+        #expect(choice.order == "fold(ten) DESC")
+    }
+
+    @Test func anUnfinishedCountOfManyCodesShowsLowerBoundsAndTheWayOn() throws {
+        let pages = own(shops, in: .english)
+        let groups = Dictionary(uniqueKeysWithValues: (1...1_200).map { ("c\($0)", UInt64($0)) })
+        let counts = FieldCounts(field: pages.dataset.filtered[0], tally: Tally(groups: groups, token: [1], steps: 1))
+        let choice = RecordChoice(of: pages.dataset).filtering(counts.field, by: "c7")
+        let table = SeenPage(pages.records(RecordListing(choice: choice, filters: [counts])).text)
+        #expect(table.bars.count == 9 && table.bars.first == "c1200 ≥ 1,200" && table.bars.last == "c7 ≥ 7")
+        #expect(try table.link("Continue counting") == "/du-lieu/en/datasets/xau/records?f.xa=c7")
+        #expect(try table.link("All 1,200 values") == "/du-lieu/en/datasets/xau/values/xa?f.xa=c7")
+        let values = pages.values(Array(groups.keys.prefix(1_000)), of: counts, choice, names: CodeNames())
+        #expect(try SeenPage(values.text).link("Next page") == "/du-lieu/en/datasets/xau/values/xa?f.xa=c7&seen=1000")
     }
 
     @Test func aDoubleHasTheDecimalSeparatorOfTheLanguage() {
@@ -65,10 +138,10 @@ import Testing
     }
 
     @Test func figuresAreWrittenAsPeopleWriteThem() {
-        let vietnamese = pages.dataset(OpenDataExamples.units, first: [], of: catalogue, in: .vietnamese).text
+        let vietnamese = overview(OpenDataExamples.units, in: .vietnamese).text
         #expect(vietnamese.contains("28.444"))
         #expect(vietnamese.contains("01/12/2026 09:00"))
-        let english = pages.dataset(OpenDataExamples.units, first: [], of: catalogue, in: .english).text
+        let english = overview(OpenDataExamples.units, in: .english).text
         #expect(english.contains("28,444"))
         #expect(english.contains("2026-12-01 09:00"))
     }

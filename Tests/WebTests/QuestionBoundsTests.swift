@@ -1,0 +1,75 @@
+import Core
+import Records
+import Synchronization
+import TestSupport
+import Testing
+import Wire
+
+@testable import Web
+
+/// What bounds the cost of a page, without a cluster.
+@Suite struct QuestionBoundsTests {
+    private let dataset = BrowsedDataset(OpenDataExamples.units, of: OpenDataExamples.catalogue)
+
+    @Test func aSearchThatFindsLittleStopsAfterItsStepsAndKeepsItsPlace() async throws {
+        let key = Array("b".utf8)
+        let bytes = RecordLayout.encode(key: key, schemaVersion: 1, modifiedAt: LogIndex(1), time: LogTime(milliseconds: 1), fields: [])
+        let record = try Record(decoding: bytes, key: key)
+        var choice = try #require(RecordChoice(try RequestTarget("/?q=x&after=a&seen=50").query, of: dataset))
+        var asked: [[UInt8]] = []
+        let found = try await FoundRecords.find(choice, size: 50, steps: 4) { _, token in
+            asked.append(token)
+            return (asked.count == 2 ? [record] : [], [UInt8(asked.count)])
+        }
+        #expect(asked == [[], [1], [2], [3]] && found.records == [record])
+        // The token holds only for the same selection, of which `after` is a part.
+        (choice.token, choice.seen) = ([4], 51)
+        #expect(found.ending == .stopped(choice))
+        #expect(RecordChoice(try RequestTarget("/" + choice.parameters(of: dataset).query).query, of: dataset) == choice)
+    }
+
+    @Test func theGateLetsAFewRunKeepsAFewWaitingAndRefusesTheRest() async throws {
+        let gate = QuestionGate(running: 2, waiting: 3)
+        let (running, refused, isOpen) = (Atomic(0), Atomic(0), Atomic(false))
+        @Sendable func ask() async {
+            let answer: Void? = try? await gate.pass { () throws(Problem) in
+                running.add(1, ordering: .relaxed)
+                try? await until("the answer") { isOpen.load(ordering: .relaxed) }
+            }
+            if answer == nil { refused.add(1, ordering: .relaxed) }
+        }
+        try await withThrowingDiscardingTaskGroup { group in
+            for _ in 0..<7 { group.addTask { await ask() } }
+            defer { isOpen.store(true, ordering: .relaxed) }
+            try await until("all have come") { refused.load(ordering: .relaxed) == 2 && running.load(ordering: .relaxed) == 2 }
+            #expect(gate.waiting == 3)
+        }
+        await ask()
+        let counts = [running.load(ordering: .relaxed), refused.load(ordering: .relaxed), gate.waiting]
+        #expect(counts == [6, 2, 0])
+    }
+
+    private func question(_ filter: String, policy: UInt64 = 1) -> KeptCounts.Question {
+        .init(dataset: DatasetID(1), policy: LogIndex(policy), prefix: [], filter: filter, group: "")
+    }
+
+    @Test func aCountIsKeptForAMinuteUnderItsRightsAndNeverGoesBack() {
+        let (counts, now) = (KeptCounts(), MonotonicTime.now())
+        let further = Tally(records: 20, token: [2], steps: 2)
+        counts.keep(further, of: question("a"), now: now)
+        counts.keep(Tally(records: 10, token: [1], steps: 1), of: question("a"), now: now)
+        #expect(counts.tally(of: question("a"), now: now.adding(milliseconds: 59_999)) == further)
+        #expect(counts.tally(of: question("a"), now: now.adding(milliseconds: 60_000)) == Tally())
+        #expect(counts.tally(of: question("a", policy: 2), now: now) == Tally())
+    }
+
+    @Test(arguments: [(0, Limits.webKeptCounts), (Limits.webKeptGroups / 4, 4)])
+    func theOldestCountsMakeRoom(_ groups: Int, _ kept: Int) {
+        let (counts, now) = (KeptCounts(), MonotonicTime.now())
+        let tally = Tally(groups: Dictionary(uniqueKeysWithValues: (0..<groups).map { ("\($0)", 1) }), steps: 1)
+        for number in 0...kept {
+            counts.keep(tally, of: question("\(number)"), now: now.adding(milliseconds: UInt64(number)))
+        }
+        #expect((0...kept).filter { counts.tally(of: question("\($0)"), now: now).steps == 0 } == [0])
+    }
+}
