@@ -13,7 +13,7 @@ import Wire
 
     @Test func aSearchThatFindsLittleStopsAfterItsStepsAndKeepsItsPlace() async throws {
         let key = Array("b".utf8)
-        let bytes = RecordLayout.encode(key: key, schemaVersion: 1, modifiedAt: LogIndex(1), time: LogTime(milliseconds: 1), fields: [])
+        let bytes = RecordCodec.encode(key: key, schemaVersion: 1, modifiedAt: LogIndex(1), time: LogTime(milliseconds: 1), fields: [])
         let record = try Record(decoding: bytes, key: key)
         var choice = try #require(RecordChoice(try RequestTarget("/?q=x&after=a&seen=50").query, of: dataset))
         var asked: [[UInt8]] = []
