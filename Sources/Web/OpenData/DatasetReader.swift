@@ -46,8 +46,8 @@ struct DatasetReader {
     private func records(_ choice: RecordChoice, size: Int) async throws(Problem) -> FoundRecords {
         try await FoundRecords.find(choice, size: size, steps: source.bounds.scanSteps) {
             limit, token throws(Problem) in
-            // Without a filter the node reads no more records than it returns.
-            if choice.selection.filter.isEmpty { return try await step(choice, limit, token) }
+            // Without a condition the node reads no more records than it returns.
+            if !choice.isNarrowed { return try await step(choice, limit, token) }
             return try await source.gate.pass { () throws(Problem) in try await step(choice, limit, token) }
         }
     }
