@@ -1,6 +1,7 @@
 import Core
 import Foundation
 import JSON
+import NIOHTTP1
 import TestSupport
 import Testing
 
@@ -9,7 +10,7 @@ import Testing
 /// The pages of records on a real cluster.
 @Suite(.serialized, ServedCluster.Scope()) struct BrowsingTests {
     /// Shop `n` of 120 is in commune `n % 12`, or in none for 0. It is active unless 3 divides `n`.
-    private static let shops = (1...120).map { "s" + String(1_000 + $0).dropFirst() }
+    private static let shops: [String] = (1_001...1_120).map { "s\(String($0).dropFirst())" }
     /// Each is a key, a code and a name.
     private static let odd = [
         ".", "..", "../a", "a//b/", "100%", "%2F", "a&b=c#d+e f", "it's", "'\u{301} OR 'a", "\"\u{301}><script>",
@@ -26,32 +27,36 @@ import Testing
     private func fill() async throws {
         func dataset(_ code: String, _ members: String, _ fields: String...) -> String {
             let fields = fields.map { $0.contains("sensitivity") ? "{\($0)}" : "{\($0), sensitivity: public}" }
-            return "{kind: dataset, code: \(code), owner: owner, \(members), fields: [\(fields.joined(separator: ", "))]}"
+            return
+                "{kind: dataset, code: \(code), owner: owner, \(members), fields: [\(fields.joined(separator: ", "))]}"
         }
         let name = "name: name, kind: string"
         try served.apply(
             dataset("communes", "class: open", name).replacing("kind: dataset", with: "kind: codeList"),
             dataset("ranks", "class: sharedOnRequest", name).replacing("kind: dataset", with: "kind: codeList"),
             dataset(
-                "shops", "class: open, indexes: [{fields: ['fold(name)']}, {fields: [staff]}, {fields: [secret]}]", name,
-                "name: commune, kind: string, codeList: communes", "name: active, kind: bool", "name: staff, kind: int64",
+                "shops", "class: open, indexes: [{fields: ['fold(name)']}, {fields: [staff]}, {fields: [secret]}]",
+                name,
+                "name: commune, kind: string, codeList: communes", "name: active, kind: bool",
+                "name: staff, kind: int64",
                 "name: rank, kind: string, codeList: ranks", "name: secret, kind: bool, sensitivity: internal"),
             dataset("odd", "class: open", name, "name: commune, kind: string, codeList: communes"))
         try await put("ranks", [("r1", ["name": "A hidden name"])])
-        try await put(
-            "communes",
-            (1...11).map { ("c\($0)", ["name": .string("Xã \($0)")]) } + Self.odd.map { ($0, ["name": .string($0)]) })
+        try await put("communes", (1...11).map { ("c\($0)", ["name": .string("Xã \($0)")]) })
+        try await put("communes", Self.odd.map { ($0, ["name": .string($0)]) })
         let shops = Self.shops.enumerated().map { place, key -> (String, Document) in
             let number = place + 1
+            let name = number <= 60 ? "Đặng Văn \(key)" : "Quán \(key)"
+            let commune: Document = number % 12 == 0 ? .null : .string("c\(number % 12)")
             let fields: Document = [
-                "name": .string(number <= 60 ? "Đặng Văn \(key)" : "Quán \(key)"), "active": .bool(number % 3 != 0),
-                "commune": number % 12 == 0 ? .null : .string("c\(number % 12)"), "staff": .int(Int64(200 - number)),
-                "rank": "r1", "secret": true,
+                "name": .string(name), "active": .bool(!number.isMultiple(of: 3)), "commune": commune,
+                "staff": .int(Int64(200 - number)), "rank": "r1", "secret": .bool(true),
             ]
             return (key, fields)
         }
         try await put("shops", shops)
-        try await put("odd", Self.odd.map { ($0, ["name": .string($0), "commune": .string($0)]) } + [("last", [:])])
+        try await put("odd", Self.odd.map { ($0, ["name": .string($0), "commune": .string($0)]) })
+        try await put("odd", [("last", .object([]))])
         // An anonymous caller reads the query node's copy.
         let end = MonotonicTime.now().adding(milliseconds: 30_000)
         while try await served.get("/v1/datasets/odd/records/last", as: nil).status != 200 {
@@ -61,9 +66,12 @@ import Testing
     }
 
     private func put(_ dataset: String, _ records: [(String, Document)]) async throws {
-        let operations: [Document] = records.map { ["put": .string($0.0), "dataset": .string(dataset), "fields": $0.1] }
+        let operations: [Document] = records.map {
+            ["put": .string($0.0), "dataset": .string(dataset), "fields": $0.1]
+        }
         let body = JSONWriter.compact(["operations": .array(operations)])
-        let answer = try await served.send("/v1/batch", as: served.token(of: "owner"), method: "POST", body: body).answer()
+        let answer = try await served.send("/v1/batch", as: served.token(of: "owner"), method: "POST", body: body)
+            .answer()
         try #require(answer.status == 200, "\(answer.text)")
     }
 
@@ -90,8 +98,8 @@ import Testing
     @Test func aFilterCountsWhatTheOtherConditionsLeave() async throws {
         let visitor = try Visitor(served)
         let all = try await visitor.open(records)
-        #expect(all.bars.count == 10 && all.bars.prefix(2) == ["(empty) 10", "Xã 1 c1 10"])
-        #expect(all.bars.suffix(2) == ["yes 80", "no 40"] && all.html.contains("<rect width=\"50%\""))
+        #expect(all.bars.count == 10 && Array(all.bars.prefix(2)) == ["(empty) 10", "Xã 1 c1 10"])
+        #expect(Array(all.bars.suffix(2)) == ["yes 80", "no 40"] && all.html.contains("<rect width=\"50%\""))
         let inactive = try await visitor.open(all.link("no 40"))
         #expect(inactive.bars == ["(empty) 10", "Xã 3 c3 10", "Xã 6 c6 10", "Xã 9 c9 10", "yes 80", "no 40"])
         #expect(try inactive.link("no 40") == records)
@@ -110,7 +118,8 @@ import Testing
         let up = try await visitor.walk(from: first.link("staff ↕"), by: "Next page")
         #expect(up.flatMap(\.keys) == Self.shops.reversed())
         let down = try await visitor.walk(from: up[0].link("staff ↑") + "&f.active=true", by: "Next page")
-        #expect(down.flatMap(\.keys) == Self.shops.enumerated().filter { $0.offset % 3 != 2 }.map(\.element))
+        let active = Self.shops.indices.filter { $0 % 3 != 2 }
+        #expect(down.flatMap(\.keys) == active.map { Self.shops[$0] })
         #expect(down[1].html.contains("aria-sort=\"descending\"") && down[1].text.contains("Records 51–80 of 80"))
         let other = try await visitor.open(up[0].link("Next page").replacing("sort=staff", with: "sort=name"))
         #expect(try other.status == 400 && other.link("First page") == "\(records)?sort=name")
@@ -167,7 +176,8 @@ import Testing
     func noPageNamesAHiddenFieldOrTheNamesOfAClosedCodeList(_ target: String) async throws {
         let visitor = try Visitor(served)
         let page = try await visitor.open("/mo/datasets/shops" + target)
-        #expect(page.status == 200 && ["secret", "hidden name", "ranks", "style="].allSatisfy { !page.html.contains($0) })
+        #expect(
+            page.status == 200 && ["secret", "hidden name", "ranks", "style="].allSatisfy { !page.html.contains($0) })
         let (closed, missing) = (
             try await visitor.open("/mo/datasets/ranks" + target), try await visitor.open("/mo/datasets/none" + target)
         )
@@ -203,15 +213,19 @@ import Testing
             return matching.filter { $0[0] != "User-agent" }.max { $0[1].count < $1[1].count }?[0] != "Disallow"
         }
         let sitemap = SeenPage.pieces(of: try await visitor.open("/mo/sitemap.xml").html, from: "<loc>", to: "</loc>")
-        #expect(sitemap.count == 2 * (2 + 3 * 3) && rules.last == ["Sitemap", "https://data.example.vn/mo/sitemap.xml"])
+        #expect(sitemap.count == 22)
+        #expect(rules.last == ["Sitemap", "https://data.example.vn/mo/sitemap.xml"])
         var (waiting, seen) = (sitemap.map { String($0.dropFirst("https://data.example.vn".count)) }, Set<String>())
         while let target = waiting.popLast() {
             guard target.hasPrefix("/mo/en/"), seen.insert(target).inserted, !target.contains("?key=") else { continue }
             let page = try await visitor.open(target)
             #expect(page.status == 200 && !page.html.contains("noindex"), "\(target)")
             for link in page.links {
-                let isCostly = ["q=", "f.", "sort=", "token=", "where=", "/values/"].contains { link.target.contains($0) }
-                #expect(isCostly ? !link.isFollowed && !isAllowed(link.target) : !link.isFollowed || isAllowed(link.target))
+                let isCostly = ["q=", "f.", "sort=", "token=", "where=", "/values/"].contains {
+                    link.target.contains($0)
+                }
+                if isCostly { #expect(!link.isFollowed && !isAllowed(link.target), "\(link.target)") }
+                if link.isFollowed { #expect(isAllowed(link.target), "\(link.target)") }
                 if link.isFollowed { waiting.append(link.target) }
             }
         }

@@ -2,6 +2,7 @@ import Core
 import Foundation
 import Records
 import Testing
+import Wire
 
 @testable import Web
 
@@ -97,17 +98,18 @@ import Testing
         #expect(pages.searchForm(RecordChoice(of: pages.dataset)).text.isEmpty != isNew)
         for word in ["fold(", "order=", "by="] { #expect(pages.api.text.contains(word) == isNew) }
         for query in ["/?in=ten&q=a", "/?sort=ten"] {
-            #expect((RecordChoice(try RequestTarget(query).query, of: pages.dataset) != nil) == isNew)
+            let choice = RecordChoice(try RequestTarget(query).query, of: pages.dataset)
+            #expect(isNew ? choice != nil : choice == nil)
         }
     }
 
     @Test(arguments: [
         "f.mo=yes", "f.ten=a", "in=mo", "sort=xa", "sort=-", "sort=ten&after=a", "seen=-1", "token=*",
-        "q=" + String(repeating: "a", count: 601), "in=ma&q=" + String(repeating: "a", count: 508),
-        "after=" + String(repeating: "a", count: 508), "f.xa=" + String(repeating: "a", count: 508),
+        "q=LONGLONG", "in=ma&q=LONG", "after=LONG", "f.xa=LONG",
     ])
     func anAddressThatAsksForWhatIsNotOfferedIsNoChoice(_ query: String) throws {
-        #expect(RecordChoice(try RequestTarget("/?" + query).query, of: own(shops, in: .english).dataset) == nil)
+        let target = try RequestTarget("/?" + query.replacing("LONG", with: String(repeating: "a", count: 508)))
+        #expect(RecordChoice(target.query, of: own(shops, in: .english).dataset) == nil)
     }
 
     @Test func aChoiceHasOneAddress() throws {

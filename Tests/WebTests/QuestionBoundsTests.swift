@@ -13,9 +13,11 @@ import Wire
 
     @Test func aSearchThatFindsLittleStopsAfterItsStepsAndKeepsItsPlace() async throws {
         let key = Array("b".utf8)
-        let bytes = RecordCodec.encode(key: key, schemaVersion: 1, modifiedAt: LogIndex(1), time: LogTime(milliseconds: 1), fields: [])
+        let bytes = RecordCodec.encode(
+            key: key, schemaVersion: 1, modifiedAt: LogIndex(1), time: LogTime(milliseconds: 1), fields: [])
         let record = try Record(decoding: bytes, key: key)
-        var choice = try #require(RecordChoice(try RequestTarget("/?q=x&after=a&seen=50").query, of: dataset))
+        let target = try RequestTarget("/?q=x&after=a&seen=50")
+        var choice = try #require(RecordChoice(target.query, of: dataset))
         var asked: [[UInt8]] = []
         let found = try await FoundRecords.find(choice, size: 50, steps: 4) { _, token in
             asked.append(token)
@@ -25,27 +27,39 @@ import Wire
         // The token holds only for the same selection, of which `after` is a part.
         (choice.token, choice.seen) = ([4], 51)
         #expect(found.ending == .stopped(choice))
-        #expect(RecordChoice(try RequestTarget("/" + choice.parameters(of: dataset).query).query, of: dataset) == choice)
+        let next = try RequestTarget("/" + choice.parameters(of: dataset).query)
+        #expect(RecordChoice(next.query, of: dataset) == choice)
+    }
+
+    private final class Seen: Sendable {
+        struct State {
+            var ran = 0
+            var refused = 0
+            var isAnswered = false
+        }
+
+        let state = Mutex(State())
+        var now: State { state.withLock { $0 } }
     }
 
     @Test func theGateLetsAFewRunKeepsAFewWaitingAndRefusesTheRest() async throws {
         let gate = QuestionGate(running: 2, waiting: 3)
-        let (running, refused, isOpen) = (Atomic(0), Atomic(0), Atomic(false))
+        let seen = Seen()
         @Sendable func ask() async {
             let answer: Void? = try? await gate.pass { () throws(Problem) in
-                running.add(1, ordering: .relaxed)
-                try? await until("the answer") { isOpen.load(ordering: .relaxed) }
+                seen.state.withLock { $0.ran += 1 }
+                try? await until("the answer") { seen.now.isAnswered }
             }
-            if answer == nil { refused.add(1, ordering: .relaxed) }
+            if answer == nil { seen.state.withLock { $0.refused += 1 } }
         }
         try await withThrowingDiscardingTaskGroup { group in
             for _ in 0..<7 { group.addTask { await ask() } }
-            defer { isOpen.store(true, ordering: .relaxed) }
-            try await until("all have come") { refused.load(ordering: .relaxed) == 2 && running.load(ordering: .relaxed) == 2 }
+            defer { seen.state.withLock { $0.isAnswered = true } }
+            try await until("all have come") { seen.now.refused == 2 && seen.now.ran == 2 }
             #expect(gate.waiting == 3)
         }
         await ask()
-        let counts = [running.load(ordering: .relaxed), refused.load(ordering: .relaxed), gate.waiting]
+        let counts = [seen.now.ran, seen.now.refused, gate.waiting]
         #expect(counts == [6, 2, 0])
     }
 
@@ -70,6 +84,7 @@ import Wire
         for number in 0...kept {
             counts.keep(tally, of: question("\(number)"), now: now.adding(milliseconds: UInt64(number)))
         }
-        #expect((0...kept).filter { counts.tally(of: question("\($0)"), now: now).steps == 0 } == [0])
+        let dropped = (0...kept).filter { counts.tally(of: question("\($0)"), now: now).steps == 0 }
+        #expect(dropped == [0])
     }
 }

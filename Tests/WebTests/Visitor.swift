@@ -1,5 +1,5 @@
 import Core
-import Foundation
+import Harness
 import KhoClient
 import NIOCore
 import NIOHTTP1
@@ -11,7 +11,6 @@ import Testing
 /// Somebody who reads the open data pages of a `ServedCluster`, below the path `/mo`. The service runs in this process,
 /// so that a test can choose its bounds.
 final class Visitor {
-    let source: OpenDataSource
     private let client: KhoClient
     private let service: WebService
 
@@ -23,7 +22,7 @@ final class Visitor {
         let tls = KhoTLS(certificate: folder + "http.crt", key: folder + "http.key", authority: folder + "ca.crt")
         client = try KhoClient(endpoints: [served.cluster.queryNodes[0].clientAddress], tls: tls)
         let callers = Callers(client: client, header: nil)
-        source = OpenDataSource(caller: callers.anonymous, bounds: bounds)
+        let source = OpenDataSource(caller: callers.anonymous, bounds: bounds)
         service = WebService(url: "https://data.example.vn/mo", callers: callers, tokenHeader: nil, openData: source)
     }
 

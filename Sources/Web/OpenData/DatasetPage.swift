@@ -23,7 +23,8 @@ struct DatasetPages {
         let about: [HTML] = (dataset.published.description(in: language) ?? "").split(separator: "\n").map {
             "<p>\(isolated: String($0))</p>"
         }
-        let command = "curl -o \(dataset.published.code).csv \(site.url)\(Download.csv.path(of: dataset.published.code))"
+        let command =
+            "curl -o \(dataset.published.code).csv \(site.url)\(Download.csv.path(of: dataset.published.code))"
         return site.page(
             title: name, path: dataset.path, trail: agencyTrail, in: language,
             """

@@ -9,7 +9,8 @@ extension DatasetPages {
         let sections: [HTML] = listing.filters.map { counts in
             let values = counts.frequent(with: choice.value(of: counts.field))
             let page = "\(address)/values/\(counts.field.name)\(choice.firstPage.parameters(of: dataset).query)"
-            let all: HTML = "<p><a href=\"\(page)\" rel=\"nofollow\">\(words.allValues(counts.tally.groups.count))</a></p>"
+            let all: HTML =
+                "<p><a href=\"\(page)\" rel=\"nofollow\">\(words.allValues(counts.tally.groups.count))</a></p>"
             let more: HTML = counts.tally.groups.count > values.count ? all : ""
             return """
                 <section><h3>\(isolated: counts.field.shownTitle)</h3>
@@ -47,7 +48,8 @@ extension DatasetPages {
     /// Says that counts are unfinished. Its link loads the page again, which goes on with them.
     func countNotice(at path: String, _ choice: RecordChoice) -> HTML {
         let again = address + path + choice.parameters(of: dataset).query
-        return "<p class=\"notice\">\(words.countStopped) <a href=\"\(again)\" rel=\"nofollow\">\(words.countOn)</a></p>"
+        return
+            "<p class=\"notice\">\(words.countStopped) <a href=\"\(again)\" rel=\"nofollow\">\(words.countOn)</a></p>"
     }
 
     /// A value of a filter for people.

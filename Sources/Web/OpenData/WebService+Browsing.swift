@@ -44,7 +44,8 @@ extension WebService {
         do throws(KhoError) {
             features = try await caller.client.features(deadline: .milliseconds(openData.bounds.answerMilliseconds))
         } catch { throw caller.problem(error) }
-        let dataset = BrowsedDataset(published, of: copy.catalogue, hasQuestions: features & Feature.orderAndGroups != 0)
+        let dataset = BrowsedDataset(
+            published, of: copy.catalogue, hasQuestions: features & Feature.orderAndGroups != 0)
         return (
             DatasetReader(dataset, in: language, as: caller, openData),
             DatasetPages(site: pages, dataset: dataset, language: language)

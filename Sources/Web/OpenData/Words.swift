@@ -43,7 +43,9 @@ struct Words: Sendable {
     var firstRecords: String { say("Các bản ghi đầu tiên", "First records") }
     var notFound: String { say("Không tìm thấy trang", "Page not found") }
     var notFoundText: String {
-        say("Địa chỉ sai, hoặc dữ liệu không còn được công khai.", "The address is wrong, or the data is no longer public.")
+        say(
+            "Địa chỉ sai, hoặc dữ liệu không còn được công khai.",
+            "The address is wrong, or the data is no longer public.")
     }
     var unavailable: String { say("Tạm thời chưa đọc được dữ liệu", "The data cannot be read at the moment") }
     var unavailableText: String { say("Xin thử lại sau ít phút.", "Please try again in some minutes.") }
