@@ -104,7 +104,8 @@ struct DatasetPages {
                 kind = "\(kind), \(words.codeList) <a href=\"\(page)\">\(isolated: list.name(in: language))</a>"
             }
             return """
-                <tr><th scope="row"><code>\(field.name)</code></th><td>\(isolated: field.shownTitle)</td><td>\(kind)</td></tr>
+                <tr><th scope="row"><code>\(field.name)</code></th><td>\(isolated: field.shownTitle)</td>\
+                <td>\(kind)</td></tr>
 
                 """
         }

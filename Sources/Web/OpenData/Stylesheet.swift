@@ -95,10 +95,12 @@ enum Stylesheet {
           text-decoration: none; overflow-wrap: anywhere }
         .jump { display: flex; gap: 1.25rem } .jump a::after { content: " ↓" }
         .found { min-width: 0 } aside h3 { margin-top: 1rem; font-size: 1rem } aside p { font-size: .9rem }
-        .bars { margin: 0; font-size: .9rem } .bars li { break-inside: avoid } .values .bars { columns: 17rem; gap: 2rem }
+        .bars { margin: 0; font-size: .9rem } .bars li { break-inside: avoid }
+        .values .bars { columns: 17rem; gap: 2rem }
         .bars a { display: grid; grid-template-columns: 1fr auto; gap: .1rem .5rem; padding: .25rem .4rem .35rem;
           margin-inline: -.4rem; border-radius: .3rem; text-decoration: none; overflow-wrap: anywhere }
-        .bars a:hover, .bars [aria-current] { background: var(--mark) } .bars a:hover span { text-decoration: underline }
+        .bars a:hover, .bars [aria-current] { background: var(--mark) }
+        .bars a:hover span { text-decoration: underline }
         .bars [aria-current] { font-weight: 600 } .bars [aria-current] span::before { content: "✓ " }
         .bars b { color: var(--text); font-weight: inherit; font-variant-numeric: tabular-nums }
         .bars svg { grid-column: 1 / -1; fill: var(--bar) }
@@ -107,7 +109,8 @@ enum Stylesheet {
         """
 
     private static let paper = """
-        @media print { .skip, .screen, .jump, .trail, .pager a, form, aside, header a + a, footer p + p { display: none }
+        @media print {
+          .skip, .screen, .jump, .trail, .pager a, form, aside, header a + a, footer p + p { display: none }
           body { font-size: 10pt } header, main, footer { max-width: none; padding-inline: 0 }
           a { color: inherit; text-decoration: none } .wide { overflow: visible; border: 0; background: none }
           table { width: 100%; font-size: 8pt } th, td { padding: .2rem .3rem; overflow-wrap: anywhere }

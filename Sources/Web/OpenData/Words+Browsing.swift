@@ -47,7 +47,8 @@ extension Words {
     var beginsWith: String { say("Bắt đầu bằng", "Begins with") }
     var beginningHint: String {
         say(
-            "Chỉ khớp phần đầu: “nguyen van” tìm ra “Nguyễn Văn An”, còn “an” thì không. Không cần gõ dấu, trừ với khóa.",
+            "Chỉ khớp phần đầu: “nguyen van” tìm ra “Nguyễn Văn An”, còn “an” thì không. "
+                + "Chỉ khóa mới cần gõ đúng dấu và chữ hoa.",
             "Matches the beginning: “nguyen van” finds “Nguyễn Văn An”, but “an” does not. "
                 + "Only a key needs tone marks and capitals.")
     }
