@@ -98,17 +98,17 @@ import Testing
     @Test func aFilterCountsWhatTheOtherConditionsLeave() async throws {
         let visitor = try Visitor(served)
         let all = try await visitor.open(records)
-        #expect(all.bars.count == 10 && Array(all.bars.prefix(2)) == ["(empty) 10", "Xã 1 c1 10"])
+        #expect(all.bars.count == 10 && Array(all.bars.prefix(2)) == ["(empty) 10", "Xã 1 10"])
         #expect(Array(all.bars.suffix(2)) == ["yes 80", "no 40"] && all.html.contains("<rect width=\"50%\""))
         let inactive = try await visitor.open(all.link("no 40"))
-        #expect(inactive.bars == ["(empty) 10", "Xã 3 c3 10", "Xã 6 c6 10", "Xã 9 c9 10", "yes 80", "no 40"])
+        #expect(inactive.bars == ["(empty) 10", "Xã 3 10", "Xã 6 10", "Xã 9 10", "yes 80", "no 40"])
         #expect(try inactive.link("no 40") == records)
         let both = try await visitor.open(inactive.link("(empty) 10"))
         #expect(both.keys == stride(from: 11, to: 120, by: 12).map { Self.shops[$0] })
         #expect(try both.link("Clear all") == records)
         let values = try await visitor.open(all.link("All 12 values"))
         #expect(values.bars.count == 12)
-        #expect(try await visitor.open(values.link("Xã 9 c9 10")).bars.contains("Xã 9 c9 10"))
+        #expect(try await visitor.open(values.link("Xã 9 10")).bars.contains("Xã 9 10"))
     }
 
     @Test func aColumnWithAnIndexSortsBothWays() async throws {

@@ -76,7 +76,7 @@ struct SeenPage {
     /// The keys of the table's rows.
     var keys: [String] { Self.pieces(of: html, from: "<th scope=\"row\"><a ", to: "</a>").map { Self.text("<" + $0) } }
 
-    /// The values of all filters with their counts, as `Xã 1 c01 40`.
+    /// The values of all filters with their counts, as `Xã 1 40`.
     var bars: [String] {
         Self.pieces(of: html, from: "<ul class=\"bars\">", to: "</ul>").flatMap { SeenPage($0).links.map(\.text) }
     }

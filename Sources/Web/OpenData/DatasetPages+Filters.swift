@@ -66,11 +66,15 @@ extension DatasetPages {
             return "<p class=\"soft\">\(tally.isComplete ? words.noneChosen : words.notCounted)</p>"
         }
         let most = max(tally.groups.values.max() ?? 1, 1)
+        let byName = Dictionary(grouping: values) { names.name(of: $0, in: field) }
         let items: [HTML] = values.map { value in
+            // A code beside a count looks like one, so it is shown only where the name does not tell values apart.
+            var called = label(value, of: field, names)
+            if let name = names.name(of: value, in: field), byName[name]?.count == 1 { called = "\(isolated: name)" }
             let (records, isChosen) = (tally.groups[value] ?? 0, choice.value(of: field) == value)
             let percent = (records * 100 + most - 1) / most
             let content: HTML = """
-                <span>\(label(value, of: field, names))</span> \
+                <span>\(called)</span> \
                 <b>\(tally.isComplete ? "" : "≥ ")\(words.number(records))</b>\
                 <svg aria-hidden="true" width="100%" height="6"><rect width="\("\(percent)")%" height="6"/></svg>
                 """

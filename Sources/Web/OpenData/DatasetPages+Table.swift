@@ -64,7 +64,9 @@ extension DatasetPages {
     private func cell(_ value: Value?, of field: FieldDefinition, _ names: CodeNames) -> HTML {
         let text = Readable.value(value, in: language)
         if field.kind.isNumber { return "<td class=\"number\">\(text)</td>" }
-        return "<td>\(named(text, in: field, names))</td>"
+        // Long texts wrap so that more columns fit; a date must not.
+        let isShort = text.unicodeScalars.count <= 16 && names.name(of: text, in: field) == nil
+        return "<td class=\"\(isShort ? "short" : "long")\">\(named(text, in: field, names))</td>"
     }
 
     /// A value, after its name if it is a code that has one.

@@ -89,7 +89,8 @@ package struct OpenDataPages: Sendable {
                 }
             }
             let about: HTML = dataset.description(in: language).map { "<p>\(isolated: $0.firstSentence)</p>" } ?? ""
-            let line: HTML = facts.isEmpty ? "" : "<p class=\"facts\">\(facts.joined(by: " · "))</p>"
+            let spans: [HTML] = facts.map { "<span>\($0)</span>" }
+            let line: HTML = facts.isEmpty ? "" : "<p class=\"facts\">\(spans.joined(by: " · "))</p>"
             let address = "\(root(language))/datasets/\(dataset.code)"
             return "<li><a href=\"\(address)\">\(isolated: dataset.name(in: language))</a>\(about)\(line)</li>\n"
         }

@@ -4,7 +4,7 @@ enum Stylesheet {
 
     private static let frame = """
         :root { color-scheme: light dark; --text: #1b1b1b; --soft: #565656; --back: #fff; --line: #c9c9c9;
-          --link: #0b57a4; --mark: #f1f5f9; --on-link: #fff; --bar: #4a86c5; --notice: #fff4d6; --shade: #0006 }
+          --link: #0b57a4; --mark: #f1f5f9; --on-link: #fff; --bar: #4a86c5; --notice: #fff4d6; --shade: #0005 }
         @media screen and (prefers-color-scheme: dark) { :root { --text: #ececec; --soft: #b5b5b5; --back: #161616;
           --line: #4b4b4b; --link: #8ec2ff; --mark: #232a31; --on-link: #10151a; --notice: #3a3010; --shade: #fff7 } }
         * { box-sizing: border-box }
@@ -41,7 +41,8 @@ enum Stylesheet {
         input, select { flex: 1; min-width: 0; height: 2.6rem; font: inherit; padding: .4rem .5rem; color: inherit;
           border: 1px solid var(--soft); border-radius: .3rem; background: var(--back) }
         .fields { display: flex; flex-wrap: wrap; align-items: end; gap: .5rem }
-        .fields p { margin: 0 } .fields p:first-child { flex: 0 1 14rem } .fields .text { flex: 1 1 9rem }
+        .fields p { margin: 0; max-width: none }
+        .fields p:first-child { flex: 0 1 14rem } .fields .text { flex: 1 1 9rem }
         .fields label { display: block; font-size: .9rem } .fields input, .fields select { width: 100% }
         button, .button { font: inherit; font-weight: 600; padding: .5rem 1rem; border: 1px solid transparent;
           border-radius: .3rem; color: var(--on-link); background: var(--link); text-decoration: none;
@@ -57,7 +58,8 @@ enum Stylesheet {
           gap: .75rem; margin: .5rem 0 }
         .datasets li { padding: .75rem 1rem; border: 1px solid var(--line); border-left: .25rem solid var(--bar);
           border-radius: .3rem; overflow-wrap: anywhere }
-        .datasets li > a { font-weight: 600 } .datasets p { margin: .15rem 0 } .facts { font-size: .9rem }
+        .datasets li > a { font-weight: 600 } .datasets p { margin: .15rem 0 }
+        .facts { font-size: .9rem } .facts span { display: inline-block }
         .downloads { display: flex; flex-wrap: wrap; gap: .5rem 2rem; margin: .75rem 0 }
         .downloads li { display: flex; align-items: center; gap: .75rem }
         .downloads .button { flex: none; min-width: 5.5rem; text-align: center; color: var(--link); background: none;
@@ -65,7 +67,7 @@ enum Stylesheet {
         dl div { display: grid; grid-template-columns: 12rem 1fr; column-gap: 1rem; padding: .35rem 0;
           border-top: 1px solid var(--line) }
         dt { color: var(--soft) } dd { margin: 0 } dt, dd { overflow-wrap: anywhere }
-        .record dd { white-space: pre-wrap }
+        .record dd { white-space: pre-wrap } .record dd > small { display: inline-block }
         @media (max-width: 40rem) { dl div { grid-template-columns: 1fr } }
         """
 
@@ -78,9 +80,10 @@ enum Stylesheet {
           linear-gradient(to right, var(--shade), transparent) left / 1.25rem 100% no-repeat,
           linear-gradient(to left, var(--shade), transparent) right / 1.25rem 100% no-repeat }
         pre { padding: .75rem; background: var(--mark); white-space: pre-wrap; overflow-wrap: anywhere }
-        table { border-collapse: collapse; width: max-content; min-width: 100%; font-size: .95rem }
-        th, td { text-align: left; vertical-align: top; padding: .35rem .7rem; border-bottom: 1px solid var(--line);
-          max-width: min(24rem, 70vw); overflow-wrap: break-word }
+        table { border-collapse: collapse; width: 100%; font-size: .9rem }
+        th, td { text-align: left; vertical-align: top; padding: .35rem .6rem; border-bottom: 1px solid var(--line);
+          max-width: 24rem; overflow-wrap: break-word }
+        .long { min-width: 9.5rem } .short { white-space: nowrap }
         thead th { background: #7f9fbf24 } tbody th { font-weight: 600 } tbody tr:hover { background: #7f9fbf14 }
         tbody tr:last-child > * { border-bottom: 0 }
         .number { text-align: right; font-variant-numeric: tabular-nums }
@@ -104,8 +107,9 @@ enum Stylesheet {
         .bars [aria-current] { font-weight: 600 } .bars [aria-current] span::before { content: "✓ " }
         .bars b { color: var(--text); font-weight: inherit; font-variant-numeric: tabular-nums }
         .bars svg { grid-column: 1 / -1; fill: var(--bar) }
-        @media screen and (min-width: 60rem) { .jump { display: none } .browse { display: flex; gap: 2rem }
-          .found { flex: 1 } aside { flex: 0 0 17rem } aside h2 { margin: .5rem 0; font-size: 1rem } }
+        @media screen and (min-width: 60rem) { .browse { display: flex; gap: 2rem }
+          .jump [href="#filters"] { display: none }
+          .found { flex: 1 } aside { flex: 0 0 15rem } aside h2 { margin: .5rem 0; font-size: 1rem } }
         """
 
     private static let paper = """
@@ -113,7 +117,7 @@ enum Stylesheet {
           .skip, .screen, .jump, .trail, .pager a, form, aside, header a + a, footer p + p { display: none }
           body { font-size: 10pt } header, main, footer { max-width: none; padding-inline: 0 }
           a { color: inherit; text-decoration: none } .wide { overflow: visible; border: 0; background: none }
-          table { width: 100%; font-size: 8pt } th, td { padding: .2rem .3rem; overflow-wrap: anywhere }
+          table { font-size: 8pt } th, td { padding: .2rem .3rem } .long { min-width: 0; overflow-wrap: anywhere }
           tr { break-inside: avoid } }
         """
 }
