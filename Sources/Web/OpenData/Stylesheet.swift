@@ -114,7 +114,7 @@ enum Stylesheet {
 
     private static let paper = """
         @media print {
-          .skip, .screen, .jump, .trail, .pager a, form, aside, header a + a, footer p + p { display: none }
+          .skip, .screen, .jump, .trail, .pager a, form, .fields, aside, header a + a, footer p + p { display: none }
           body { font-size: 10pt } header, main, footer { max-width: none; padding-inline: 0 }
           a { color: inherit; text-decoration: none } .wide { overflow: visible; border: 0; background: none }
           table { font-size: 8pt } th, td { padding: .2rem .3rem } .long { min-width: 0; overflow-wrap: anywhere }
