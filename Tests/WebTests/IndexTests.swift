@@ -15,7 +15,7 @@ import Testing
             (served, self.code) = (try #require(ServedCluster.current), code)
             try served.apply(
                 """
-                {kind: dataset, code: units, name: U, owner: owner, class: open,
+                {kind: codeList, code: units, name: U, owner: owner, class: open,
                  fields: [{name: name, kind: string, sensitivity: public}]}
                 """,
                 """
