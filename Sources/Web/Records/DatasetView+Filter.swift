@@ -20,7 +20,7 @@ extension DatasetView {
 
     /// A node's refusal of this filter, with what is wrong and where in the caller's own bytes. Other problems stay as they are.
     func explained(_ problem: Problem, filter: String) -> Problem {
-        guard problem.number == ErrorCode.invalidCondition.rawValue else { return problem }
+        guard problem.number == ErrorCode.invalidCondition.rawValue, !filter.isEmpty else { return problem }
         var problem = problem
         do throws(ConditionError) { _ = try Condition.parse(filter: filter, resolve: visibleField) } catch {
             let isKey = error.message == "unknown field \"\(description.keyName)\""
