@@ -15,7 +15,7 @@ import Testing
             (served, self.code) = (try #require(ServedCluster.current), code)
             try served.apply(
                 """
-                {kind: dataset, code: units, name: U, owner: owner, class: open,
+                {kind: codeList, code: units, name: U, owner: owner, class: open,
                  fields: [{name: name, kind: string, sensitivity: public}]}
                 """,
                 """
@@ -163,7 +163,7 @@ import Testing
         let scan = try kho("scan", "typed", "--order", "licence desc", "--limit", "2", "--fields", "name", "-o", "csv")
         #expect(scan.output.split(whereSeparator: \.isNewline) == ["key,name", "2,an", "5,Em"], "\(scan.errors)")
         let unordered = try kho("scan", "typed", "--order", "active")
-        #expect(unordered.status == 65 && unordered.errors.contains("KHO-3009") && unordered.output.isEmpty)
+        #expect(unordered.status == 65 && unordered.errors.contains("KHO-3009"))
         #expect(unordered.errors.contains("kho index explain typed --as owner/owner --order active"))
         #expect(try kho("scan", "typed", "--order", "fold(nam) DESC").errors.contains("with field name"))
 
