@@ -5,8 +5,9 @@ import Wire
 enum ErrorPage {
     /// The page of this number; nil if there is no such error.
     static func page(_ number: String) -> WebResponse? {
-        let errors = ErrorCode.allCases.map { WireError($0) } + [.limitReached, .noChanges]
-        guard let error = errors.first(where: { "\($0.number)" == number }), let code = error.code,
+        let later: [WireError] = [.limitReached, .noChanges, .noIndex, .duplicate, .catalogueChanged]
+        let errors = ErrorCode.allCases.map { WireError($0) } + later
+        guard let error = errors.first(where: { "\($0.number)" == number }),
             let advice = ErrorGuide.entry(error.number)?.overHTTP
         else { return nil }
         let html: HTML = """
@@ -17,7 +18,7 @@ enum ErrorPage {
             <body><main><h1>KHO-\(number)</h1>
             <h2>\(error.vietnamese.capitalisedFirst)</h2><p>\(Localization(.vietnamese).sentence(advice))</p>
             <section lang="en"><h2>\(error.english.capitalisedFirst)</h2><p>\(advice)</p></section>
-            <p>HTTP \("\(code.webStatus.code)")</p></main></body></html>
+            <p>HTTP \("\(error.webStatus.code)")</p></main></body></html>
 
             """
         var response = WebResponse(type: "text/html; charset=utf-8", bytes: Array(html.text.utf8))
