@@ -134,6 +134,7 @@ import Testing
         let put = try await shops.post(shops.path + "/records/6", #"{"fields":{"licence":10}}"#, method: "PUT")
         put.expectRefusal(409, 3010, naming: "another value")
         #expect(put["field"] == "licence" && put["operation"] == nil)
+        #expect(try await shops.served.get("/errors/3010", as: nil).text.contains("HTTP 409"))
         let operations = [(6, 60), (7, 10)].map { #"{"put":"\#($0)","dataset":"taken","fields":{"licence":\#($1)}}"# }
         let batch = try await shops.post("/v1/batch", #"{"operations":[\#(operations.joined(separator: ","))]}"#)
         #expect(batch.status == 409 && batch["operation"] == 1 && batch["field"] == "licence")
