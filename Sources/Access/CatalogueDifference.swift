@@ -90,7 +90,8 @@ package struct CatalogueDifference: Equatable, Sendable {
             // A deletion needs the fields that a put needs, and no unique index stops it.
             let isStopped = old.consumers(of: agreement).contains { consumer in
                 let plan = AccessPlan.compile(for: consumer, dataset: before, in: old, at: time)
-                guard plan.allows(.delete), plan.grants.contains(where: { $0.source == .agreement(code: agreement.code) }),
+                guard plan.allows(.delete),
+                    plan.grants.contains(where: { $0.source == .agreement(code: agreement.code) }),
                     let consumer = new.principal(consumer.id)
                 else { return false }
                 return !AccessPlan.compile(for: consumer, dataset: after, in: new, at: time).allows(.delete)

@@ -92,7 +92,8 @@ package struct Counted: WireMessage {
                 value = .null
             } else if kind == .bool, length == 1 {
                 value = .bool(try reader.readBool())
-            } else if kind == .string, let text = String(validating: try reader.copiedBytes(Int(length)), as: UTF8.self) {
+            } else if kind == .string, let text = String(validating: try reader.copiedBytes(Int(length)), as: UTF8.self)
+            {
                 value = .string(text)
             } else {
                 throw .invalid(at: reader.position, "not a value of a group")

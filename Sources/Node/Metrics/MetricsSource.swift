@@ -37,7 +37,9 @@ struct MetricsSource: Sendable {
             freeBytes: DiskSpace(at: runtime.configuration.data)?.freeBytes, expiries: .take(runtime),
             disclosures: stack.map(DisclosureMetrics.take), waitingWatches: stack?.query?.waitingWatches ?? 0,
             changeBytes: try? stack?.store.withReadView { view throws(StoreError) in try view.changeBytes() },
-            indexes: try? stack?.store.withReadView { view throws(StoreError) in IndexMetrics(indexes: try view.indexFigures()) })
+            indexes: try? stack?.store.withReadView { view throws(StoreError) in
+                IndexMetrics(indexes: try view.indexFigures())
+            })
     }
 }
 

@@ -93,7 +93,9 @@ extension Applier {
             noted = index
             entries.removeAll()
         }
-        if target.keepsChanges { noteChange(of: bytes.extracting(operation.key), from: old, to: new, target, at: index) }
+        if target.keepsChanges {
+            noteChange(of: bytes.extracting(operation.key), from: old, to: new, target, at: index)
+        }
         guard !target.indexes.isEmpty else { return }
         if new.isEmpty { return entries.add(key: operation.key, in: bytes, from: old, to: nil, target) }
         let record = try Self.view(new, target.dataset)
