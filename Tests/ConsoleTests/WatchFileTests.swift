@@ -11,7 +11,8 @@ import Wire
     private let folder = "/tmp/kho-watch-\(SystemRandom.uint64())"
     private var path: String { folder + "/position" }
     private let subject = PositionFile.Subject(
-        cluster: "c", principal: "consumer/a/s", dataset: "d", prefix: "2 4", fields: [("a", 1), ("b", 2)])
+        cluster: "c", principal: "consumer/a/s", dataset: "d", prefix: "2 4", fields: [("a", 1), ("b", 2)],
+        fromNow: false)
 
     init() throws { try FileAccess.makeFolders(folder) }
     deinit { FileAccess.removeTree(folder) }
@@ -51,6 +52,7 @@ import Wire
             ("in cluster c, not in x", { $0.cluster = "x" }), ("in dataset d, not in x", { $0.dataset = "x" }),
             ("of consumer/a/s, not of x", { $0.principal = "x" }), ("another --prefix", { $0.prefix = "" }),
             ("other --fields", { $0.fields = nil }), ("other --fields", { $0.fields = [("a", 1)] }),
+            ("made without --from-now", { $0.fromNow = true }),
         ]
         for (words, change) in changes {
             let text = refusal { try position(change) }
@@ -93,9 +95,19 @@ import Wire
                 close(end.fd)
                 return nil
             }, UnsafeMutableRawPointer(bitPattern: Int(ends[0])))
-        let output = try ConfirmedOutput(ends[1])
+        var output = try ConfirmedOutput(ends[1])
         #expect(#expect(throws: FileError.self) { try output.write([1, 2, 10]) }?.code == EPIPE)
         pthread_join(reader, nil)
+    }
+
+    @Test(arguments: [("", ""), ("{}\n", "{}\n"), ("{}\n{\"ke", "{}\n{\"ke\n")])
+    func linesBeginOnANewLineOfAFile(_ left: String, _ kept: String) throws {
+        try FileAccess.replace(path, Array(left.utf8))
+        let descriptor = open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
+        defer { close(descriptor) }
+        var output = try ConfirmedOutput(descriptor)
+        for lines in ["", "1\n", "2\n"] { try output.write(Array(lines.utf8)) }
+        #expect(try FileAccess.text(path) == kept + "1\n2\n")
     }
 
     @Test func wholeIsNotRepeatedForAnAnswerThatTellsNothing() throws {

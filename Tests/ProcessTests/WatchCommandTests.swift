@@ -75,8 +75,11 @@ extension ProcessTests {
         #expect(off.status == 65 && off.errors.contains("KHO-3008") && !Files.exists(followed.position))
         let remedy = try #require(off.errors.firstMatch(of: /as an administrator: (.*)/)).1
         let environment = world.cluster.environment(as: "admin").merging(["PATH": try World.programs]) { $1 }
-        let pasted = try ChildProcess.run("/bin/sh", ["-c", String(remedy)], environment: environment)
-        try #require(pasted.status == 0, "\(pasted.errors)")
+        for _ in 0..<2 {
+            let pasted = try ChildProcess.run("/bin/sh", ["-c", String(remedy)], environment: environment)
+            try #require(pasted.status == 0, "\(pasted.errors)")
+        }
+        #expect(!off.errors.contains("upgrade"))
         #expect(try await world.succeed(["dataset", "show", followed.code]).contains("changes are kept"))
 
         #expect(
@@ -129,6 +132,9 @@ extension ProcessTests {
         #expect(try await world.succeed(search).contains("WATCH"))
         FileAccess.removeTree(followed.position)
         #expect(try await followed.run(["--from-now"]).output == Followed.text(Followed.begins, Followed.whole))
+        let copy = try await followed.run()
+        #expect(copy.status == 65 && copy.output == "" && copy.errors.contains("\(followed.code) --from-now\n"))
+        #expect(try await followed.run(["--from-now"]).output == Followed.text(Followed.whole))
     }
 
     @Test func khoWatchFollowsThroughARestartAndARenameUntilItsRightIsGone() async throws {
@@ -164,7 +170,7 @@ extension ProcessTests {
         try await world.heal()
         try await followed.put("2", "Lan")
         try await hear(Followed.text(Followed.row("2", "Lan"), Followed.whole))
-        #expect(said().contains("kho watch goes on"))
+        #expect(said().contains(": kho watch goes on"))
 
         try await followed.describe(
             name: ["name": "owner", "renamedFrom": "name", "kind": "string", "sensitivity": "personal"])
@@ -182,5 +188,39 @@ extension ProcessTests {
         _ = try await world.succeed(["agreement", "revoke", followed.code])
         let revoked = try await second.end(seconds: 30)
         #expect(revoked.status == 77 && revoked.errors.contains("watch and scan"), "\(revoked.errors)")
+        let later = try await followed.run()
+        #expect(later.errors.contains("KHO-2004: you no longer see dataset \(followed.code)"), "\(later.errors)")
+    }
+
+    @Test func khoWatchChecksTheClusterBeforeEachNewCopy() async throws {
+        let world = try await World.ready(), followed = try await Followed(world)
+        let (out, err) = (followed.position + ".out", followed.position + ".err")
+        var environment = world.cluster.environment(as: Followed.reader)
+        let endpoints = environment["KHO_ENDPOINTS"] ?? ""
+        environment = environment.filter { !$0.key.hasSuffix("ENDPOINTS") }
+        environment["KHO_CONTEXT_FILE"] = followed.position + ".toml"
+        func context(_ words: String...) throws {
+            let result = try ChildProcess.run(world.cluster.kho, ["context"] + words, environment: environment)
+            try #require(result.status == 0, "\(result.errors)")
+        }
+        func copies(_ count: Int) async throws {
+            try await wait(for: "copy \(count)", seconds: 30, saying: { (try? Files.text(err)) ?? "" }) {
+                try Files.text(out) == String(repeating: Followed.text(Followed.begins, Followed.whole), count: count)
+            }
+        }
+        try context("add", "main", "--endpoints", endpoints)
+        let follower = try ChildProcess(
+            world.cluster.kho, followed.watch + ["--follow"], environment: environment, output: out, errors: err)
+        defer { follower.destroy() }
+        try await copies(1)
+        #expect(try !Files.text(err).contains("cluster"))
+
+        // The cluster that answers becomes a former one, and its user turns to another context.
+        try context("add", "main", "--cluster-id", String(repeating: "1", count: 32))
+        try context("add", "other")
+        try context("use", "other")
+        try await followed.agree(["scan", "watch", "count"])
+        try await copies(2)
+        #expect(try Files.text(err).contains("only a former cluster of context main answers"))
     }
 }

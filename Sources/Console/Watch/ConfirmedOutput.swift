@@ -6,6 +6,7 @@ import Glibc
 package struct ConfirmedOutput: Sendable {
     private let descriptor: Int32
     private let type: mode_t
+    private var hasWritten = false
 
     /// Linux's `FIONREAD`, which counts a pipe's bytes from either end.
     private static let unreadBytes: UInt = 0x541B
@@ -19,8 +20,9 @@ package struct ConfirmedOutput: Sendable {
     }
 
     /// Throws `EPIPE` if the reader has gone, also for no bytes. After a failure a regular file ends as it did before,
-    /// so that the next run does not append to half a line.
-    package func write(_ bytes: [UInt8]) throws(FileError) {
+    /// so that the next run does not append to half a line. One that a killed run has left is ended first.
+    package mutating func write(_ lines: [UInt8]) throws(FileError) {
+        let bytes = !hasWritten && !lines.isEmpty && mayEndInHalfALine ? [UInt8(ascii: "\n")] + lines : lines
         let before = size
         var done = 0
         while done < bytes.count {
@@ -36,6 +38,7 @@ package struct ConfirmedOutput: Sendable {
             }
             done += count
         }
+        if done > 0 { hasWritten = true }
         if type == S_IFREG, done > 0, fdatasync(descriptor) != 0, errno != EINVAL { throw Self.failure(errno) }
         if type == S_IFIFO { try waitUntilRead() }
     }
@@ -50,6 +53,17 @@ package struct ConfirmedOutput: Sendable {
             guard ioctl(descriptor, Self.unreadBytes, &unread) == 0, unread > 0 else { return }
             pause = min(2 * pause + 1, 50)
         }
+    }
+
+    /// Also true of a file that cannot be read: an empty line loses nothing.
+    private var mayEndInHalfALine: Bool {
+        guard type == S_IFREG, size > 0 else { return false }
+        // The shell's `>>` opens for writing only.
+        let reader = open("/proc/self/fd/\(descriptor)", O_RDONLY | O_CLOEXEC)
+        guard reader >= 0 else { return true }
+        defer { close(reader) }
+        var last: UInt8 = 0
+        return pread(reader, &last, 1, size - 1) != 1 || last != UInt8(ascii: "\n")
     }
 
     private var size: Int {

@@ -7,20 +7,22 @@ import Messages
 /// one task.
 ///
 ///     {"schema": "kho.watch.position/1", "cluster": …, "principal": …, "dataset": …, "prefix": …,
-///      "fields": null or {NAME: NUMBER, …}, "position": base64url}
+///      "fields": null or {NAME: NUMBER, …}, "fromNow": …, "position": base64url}
 package struct PositionFile: Sendable {
     /// What a position is bound to. A node can only say that it does not fit; this says why.
     package struct Subject: Sendable {
         package var cluster: String, principal: String, dataset: String, prefix: String
         /// Nil for all.
         package var fields: [(name: String, number: Int64)]?
+        /// The records that were there at the beginning were left out.
+        package var fromNow: Bool
 
         package init(
             cluster: String, principal: String, dataset: String, prefix: String,
-            fields: [(name: String, number: Int64)]?
+            fields: [(name: String, number: Int64)]?, fromNow: Bool
         ) {
             (self.cluster, self.principal, self.dataset) = (cluster, principal, dataset)
-            (self.prefix, self.fields) = (prefix, fields)
+            (self.prefix, self.fields, self.fromNow) = (prefix, fields, fromNow)
         }
     }
 
@@ -67,6 +69,9 @@ package struct PositionFile: Sendable {
     /// Releases the lock. To be called once.
     package func close() { lock.release() }
 
+    /// Of the saved position; nil if there is none.
+    package var subject: Subject? { saved?.subject }
+
     /// The position to go on from; empty for none. Throws if it is of another subject.
     package func position(for subject: Subject) throws(CommandError) -> [UInt8] {
         guard let (old, position) = saved else { return [] }
@@ -83,6 +88,10 @@ package struct PositionFile: Sendable {
             difference = "\(path) has a position for another --prefix"
         } else if !hasSameNumbers, old.fields?.map(\.name).sorted() != subject.fields?.map(\.name).sorted() {
             difference = "\(path) has a position for other --fields"
+        } else if old.fromNow, !subject.fromNow {
+            difference = "\(path) has a position that was made with --from-now"
+        } else if !old.fromNow, subject.fromNow {
+            difference = "\(path) has a position that was made without --from-now"
         } else {
             // The same names with other numbers are fields that were made again: a new copy begins.
             return hasSameNumbers ? position : []
@@ -90,6 +99,7 @@ package struct PositionFile: Sendable {
         var command = Message("kho watch \(shell: old.dataset)").description
         if !old.prefix.isEmpty { command += Message(" --prefix \(shell: old.prefix)").description }
         if let fields = old.fields { command += " --fields " + fields.map(\.name).joined(separator: ",") }
+        if old.fromNow { command += " --from-now" }
         throw .badData(difference, details: ["it was written by: \(command)"], remedy: anew)
     }
 
@@ -99,7 +109,7 @@ package struct PositionFile: Sendable {
         let document: Document = [
             "schema": .string(Self.schema), "cluster": .string(subject.cluster),
             "principal": .string(subject.principal), "dataset": .string(subject.dataset),
-            "prefix": .string(subject.prefix), "fields": fields ?? .null,
+            "prefix": .string(subject.prefix), "fields": fields ?? .null, "fromNow": .bool(subject.fromNow),
             "position": .string(Base64.encodeURL(position)),
         ]
         var old = stat()
@@ -140,7 +150,9 @@ package struct PositionFile: Sendable {
             let text = document["position"]?.string.map({ Array($0.utf8) }), let position = Base64.decode(text.span)
         else { throw foreign }
         let fields = document["fields"]?.members?.map { (name: $0.name, number: $0.value.int ?? 0) }
-        let subject = Subject(cluster: cluster, principal: principal, dataset: dataset, prefix: prefix, fields: fields)
+        let subject = Subject(
+            cluster: cluster, principal: principal, dataset: dataset, prefix: prefix, fields: fields,
+            fromNow: document["fromNow"]?.bool == true)
         return (subject, position)
     }
 }

@@ -20,11 +20,14 @@ struct Follower {
     }
 
     private let command: WatchCommand
-    private let output: ConfirmedOutput
+    private var output: ConfirmedOutput
     private let interruption: Interruption
     private var file: PositionFile
     private var lines = ChangeLines()
+    private var access: ClusterAccess
     private var client: KhoClient?
+    /// The cluster that the last check of the addresses has led to.
+    private var cluster: ClusterID?
     private var look: Look?
     /// The number of the error that was last told, until an answer comes.
     private var trouble: UInt16?
@@ -35,6 +38,7 @@ struct Follower {
     /// Closes the file when the command ends, however it ends.
     init(command: WatchCommand, output: ConfirmedOutput, file: PositionFile) {
         (self.command, self.output, self.file) = (command, output, file)
+        access = command.cluster.access
         interruption = Interruption { file.close() }
     }
 
@@ -59,7 +63,7 @@ struct Follower {
 
     /// One request.
     private mutating func step() async throws(CommandError) {
-        if client == nil { client = try await command.cluster.client() }
+        if client == nil { try await connect() }
         guard let client else { return }
         if look == nil { look = try await described(client) }
         guard let before = look else { return }
@@ -83,14 +87,42 @@ struct Follower {
             look = now
             return
         }
+        if answer.begins, command.follow {
+            // The client takes any address that answers, and another cluster always begins anew.
+            let source = try await identity(client).clusterID
+            try await connect()
+            guard source == cluster else {
+                look = nil
+                return
+            }
+        }
         if answer.info.policyIndex != before.dataset.describedAt || answer.begins {
-            look = try await described(client)
+            look = try await described(self.client ?? client)
             // It is not known under which of the two the answer was made, so it is asked for again.
             guard look?.hasNames(of: before) == true else { return }
         }
-        if trouble != nil { StandardStreams.note("the cluster answers again, and kho watch goes on") }
+        if trouble != nil { StandardStreams.note("kho watch goes on") }
         trouble = nil
         try take(answer, before)
+    }
+
+    /// Replaces the client by one that has checked which clusters answer, as every command does at its start.
+    private mutating func connect() async throws(CommandError) {
+        // `kho context use` is not meant for a command that runs already.
+        access.contextName = try access.settings().context
+        let new = try await access.client()
+        client?.close()
+        client = new
+        let id = try await identity(new).clusterID
+        // The check gives each of its warnings only once.
+        if let old = cluster, old != id {
+            StandardStreams.warn("kho watch now follows cluster \(id.description) in place of \(old.description)")
+        }
+        cluster = id
+    }
+
+    private func identity(_ client: KhoClient) async throws(CommandError) -> KhoIdentity {
+        do throws(KhoError) { return try await client.identity() } catch { throw CommandError(error) }
     }
 
     private mutating func take(_ answer: Changes, _ look: Look) throws(CommandError) {
@@ -108,14 +140,23 @@ struct Follower {
     }
 
     private func described(_ client: KhoClient) async throws(CommandError) -> Look {
-        let dataset = try await client.dataset(named: command.dataset)
+        let identity = try await identity(client)
+        let dataset: DatasetDescription
+        do throws(CommandError) { dataset = try await client.dataset(named: command.dataset) } catch {
+            guard error.number == ErrorCode.notFound.rawValue, let old = file.subject,
+                (old.cluster, old.principal, old.dataset) == (identity.clusterName, identity.principal, command.dataset)
+            else { throw error }
+            throw CommandError(
+                error.number, "you no longer see dataset \(old.dataset), or it was deleted",
+                details: ["your copy is no longer kept up to date"],
+                remedy: "ask the owner of the dataset for an agreement")
+        }
         let fields = try dataset.fields(named: command.fields)
-        let identity: KhoIdentity
-        do throws(KhoError) { identity = try await client.identity() } catch { throw CommandError(error) }
         let subject = PositionFile.Subject(
             cluster: identity.clusterName, principal: identity.principal, dataset: dataset.code,
             prefix: RecordRows.text(of: KeyText.typed(command.prefix ?? "")),
-            fields: command.fields == nil ? nil : fields.map { ($0.name, Int64($0.id.rawValue)) })
+            fields: command.fields == nil ? nil : fields.map { ($0.name, Int64($0.id.rawValue)) },
+            fromNow: command.fromNow)
         return Look(dataset: dataset, fields: fields, subject: subject)
     }
 
@@ -124,8 +165,8 @@ struct Follower {
         switch failure.number {
         case WireError.noChanges.number:
             failure.message = "dataset \(dataset.code) does not keep its changes"
-            failure.details = ["they can be kept from level 3 on, to which kho cluster upgrade raises the cluster"]
-            let turnOn = "(kho dataset show \(dataset.code) -o yaml; echo 'changes: true') | kho apply -f -"
+            failure.details = []
+            let turnOn = #"printf 'kind: dataset\ncode: \#(dataset.code)\nchanges: true\n' | kho apply -f -"#
             failure.remedy = "as an administrator: \(turnOn)"
         case ErrorCode.denied.rawValue:
             failure.message = "to follow dataset \(dataset.code) you need the actions watch and scan"
