@@ -103,7 +103,7 @@ import Wire
     @Test(arguments: [("", ""), ("{}\n", "{}\n"), ("{}\n{\"ke", "{}\n{\"ke\n")])
     func linesBeginOnANewLineOfAFile(_ left: String, _ kept: String) throws {
         try FileAccess.replace(path, Array(left.utf8))
-        let descriptor = open(path, O_WRONLY | O_APPEND | O_CLOEXEC)
+        let descriptor = open(path, O_WRONLY | O_APPEND)
         defer { close(descriptor) }
         var output = try ConfirmedOutput(descriptor)
         for lines in ["", "1\n", "2\n"] { try output.write(Array(lines.utf8)) }

@@ -217,7 +217,7 @@ extension ProcessTests {
 
         // The cluster that answers becomes a former one, and its user turns to another context.
         try context("add", "main", "--cluster-id", String(repeating: "1", count: 32))
-        try context("add", "other")
+        try context("add", "other", "--endpoints", endpoints)
         try context("use", "other")
         try await followed.agree(["scan", "watch", "count"])
         try await copies(2)
