@@ -30,6 +30,11 @@ import Testing
         #expect(settings.ca == .init(value: "/etc/kho/ca.crt", source: "/etc/kho/kho.toml"))
     }
 
+    @Test func aContextWithoutSettingsIsReadAgain() throws {
+        let file = try ContextFile(parsing: "current = \"b\"\n[contexts.a]\nca = \"/ca\"\n[contexts.b]\n", path: "c.toml")
+        #expect(file.contexts.map(\.name) == ["a", "b"] && file.current == "b")
+    }
+
     /// From whatever folder `kho` is run.
     @Test func pathsInAFileBeginAtItsFolder() throws {
         let folder = "/tmp/kho-contexts-\(SystemRandom.uint64())"

@@ -76,6 +76,11 @@ package struct ContextFile: Equatable, Sendable {
             guard Self.isName(name) else { throw reader.error(entry, "invalid context name \"\(name)\": only \(Self.nameRule)") }
             if !names.contains(name) { names.append(name) }
         }
+        // Those without a setting, as `kho context add` writes them when it is given none.
+        for table in file.tables where table.name.hasPrefix("contexts.") {
+            let name = String(table.name.dropFirst("contexts.".count))
+            if Self.isName(name), !names.contains(name) { names.append(name) }
+        }
         try reader.checkKeys(["current"] + Self.members + names.flatMap { name in Self.members.map { "contexts.\(name).\($0)" } })
         current = try reader.optionalString("current")
         if let current, !names.contains(current), let entry = file["current"] {

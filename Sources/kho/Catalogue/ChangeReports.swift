@@ -26,7 +26,7 @@ extension ChangeOutcome {
         guard let change = line["change"]?.string, let detail = line["detail"]?.string, !detail.isEmpty else {
             return nil
         }
-        let isValue = !change.hasPrefix("=") && change.split(separator: " ").count == 2
+        let isValue = !change.hasPrefix("=") && change.split(separator: " ").count == 2 && !change.hasSuffix(" changes")
         return isValue ? nil : detail
     }
 
