@@ -15,7 +15,9 @@ import Testing
         ["kho/Demo/", "kho/Start/ExampleWorkbook"]
         + ["Descriptions", "KhoDataset", "KhoRecord", "KhoValue", "KhoWrite"].map { "KhoClient/" + $0 }
     /// Code before texts that only programmers and the log see.
-    private static let unseen = ["invariant(", ".invalid(at:", "logger.", "DemoFailure(", "expected:"]
+    private static let unseen = [
+        "invariant(", "default: unreachable(", ".invalid(at:", "logger.", "DemoFailure(", "expected:",
+    ]
 
     /// Words between single spaces; case and punctuation do not count.
     private static func words(_ text: String) -> String {

@@ -61,6 +61,8 @@ import Harness
         open = try await Self.start("http-open", world)
         let loaded = try ask("/v1/batch", as: owner, method: "POST", body: Self.records)
         guard loaded.status == 200 else { throw Failure(loaded.text) }
+        // Anonymous reads may be stale. After this read they see the records.
+        _ = try ask("/v1/datasets/mo/records/1", as: owner)
     }
 
     /// With every kind of value.
