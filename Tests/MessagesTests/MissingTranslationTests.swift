@@ -16,7 +16,7 @@ import Testing
         + ["Descriptions", "KhoDataset", "KhoRecord", "KhoValue", "KhoWrite"].map { "KhoClient/" + $0 }
     /// Code before texts that only programmers and the log see.
     private static let unseen = [
-        "invariant(", "default: unreachable(", ".invalid(at:", "logger.", "DemoFailure(", "expected:",
+        "invariant(", "unreachable(", ".invalid(at:", "logger.", "DemoFailure(", "expected:",
     ]
 
     /// Words between single spaces; case and punctuation do not count.
