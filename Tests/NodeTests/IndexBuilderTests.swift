@@ -98,8 +98,18 @@ import Testing
         }
     }
 
+    /// The cancelled builder of the life before holds the state's lock until its task has run once more.
+    private func open(_ folder: String, isLowOnSpace: Bool) async throws -> Life {
+        let end = MonotonicTime.now().adding(milliseconds: 60_000)
+        while MonotonicTime.now() < end {
+            if let life = try? Life(folder, isLowOnSpace: isLowOnSpace) { return life }
+            try await Task.sleep(for: .milliseconds(10))
+        }
+        return try Life(folder, isLowOnSpace: isLowOnSpace)
+    }
+
     private func live(_ folder: String, isLowOnSpace: Bool = false, _ body: (Life) async throws -> Void) async throws {
-        let life = try Life(folder, isLowOnSpace: isLowOnSpace)
+        let life = try await open(folder, isLowOnSpace: isLowOnSpace)
         life.replica.start()
         life.builder.start()
         var problem: (any Error)?
