@@ -28,15 +28,17 @@ struct RefusedWrite {
 
 /// `DUPLICATE` tells that a value is taken. It leaves after an `asked` line (`AccessPlan.probed`).
 extension LoopWorker {
-    /// Whether every agreement by which the write could learn of a value has reached its daily limit. Asked before the
-    /// write is tried: afterwards that refusal would tell that the value is taken.
+    /// Whether, for some field, every agreement by which the write could learn of its value has reached its daily limit.
+    /// Asked before the write is tried: afterwards that refusal would tell that the value is taken.
     func isAtLimit(_ writer: Writer, _ view: borrowing ReadView) -> Bool {
-        guard !writer.probesBy.isEmpty else { return false }
-        for code in writer.probesBy {
-            guard let limit = view.catalogue.agreement(code: code)?.recordsADay else { return false }
-            if let charged = try? turnLines.charged(to: code, view), charged < limit { return false }
+        fields: for codes in writer.probesBy {
+            for code in codes {
+                guard let limit = view.catalogue.agreement(code: code)?.recordsADay else { continue fields }
+                if let charged = try? turnLines.charged(to: code, view), charged < limit { continue fields }
+            }
+            return true
         }
-        return true
+        return false
     }
 
     /// Answers the write. The caller hands the turn's lines to the log.

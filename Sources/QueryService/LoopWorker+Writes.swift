@@ -15,8 +15,8 @@ struct Writer {
     var party: PresentedHandles.Party?
     /// By which the party asks.
     var handle: UInt32 = 0
-    /// The agreements by which the write can tell that a value of `AccessPlan.probed` is taken.
-    var probesBy: [String] = []
+    /// For each field of `AccessPlan.probed` that the write sets, the agreements by which it can tell that a value is taken.
+    var probesBy: [[String]] = []
     var probes: Bool { !probesBy.isEmpty }
 
     /// Goes with the command, so that it is refused if the token stands for nobody when it is applied.

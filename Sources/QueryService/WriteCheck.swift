@@ -53,8 +53,9 @@ enum WriteCheck {
             }
             if !plan.probed.isEmpty, operation.kind != .delete {
                 let fields = operation.kind == .put ? FieldMask.all : operation.mask(in: write.bytes)
-                for code in plan.agreementsProbing(fields.intersection(plan.probed)) where !writer.probesBy.contains(code) {
-                    writer.probesBy.append(code)
+                for field in fields.intersection(plan.probed).fields {
+                    let codes = plan.agreementsProbing(FieldMask([field]))
+                    if !writer.probesBy.contains(codes) { writer.probesBy.append(codes) }
                 }
             }
         }

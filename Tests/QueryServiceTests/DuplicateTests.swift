@@ -101,6 +101,25 @@ import Wire
         await world.stop()
     }
 
+    @Test func anAgreementOnAnotherUniqueFieldDoesNotLiftTheLimit() async throws {
+        let world = try await world(actions: ["write", "probe"])
+        let byName: Document = ["fields": ["name"], "unique": ["name"]]
+        let byOwner: Document = ["fields": ["owner"], "unique": ["owner"]]
+        try await world.change(.dataset, ["code": "houses", "indexes": [byOwner, byName]])
+        try await world.change(
+            .agreement,
+            [
+                "code": "near-names", "dataset": "houses", "consumer": "near/sys", "actions": ["write", "probe"],
+                "fields": ["name"], "purpose": "test",
+            ])
+        try await world.change(.agreement, ["code": "near-writes", "recordsADay": 1])
+        while LocalDay(at: WallClock.now()).end - WallClock.now() < 30_000 { try await Task.sleep(for: .seconds(1)) }
+        let near = try await Asker(world, as: "near")
+        #expect(try await error(near, ownerOf: 1)?.number == WireError.duplicate.number)
+        #expect(try await error(near, ownerOf: 2)?.number == WireError.limitReached.number)
+        await world.stop()
+    }
+
     @Test func theRefusalWaitsForItsLineAndWithoutALogNoValueIsTried() async throws {
         let disk = GatedDisk()
         let world = try await world(actions: ["write", "probe"], disk: disk)
