@@ -1,5 +1,6 @@
 import Catalogue
 import Core
+import Foundation
 import Records
 import TestSupport
 import Testing
@@ -114,6 +115,37 @@ import Wire
         world.partners.cut(true)
         #expect(try await refusal { try await near.take(stream) } == ErrorCode.unavailable.rawValue)
         await world.stop()
+    }
+
+    @Test func aSnapshotInstalledUnderAWaitingRequestLeavesTheCopyExact() async throws {
+        let world = try await World(partners: 2, settings: clock.set)
+        try await world.apply(.level(.newest, actor: PrincipalID(2)))
+        try await world.watchHouses()
+        try await world.write(world.house(0, in: "219"), world.house(1, in: "219"))
+        let near = try await Follower.whole(world, as: "near")
+        let stream = try near.wait()
+        try await waiting(1, in: world)
+        // The node takes another's snapshot in place of its state.
+        try #require(world.replica.reportDamage("by the test"))
+        try await until("the snapshot is installed", seconds: 90) {
+            !world.replica.isDamaged && world.store.damage == nil && generation(of: world) > 1
+        }
+        try await world.write(world.house(0, in: "220"), world.house(2, in: "219"))
+        // The request is sent elsewhere if a look has met the damaged state. Either way the position goes on.
+        var told: [String] = []
+        let refused = try await refusal { told = try await near.take(stream).told }
+        #expect(refused == nil || refused == ErrorCode.unavailable.rawValue)
+        for _ in 0..<100 {
+            guard try await refusal({ told += try await near.catchUp() }) != nil else { break }
+        }
+        #expect(told == ["-h000000", "h000002"] && Set(near.copy.keys) == [World.key(1), World.key(2)])
+        await world.stop()
+    }
+
+    /// Of the state's files: each installed snapshot makes a new one.
+    private func generation(of world: World) -> Int {
+        let text = try? String(contentsOfFile: world.folder.path + "/1/state/current", encoding: .utf8)
+        return text.flatMap { Int($0.filter(\.isNumber)) } ?? 0
     }
 
     @Test func underALeaseTheCopyFollows() async throws {
