@@ -35,8 +35,7 @@ package final class AccessPlan: Sendable {
     /// The fields that the principal knows of: those that it may see, and those that it may only write, which are withheld in
     /// every record.
     package let known: FieldMask
-    /// Every field of the dataset is shown in every record, to each action of `Actions.served`. An action that gets a request
-    /// of its own belongs there first.
+    /// Every field of the dataset is shown in every record, to each action of `Actions.served`.
     package let hidesNothing: Bool
     /// The plan holds for times of the log before this one; nil: until the next change of policy.
     package let validUntil: LogTime?

@@ -141,7 +141,8 @@ package struct Dataset: Equatable, Sendable {
     /// To write values of unique columns, and so to learn whether they are taken.
     package static let probe = Actions(rawValue: 64)
     package static let read: Actions = [.get, .scan, .count, .watch, .export]
-    /// The reading actions that KHO/1 has requests for; the others are reserved.
+    /// The actions by which a plan counts as seeing everything. They decide conditions of writes at released levels, so
+    /// they never change: `watch` shows what `scan` shows, and `export` is reserved.
     package static let served: [Actions] = [.get, .scan, .count]
 
     package static let names: [(String, Actions)] = [
