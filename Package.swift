@@ -151,7 +151,7 @@ let package = Package(
 
         // Measuring.
         .executableTarget(
-            name: "kho-bench", dependencies: ["BenchReport", "BenchProfile", "BenchEngine", "BenchTargets", "BenchLoad", "BenchMeasure", "Configuration", "Harness", "Cryptography", "Core", arguments],
+            name: "kho-bench", dependencies: ["BenchReport", "BenchProfile", "BenchEngine", "BenchTargets", "BenchLoad", "BenchMeasure", "Configuration", "Harness", "Cryptography", "Records", "Core", arguments],
             path: "Bench/KhoBench", swiftSettings: common),
         .executableTarget(name: "kho-counts", dependencies: ["BenchEngine", "Harness", "CKhoCounters"], path: "Bench/Counts", swiftSettings: common),
         .target(name: "CKhoCounters", path: "Bench/CKhoCounters", cSettings: [.enableWarning("all"), .treatAllWarnings(as: .error)]),

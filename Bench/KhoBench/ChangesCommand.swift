@@ -50,34 +50,24 @@ struct ChangesCommand: AsyncParsableCommand, Sendable {
     func run() async throws {
         let environment = MeasureOptions.environment()
         let request = options.request(try LoadShape(shape), environment, ceilings: [:])
-        let folder = options.folder("changes")
-        var result = ChangesResult(environment: environment)
+        let findings = await Findings("changes", environment, folder: options.folder("changes"))
         for part in try chosenParts() {
-            result = try await Stage.whileSet { try await measure(part, request, after: result) }
-            // At once, so that it is there even if a later part fails.
-            try RunFolder.write(result, to: folder)
+            try await Stage.whileSet { try await measure(part, request, findings) }
+            try await findings.save()
         }
-        Output.aims(result.aims)
-        Output.say("written to \(folder)/changes.json")
-        let failed = result.checks.count { !$0.passed }
-        guard failed == 0 else {
-            throw BenchError("\(failed) checks failed: no figure above counts", remedy: "read the lines with FAILED")
-        }
+        try await findings.conclude()
     }
 
-    @Conductor private func measure(
-        _ part: Part, _ request: TargetSession.Request, after result: ChangesResult
-    ) async throws -> ChangesResult {
+    @Conductor private func measure(_ part: Part, _ request: TargetSession.Request, _ findings: Findings) async throws {
         let kho = try ChangesTarget(programs: Places.programs)
         let (records, valueBytes) = part == .catchUp ? (10_000_000, 168) : (100_000, 400)
         let session = try await Stage.session(kho.target, records: options.records ?? records, valueBytes: valueBytes)
-        let trial = ChangesTrial(kho, session, request, rounds: rounds, result: result)
+        let trial = ChangesTrial(kho, session, request, rounds: rounds, findings: findings)
         switch part {
         case .latency: try await trial.latency(waiting: waiting, areDistinct: distinct)
         case .readers: try await trial.readers(waiting: waiting, areDistinct: distinct)
         case .writes: try await trial.writes()
         case .catchUp: try await trial.catchUp(changes: changes)
         }
-        return trial.result
     }
 }

@@ -3,20 +3,20 @@ import BenchMeasure
 import BenchTargets
 import Core
 
-/// The parts of `kho-bench changes`, on a cluster that is loaded. Each adds its figures and checks to the result.
+/// The parts of `kho-bench changes`, on a cluster that is loaded. Each adds its figures and checks to the findings.
 @Conductor final class ChangesTrial {
     private let kho: ChangesTarget
     private let session: TargetSession
     /// Its shape is that of the readers.
     private let request: TargetSession.Request
     private let rounds: Int
-    private(set) var result: ChangesResult
+    private let findings: Findings
 
     init(
         _ kho: ChangesTarget, _ session: TargetSession, _ request: TargetSession.Request, rounds: Int,
-        result: ChangesResult
+        findings: Findings
     ) {
-        (self.kho, self.session, self.request, self.rounds, self.result) = (kho, session, request, rounds, result)
+        (self.kho, self.session, self.request, self.rounds, self.findings) = (kho, session, request, rounds, findings)
     }
 
     // MARK: Waiting consumers
@@ -45,7 +45,7 @@ import Core
             _ = try await measure(load, long, as: name)
             try await writing
             let hearings = try await followers.finish()
-            note(hearings.check, of: name)
+            findings.note(hearings.check, of: name)
             addLatencies(hearings, name)
         }
     }
@@ -56,11 +56,11 @@ import Core
             guard !times.isEmpty else { return }
             if !fromSending {
                 let share = Double(times.count { $0 <= 500 }) / Double(times.count)
-                add("\(name): heard within 0.5 s", atLeast: 99, [share * 100], "%")
+                findings.add("\(name): heard within 0.5 s", atLeast: 99, [share * 100], "%")
             }
             for (figure, share) in [("p50", 0.5), ("p99", 0.99), ("max", 1)] {
                 let rank = Int((Double(times.count) * share).rounded(.up))
-                add("\(name): \(figure) from the \(start)", [times[rank - 1]], "ms")
+                findings.add("\(name): \(figure) from the \(start)", [times[rank - 1]], "ms")
             }
         }
     }
@@ -84,10 +84,10 @@ import Core
                     followers = try await kho.follow(followed, followers: waiting, areDistinct: areDistinct)
                 }
                 try await kho.waitForWaiting(followers == nil ? 0 : waiting)
-                runs[side].append(try await measure("lookup-under-import", request(in: round), as: name))
+                runs[side].append(try await measure("lookup-under-import", request.inRound(round), as: name))
                 // A consumer that had stopped would have cost nothing.
                 try await followers?.write(for: nil)
-                if let hearings = try await followers?.finish() { note(hearings.check, of: name) }
+                if let hearings = try await followers?.finish() { findings.note(hearings.check, of: name) }
             }
         }
         let figures: [(name: String, unit: String, of: (RunResult) -> Double?)] = [
@@ -100,9 +100,9 @@ import Core
         ]
         for figure in figures {
             let alone = runs[0].map(figure.of)
-            add("\(figure.name), \(request.shape), \(sides[0].name)", alone.compactMap { $0 }, figure.unit)
+            findings.add("\(figure.name), \(request.shape), \(sides[0].name)", alone.compactMap { $0 }, figure.unit)
             for side in sides.indices.dropFirst() {
-                add("\(figure.name), \(sides[side].name)", Self.ratios(runs[side].map(figure.of), alone), "×")
+                findings.add("\(figure.name), \(sides[side].name)", Findings.ratios(runs[side].map(figure.of), alone), "×")
             }
         }
     }
@@ -115,7 +115,7 @@ import Core
         for (load, shape, noun) in [("bulk-import", "4x16", "imported records"), ("put", "64x16", "PUTs")] {
             var (with, without): ([Double], [Double]) = ([], [])
             for round in 0..<rounds {
-                var request = request(in: round)
+                var request = request.inRound(round)
                 request.shape = try LoadShape(shape)
                 for isKept in round.isMultiple(of: 2) ? [false, true] : [true, false] {
                     try await kho.keepChanges(isKept)
@@ -123,9 +123,9 @@ import Core
                     if isKept { with += run.own.map(\.perSecond) } else { without += run.own.map(\.perSecond) }
                 }
             }
-            add("\(noun), \(shape), without changes", without, "a second")
-            add("\(noun), \(shape), with changes", atLeast: 0.9, Self.ratios(with, without), "×")
-            add("\(noun): a change takes", [try await bytesOfAChange(isImport: load != "put")], "bytes")
+            findings.add("\(noun), \(shape), without changes", without, "a second")
+            findings.add("\(noun), \(shape), with changes", atLeast: 0.9, Findings.ratios(with, without), "×")
+            findings.add("\(noun): a change takes", [try await bytesOfAChange(isImport: load != "put")], "bytes")
         }
     }
 
@@ -169,22 +169,16 @@ import Core
             let check = CheckResult(
                 name: "WATCH told every change and SCAN every record",
                 passed: watch.rows == changes && scan.rows == records, detail: "\(watch.rows) and \(scan.rows) rows")
-            note(check, of: name)
+            findings.note(check, of: name)
             watches.append(watch.milliseconds)
             scans.append(scan.milliseconds)
         }
-        add("\(name): by WATCH", watches.map { $0 * 1_000 }, "µs")
-        add("\(name): by SCAN", scans, "ms")
-        add("\(name): time of SCAN to time of WATCH", atLeast: 100, Self.ratios(scans, watches), "×")
+        findings.add("\(name): by WATCH", watches.map { $0 * 1_000 }, "µs")
+        findings.add("\(name): by SCAN", scans, "ms")
+        findings.add("\(name): time of SCAN to time of WATCH", atLeast: 100, Findings.ratios(scans, watches), "×")
     }
 
     // MARK: Runs and figures
-
-    private func request(in round: Int) -> TargetSession.Request {
-        var own = request
-        own.seed &+= UInt64(round)
-        return own
-    }
 
     private func write(_ operations: [Operation]) async throws {
         let answers = try await session.answers(to: operations, try TargetSession.plain("put"))
@@ -194,28 +188,6 @@ import Core
     }
 
     private func measure(_ load: String, _ request: TargetSession.Request, as name: String) async throws -> RunResult {
-        let run = try await session.measure(try Places.workload(load), request).result
-        Output.say("\(Output.line(run, shape: request.shape.description))  \(name)")
-        Output.remarks(run)
-        result.checks += run.checks
-        result.warnings += run.warnings.map { "\(load), \(name): \($0)" }
-        return run
-    }
-
-    private func note(_ check: CheckResult, of name: String) {
-        Output.say("    \(check.passed ? "held" : "FAILED"): \(check.name): \(check.detail)")
-        result.checks.append(CheckResult(name: "\(name): \(check.name)", passed: check.passed, detail: check.detail))
-    }
-
-    private func add(_ name: String, atLeast: Double = 0, _ rounds: [Double], _ unit: String) {
-        if let aim = Aim(name: name, atLeast: atLeast, rounds: rounds, unit: unit) { result.aims.append(aim) }
-    }
-
-    /// Round by round, where both sides have a figure.
-    private static func ratios(_ own: [Double?], _ other: [Double?]) -> [Double] {
-        zip(own, other).compactMap { own, other in
-            guard let own, let other, other > 0 else { return nil }
-            return own / other
-        }
+        try await findings.measure(load, on: session, request, as: name)
     }
 }

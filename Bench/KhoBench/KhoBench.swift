@@ -7,6 +7,6 @@ struct KhoBench: AsyncParsableCommand {
         commandName: "kho-bench", abstract: "Measures Kho and others.",
         subcommands: [
             RunCommand.self, CompareCommand.self, SearchCommand.self, CalibrateCommand.self, EngineCommand.self, ReportCommand.self, DiffCommand.self,
-            ChangesCommand.self, NullServerCommand.self,
+            ChangesCommand.self, IndexesCommand.self, NullServerCommand.self,
         ])
 }

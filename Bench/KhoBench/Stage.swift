@@ -32,19 +32,26 @@ enum Stage {
             guard target.logsReads || !workload.isLogged else {
                 throw BenchError("\(workload.name) cannot be run on \(name), which logs no reads", remedy: "--target kho,postgres")
             }
+            guard target.hasIndexes || workload.content == .plain else {
+                throw BenchError("\(workload.name) cannot be run on \(name), which has no indexes", remedy: "--target kho,postgres")
+            }
             guard workload.valueBytes == workloads[0].valueBytes else {
                 throw BenchError(
                     "\(workload.name) has values of \(workload.valueBytes) bytes and \(workloads[0].name) of \(workloads[0].valueBytes)",
                     remedy: "compare them apart")
             }
         }
-        return try await session(target, of: programs, records: records, valueBytes: workloads.first?.valueBytes ?? 400)
+        return try await session(
+            target, of: programs, records: records, valueBytes: workloads.first?.valueBytes ?? 400,
+            isRegister: workloads.contains { $0.content != .plain })
     }
 
     /// The same with a target that is made already.
-    @Conductor static func session(_ target: any Target, of programs: String? = nil, records: Int, valueBytes: Int) async throws -> TargetSession {
+    @Conductor static func session(
+        _ target: any Target, of programs: String? = nil, records: Int, valueBytes: Int, isRegister: Bool = false
+    ) async throws -> TargetSession {
         takeSignals
-        let session = TargetSession(target, records: records, valueBytes: valueBytes)
+        let session = TargetSession(target, records: records, valueBytes: valueBytes, isRegister: isRegister)
         running.withLock { $0.append(session) }
         try await session.start()
         let (seconds, rate) = (Int(session.loadSeconds.rounded()), Output.grouped(session.loadedPerSecond))

@@ -14,7 +14,7 @@ extension TargetSession {
                 CheckResult(name: "what must be refused was refused", passed: refused.leaked == 0, detail: "\(refused.denied) refusals, \(refused.leaked) answers"))
         }
         let isEmpty = target.name.hasPrefix("null")
-        let asking = [OperationKind.get, .update, .readModifyWrite].filter { kind in workload.shares.contains { $0.kind == kind } }
+        let asking = [OperationKind.get, .update, .readModifyWrite, .question].filter { kind in workload.shares.contains { $0.kind == kind } }
         if !asking.isEmpty, seesWhatItAsksFor(workload), !isEmpty {
             let missing = asking.reduce(0) { $0 + (outcome[$1]?.missing ?? 0) }
             checks.append(CheckResult(name: "no record was missing", passed: missing == 0, detail: "\(missing) of those that were loaded were not found during the load"))

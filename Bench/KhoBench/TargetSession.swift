@@ -21,10 +21,10 @@ import Glibc
     /// Records that are read to verify a load, and after a run to check it.
     static let samples = 1_000
 
-    init(_ target: any Target, records: Int, valueBytes: Int) {
+    init(_ target: any Target, records: Int, valueBytes: Int, isRegister: Bool = false) {
         self.target = target
         self.records = records
-        shape = DataShape(valueBytes: valueBytes)
+        shape = DataShape(valueBytes: valueBytes, content: isRegister ? .register : .plain)
         shared = OperationSource.Shared(records: UInt64(records))
         // Beyond all that inserts may reach.
         importNext = 1_000_000_000
@@ -41,6 +41,11 @@ import Glibc
 
     func start() async throws {
         try await target.start(shape)
+        try await load()
+    }
+
+    /// Writes all records and verifies them.
+    func load() async throws {
         let workload = try Self.plain("import")
         try await target.prepare(workload)
         let loading = target.loading
@@ -97,6 +102,7 @@ import Glibc
         job.repeats = Self.repeats
         var reader = workload
         reader.shares = [.init(kind: operations.first?.kind ?? .get, percent: 100)]
+        if operations.first?.kind != .question { reader.question = nil }
         let captured = try await target.run(job, reader) { _ in }.captured
         guard captured.count == operations.count else { throw BenchError("\(target.name): \(captured.count) answers to \(operations.count) reads") }
         return captured

@@ -18,7 +18,18 @@ package struct DataShape: Sendable, Equatable {
     package static let personField = 7
     package static let rowCondition = "f1 <= 8"
 
+    /// What the fields `f2` to `f5` hold.
+    package enum Content: String, Sendable, CaseIterable {
+        /// Letters and digits, like the others.
+        case plain
+        /// Those of a `Register`, with lengths of their own. A write keeps them.
+        case register
+        /// The same, but each write gives them other values.
+        case changingRegister = "changing-register"
+    }
+
     package let valueBytes: Int
+    package var content: Content
     /// Bytes of each field.
     package let widths: [Int]
     /// Of letters and digits; fields are pieces of it.
@@ -26,8 +37,9 @@ package struct DataShape: Sendable, Equatable {
     private static let poolBytes = 1 << 16
 
     /// `valueBytes` is at least 168: 16 for each of nine texts.
-    package init(valueBytes: Int = 400) {
+    package init(valueBytes: Int = 400, content: Content = .plain) {
         self.valueBytes = valueBytes
+        self.content = content
         let width = (valueBytes - 8) / (Self.fields - 1)
         var widths = [Int](repeating: width, count: Self.fields)
         widths[Self.numberField] = 8
@@ -78,6 +90,9 @@ package struct DataShape: Sendable, Equatable {
 
     /// Appends the bytes of a field that is text.
     package func writeText(_ field: Int, of record: UInt64, stamp: UInt64, into out: inout ByteWriter) {
+        if content != .plain, (Register.citizenField...Register.holderField).contains(field) {
+            return Register.write(field, of: content == .register ? record : record &+ stamp, into: &out)
+        }
         let width = widths[field]
         let place = Int(truncatingIfNeeded: Self.mixed(record &* 16 &+ UInt64(field) ^ stamp &* 0x9E37_79B9) & UInt64(Self.poolBytes - 1))
         if field == 0 {
@@ -86,6 +101,15 @@ package struct DataShape: Sendable, Equatable {
         } else {
             append(place, width, to: &out)
         }
+    }
+
+    /// The same behind its length in four bytes.
+    @inline(__always)
+    func writeText32(_ field: Int, of record: UInt64, stamp: UInt64, into out: inout ByteWriter) {
+        let start = out.count
+        out.write(UInt32(0))
+        writeText(field, of: record, stamp: stamp, into: &out)
+        out.overwrite(UInt32(out.count - start - 4), at: start)
     }
 
     /// Appends the whole record as one value, for targets that know no fields: the fields one after the other, `f1` as eight digits.

@@ -16,6 +16,8 @@ package enum OperationKind: UInt8, Sendable, CaseIterable {
     case deniedGet
     /// Writes some records together.
     case importBatch
+    /// Asks the workload's `Question`.
+    case question
 
     package var name: String {
         switch self {
@@ -27,6 +29,7 @@ package enum OperationKind: UInt8, Sendable, CaseIterable {
         case .readModifyWrite: "read-modify-write"
         case .deniedGet: "denied-get"
         case .importBatch: "import"
+        case .question: "question"
         }
     }
 
@@ -38,7 +41,7 @@ package enum OperationKind: UInt8, Sendable, CaseIterable {
     package var writes: Bool {
         switch self {
         case .put, .update, .insert, .readModifyWrite, .importBatch: true
-        case .get, .scan, .deniedGet: false
+        case .get, .scan, .deniedGet, .question: false
         }
     }
 }

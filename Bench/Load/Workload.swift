@@ -47,6 +47,9 @@ package struct Workload: Sendable, Equatable {
     package var text: String
     package var records: Int
     package var valueBytes: Int
+    /// A register has three indexes while such a workload runs.
+    package var content: DataShape.Content
+    package var question: Question?
     package var distribution: KeyDistribution
     /// Only records that the row condition shows are asked for, so that answers are as large with it as without.
     package var onlyVisible: Bool
@@ -76,7 +79,7 @@ package struct Workload: Sendable, Equatable {
     package var writes: Bool { shares.contains { $0.kind.writes } }
     package var scans: Bool { shares.contains { $0.kind == .scan } }
     package var imports: Bool { shares.contains { $0.kind == .importBatch } }
-    package var shape: DataShape { DataShape(valueBytes: valueBytes) }
+    package var shape: DataShape { DataShape(valueBytes: valueBytes, content: content) }
 
     /// Where the operations come from. `importFrom` is the first number of new records.
     package func source(importFrom: UInt64) -> OperationSource.Kind {
@@ -93,6 +96,7 @@ extension Workload {
     private static let keys = [
         "name", "about", "data.records", "data.value_bytes", "keys.distribution", "keys.only_visible", "scan.records", "scan.lengths", "import.batch", "import.order",
         "access.rights", "access.reads", "access.logged", "background.import_connections", "fault.kind", "fault.after_seconds", "fault.lasts_seconds",
+        "data.content", "question.kind",
     ] + operationKeys
 
     private static func key(_ kind: OperationKind) -> String { kind.name.replacing("-", with: "_") }
@@ -110,6 +114,8 @@ extension Workload {
         distribution = file["keys.distribution"] == nil ? .uniform : try reader.choice("keys.distribution")
         onlyVisible = try Self.boolean("keys.only_visible", reader) ?? false
         shares = try Self.shares(reader)
+        content = file["data.content"] == nil ? .plain : try reader.choice("data.content")
+        question = file["operations.question"] == nil ? nil : try reader.choice("question.kind") as Question
         scan = try Self.scan(reader)
         importBatch = try reader.integer("import.batch", in: 1...4_096) ?? 256
         importOrder = file["import.order"] == nil ? .key : try reader.choice("import.order")
@@ -126,6 +132,9 @@ extension Workload {
         }
         if isLogged, shares.map(\.kind) != [.get], let entry = file["access.logged"] {
             throw reader.error(entry, "access.logged needs operations.get = 100: the log is checked against the answers to GETs")
+        }
+        if content != .register || rights != .field, let entry = file["operations.question"] {
+            throw reader.error(entry, "operations.question needs data.content = \"register\" and access.rights = \"field\"")
         }
         if imports, shares.count > 1, let entry = file["operations.import"] {
             throw reader.error(entry, "operations.import must be 100: for an import beside other operations there is [background] import_connections")

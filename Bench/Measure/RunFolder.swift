@@ -24,10 +24,10 @@ package enum RunFolder {
         try json(result).write(to: URL(fileURLWithPath: folder + "/engine.json"))
     }
 
-    /// `changes.json`.
-    package static func write(_ result: ChangesResult, to folder: String) throws {
+    /// `changes.json` or `indexes.json`.
+    package static func write(_ result: TrialResult, as name: String, to folder: String) throws {
         try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        try json(result).write(to: URL(fileURLWithPath: folder + "/changes.json"))
+        try json(result).write(to: URL(fileURLWithPath: folder + "/\(name).json"))
     }
 
     private static func json(_ value: some Encodable) throws -> Data {

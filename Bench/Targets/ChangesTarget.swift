@@ -36,17 +36,13 @@ import Records
 
     /// Switches the dataset's `changes`.
     package func keepChanges(_ isKept: Bool, of dataset: Dataset = .things) async throws {
-        try await apply("dataset", ["code": .string(dataset.rawValue), "changes": .bool(isKept)])
-    }
-
-    private func apply(_ kind: String, _ object: Document, verb: String = "apply") async throws {
-        _ = try await kho.administrator?.call(.catalogueApply, ApplyRequest(kind: kind, verb: verb, object: object))
+        try await kho.apply("dataset", ["code": .string(dataset.rawValue), "changes": .bool(isKept)])
     }
 
     /// Makes a principal that may follow eight fields of both datasets.
     private func enrol(_ name: String, where condition: String?) async throws {
         try kho.cluster.makeConsumer(agency: "reader", system: name, name: name)
-        try await apply("principal", ["code": .string(name), "agency": "reader"])
+        try await kho.apply("principal", ["code": .string(name), "agency": "reader"])
         for dataset in [Dataset.things, .secrets] {
             let code = Document.string("\(dataset.rawValue)-\(name)")
             let agreement: Document = [
@@ -55,8 +51,8 @@ import Records
                 "fields": .array((0..<DataShape.shownFields).map { .string("f\($0)") }),
                 "where": condition.map { .string($0) } ?? .null,
             ]
-            try await apply("agreement", agreement)
-            try await apply("agreement", ["code": code], verb: "approve")
+            try await kho.apply("agreement", agreement)
+            try await kho.apply("agreement", ["code": code], verb: "approve")
         }
     }
 

@@ -12,15 +12,17 @@ final class KhoTarget: Target {
     let loading = Loading(connections: 4, depth: 4, batch: 256)
     private let folder: TemporaryFolder
     let cluster: LocalCluster
-    private let queryNodes: Int
+    private let storageNodes: Int, queryNodes: Int
     private var shape = DataShape()
     private var dataset = DatasetID(0), secrets = DatasetID(0)
+    /// The owner's loads go to `secrets`, which has the fields of `things` and never an index.
+    var loadsTwin = false
     private var reads = Workload.Reads.readIndex
     private var isLogged = false
     private var disclosed = DisclosedKeys()
     private(set) var administrator: AdminClient?
     /// Of the query nodes, to ask how they answer.
-    private var nodes: [AdminClient] = []
+    private(set) var nodes: [AdminClient] = []
     private var halted: [String] = []
     private var backups: BackupCourse?
     private var slowed: SlowedProcess?
@@ -36,8 +38,8 @@ final class KhoTarget: Target {
 
         """
 
-    init(programs: String, queryNodes: Int) throws {
-        self.queryNodes = queryNodes
+    init(programs: String, storageNodes: Int = 3, queryNodes: Int) throws {
+        (self.storageNodes, self.queryNodes) = (storageNodes, queryNodes)
         for program in ["kho", "khod"] where !Files.exists(programs + "/" + program) {
             throw BenchError(
                 "\(programs)/\(program) is not there, and the target kho is made of it",
@@ -60,7 +62,7 @@ final class KhoTarget: Target {
         try cluster.command(["node", "backup-key", key])
         cluster.extraConfiguration += "[backup]\nkey = \"\(key)\"\n"
         try cluster.makeAuthority()
-        try cluster.makeNodes(storage: 3, query: queryNodes)
+        try cluster.makeNodes(storage: storageNodes, query: queryNodes)
         for rights in Workload.Rights.allCases { try cluster.makeConsumer(agency: Self.agency(rights), system: rights.rawValue, name: rights.rawValue) }
         try cluster.startAll()
         func addresses(_ nodes: [LocalCluster.Node]) -> String { nodes.map(\.adminAddress).joined(separator: ",") }
@@ -73,6 +75,7 @@ final class KhoTarget: Target {
         }
         nodes = try cluster.queryNodes.map { try AdminClient(endpoints: [$0.adminAddress], tls: tls("admin")) }
         (dataset, secrets) = try await datasets()
+        if shape.content != .plain { try await makeRegister() }
     }
 
     /// Once every query node has followed so far.
@@ -120,6 +123,7 @@ final class KhoTarget: Target {
     }
 
     func prepare(_ workload: Workload) async throws {
+        if workload.content != .plain { try await buildIndexes() }
         if workload.isLogged != isLogged {
             // The same records in the same pages serve both sides of a ratio.
             let change = ApplyRequest(kind: "dataset", object: Self.dataset("things", namesPerson: workload.isLogged))
@@ -158,11 +162,16 @@ final class KhoTarget: Target {
     private static func agency(_ rights: Workload.Rights) -> String { rights == .none ? "owner" : "reader" }
 
     /// - Parameter namesPerson: nil leaves the member out, which older builds do not know.
-    private static func dataset(_ code: String, namesPerson: Bool?) -> Document {
+    /// - Parameter codeList: of a register's commune.
+    static func dataset(_ code: String, namesPerson: Bool?, codeList: String? = nil) -> Document {
         let fields = (0..<DataShape.fields).map { place -> Document in
             let kind = place == DataShape.numberField ? "int64" : "string"
             let sensitivity = namesPerson == true && place == DataShape.personField ? "personal" : "internal"
-            return ["name": .string("f\(place)"), "kind": .string(kind), "sensitivity": .string(sensitivity)]
+            var members: [Document.Member] = [
+                .init("name", .string("f\(place)")), .init("kind", .string(kind)), .init("sensitivity", .string(sensitivity)),
+            ]
+            if let codeList, place == Register.communeField { members.append(.init("codeList", .string(codeList))) }
+            return .object(members)
         }
         var members: [Document.Member] = [
             .init("code", .string(code)), .init("owner", "owner"), .init("class", "sharedOnRequest"), .init("fields", .array(fields)),
@@ -198,9 +207,12 @@ final class KhoTarget: Target {
     func run(_ job: LoadJob, _ workload: Workload, began: @escaping @Sendable (MonotonicTime) -> Void) async throws -> LoadOutcome {
         var job = job
         job.endpoints = cluster.queryNodes.compactMap { Endpoint($0.clientAddress) }
-        let speech = LoadJob.Speech.kho(
-            KhoSpeech(shape: shape, dataset: dataset, deniedDataset: secrets, writes: workload.writes))
-        let identity = tls(workload.rights.rawValue)
+        let loaded = loadsTwin && workload.rights == .none ? secrets : dataset
+        var asked = KhoSpeech(shape: shape, dataset: loaded, deniedDataset: secrets, writes: workload.writes)
+        asked.question = workload.question
+        if workload.content != .plain { asked.shape.content = workload.content }
+        let speech = LoadJob.Speech.kho(asked)
+        let identity = tls(workload.question?.isOfCommune == true ? Self.commune : workload.rights.rawValue)
         job.tls = try ClientTLS(
             certificate: identity.certificate, key: identity.key, authority: identity.authority, protocols: speech.applicationProtocols)
         return try await job.run(speech, began: began)
@@ -214,11 +226,12 @@ final class KhoTarget: Target {
             case .row: "row condition by agreement, \(DataShape.rowCondition)"
             case .both: "field mask and row condition by agreement, 8 of 10 fields, \(DataShape.rowCondition)"
             }
+        let commune = workload.question?.isOfCommune == true ? "; row condition \(Self.communeCondition)" : ""
         let logging = workload.isLogged ? "; key and person in the disclosure log, fdatasync before the answer" : ""
         return TargetDescription(
-            name: name, version: Version.current, durability: "fdatasync on a majority of three before the answer",
-            replication: "3 storage nodes, Raft; \(queryNodes) query node\(queryNodes > 1 ? "s" : "")",
-            encryption: "TLS 1.3 with certificates on both sides, between nodes too", filtering: filtering + logging,
+            name: name, version: Version.current, durability: "fdatasync\(storageNodes == 3 ? " on a majority of three" : "") before the answer",
+            replication: "\(storageNodes) storage node\(storageNodes > 1 ? "s" : ""), Raft; \(queryNodes) query node\(queryNodes > 1 ? "s" : "")",
+            encryption: "TLS 1.3 with certificates on both sides, between nodes too", filtering: filtering + commune + logging,
             consistency: workload.reads == .lease ? "linearizable, read lease" : "linearizable, ReadIndex",
             configuration: ["storage.map_size = 32GiB", "log.level = notice", "backup.key = a file"])
     }

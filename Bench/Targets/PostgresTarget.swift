@@ -134,6 +134,7 @@ final class PostgresTarget: Target {
             try await Task.sleep(for: .milliseconds(50))
         }
         try sql(Self.schema, database: Self.database)
+        if shape.content != .plain { try sql(PostgresRegister.schema, database: Self.database) }
         try checkGrants()
     }
 
@@ -176,6 +177,10 @@ final class PostgresTarget: Target {
             if let logged { try sql("ALTER ROLE \(logged) SET log_statement = 'all';", database: Self.database) }
             loggedUser = logged
         }
+        if workload.content != .plain, !isIndexed {
+            try sql(PostgresRegister.indexes, database: Self.database)
+            (isIndexed, needsVacuum) = (true, true)
+        }
         guard !workload.writes else { return }
         // As autovacuum would some time after a load: without it every read looks whether a row is visible.
         guard needsVacuum else { return }
@@ -184,7 +189,7 @@ final class PostgresTarget: Target {
         try sql("CHECKPOINT;", database: Self.database)
     }
 
-    private var needsVacuum = false
+    private var needsVacuum = false, isIndexed = false
     /// Whose statements go to the server's log, with their parameters.
     private var loggedUser: String?
 
@@ -203,7 +208,19 @@ final class PostgresTarget: Target {
         var job = job
         job.endpoints = [Endpoint(host: "127.0.0.1", port: port.number)]
         job.tls = try certificates.clientTLS([])
-        return try await job.run(.postgres(speech(workload.rights)), began: began)
+        var speech = speech(workload.rights)
+        if workload.content != .plain { speech.shape.content = workload.content }
+        if let question = workload.question {
+            speech.question = (question, PostgresRegister.statement(of: question))
+            if question.isOfCommune { speech.user = PostgresRegister.commune }
+        }
+        return try await job.run(.postgres(speech), began: began)
+    }
+
+    var hasIndexes: Bool { true }
+
+    func rows(of answer: CapturedAnswer, to question: Question) -> [[String]] {
+        PostgresRow.rows(of: answer.value).map { SeenRecord(fields: $0).texts }
     }
 
     private func speech(_ rights: Workload.Rights) -> PostgresSpeech {
@@ -229,10 +246,11 @@ final class PostgresTarget: Target {
             case .row: "row-level security, \(DataShape.rowCondition)"
             case .both: "column grants, 8 of 10 columns; row-level security, \(DataShape.rowCondition)"
             }
+        let commune = workload.question?.isOfCommune == true ? "; for a commune a policy \(PostgresRegister.condition)" : ""
         let logging = workload.isLogged ? "; statement and key written to a file (log_statement = all), which is never synced" : ""
         return TargetDescription(
             name: name, version: Programs.version(server, ["--version"]), durability: "fdatasync before the answer (synchronous_commit on)",
-            replication: "none: one server", encryption: "TLS 1.3 with certificates on both sides", filtering: filtering + logging,
+            replication: "none: one server", encryption: "TLS 1.3 with certificates on both sides", filtering: filtering + commune + logging,
             consistency: "read committed, one server; statements prepared, pipelined, \(sharesSync ? "reads that are sent together in one transaction" : "each in a transaction of its own")", configuration: Self.configuration)
     }
 

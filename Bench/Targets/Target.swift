@@ -41,6 +41,10 @@ package struct BenchError: Error, Sendable, CustomStringConvertible {
     var tellsScans: Bool { get }
     /// The records that a captured answer to a scan shows, with their numbers, in its order; nil if it is no such answer.
     func scanned(_ answer: CapturedAnswer) -> [(number: UInt64, seen: SeenRecord)]?
+    /// Whether it has indexes, and so can hold a `Register`.
+    var hasIndexes: Bool { get }
+    /// The rows of a captured answer to a question, in its order: the shown fields of records, or code and number of groups.
+    func rows(of answer: CapturedAnswer, to question: Question) -> [[String]]
     /// What allowed the target to answer the reads since it was started; nil of one that does not say.
     func readGrounds() async throws -> ReadGrounds?
     /// Whether it can log reads with their keys.
@@ -100,12 +104,17 @@ package struct SeenRecord: Sendable {
         self.fields = fields
     }
 
+    /// The fields that are shown.
+    var texts: [String] { fields.compactMap { $0.map { String(decoding: $0, as: UTF8.self) } } }
+
     package var stamp: UInt64? { fields.first.flatMap { $0 }.flatMap { DataShape.stamp(in: $0) } }
 }
 
 extension Target {
     package var filesInMemory: [String] { [] }
     package var tellsScans: Bool { false }
+    package var hasIndexes: Bool { false }
+    package func rows(of answer: CapturedAnswer, to question: Question) -> [[String]] { [] }
     package var logsReads: Bool { false }
     package func loggedKeys() throws -> UInt64 { 0 }
     package func readGrounds() async throws -> ReadGrounds? { nil }

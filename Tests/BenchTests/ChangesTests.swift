@@ -47,15 +47,16 @@ import Testing
         let request = TargetSession.Request(
             shape: LoadShape(connections: 1, depth: 1), warmUpSeconds: 0, seconds: 0.1, threads: 1, seed: 1,
             environment: environment)
-        let trial = ChangesTrial(kho, session, request, rounds: 1, result: ChangesResult(environment: environment))
+        let findings = Findings("changes", environment, folder: "")
+        let trial = ChangesTrial(kho, session, request, rounds: 1, findings: findings)
         try await trial.catchUp(changes: 50)
         try await trial.latency(waiting: 20, areDistinct: true)
         try await trial.readers(waiting: 20, areDistinct: false)
-        let checks = trial.result.checks
+        let checks = findings.result.checks
         #expect(checks.filter { !$0.passed } == [])
         #expect(checks.first?.detail == "50 and 1000 rows")
         #expect(checks.count { $0.name.hasSuffix("heard what concerns it, and nothing else") } == 5)
         #expect(checks.last { $0.name.contains("heard") }?.detail == "1 writes, 20 of 20 rows heard, 0 others")
-        #expect(trial.result.aims.map(\.atLeast).filter { $0 > 0 } == [100, 99, 99, 99])
+        #expect(findings.result.aims.map(\.atLeast).filter { $0 > 0 } == [100, 99, 99, 99])
     }
 }

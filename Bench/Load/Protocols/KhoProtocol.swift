@@ -10,6 +10,7 @@ package struct KhoSpeech: Sendable {
     package var deniedDataset: DatasetID
     /// Whether writes come: then a session is opened.
     package var writes: Bool
+    package var question: Question?
 
     package init(shape: DataShape, dataset: DatasetID, deniedDataset: DatasetID, writes: Bool) {
         self.shape = shape
@@ -37,10 +38,17 @@ struct KhoProtocol: LoadProtocol {
     /// Batches that a scan may send without being asked for more; none here has as many.
     private static let scanCredit: UInt16 = 1_024
 
-    init(_ speech: KhoSpeech) { self.speech = speech }
+    /// The texts of the question, made once.
+    private let filter: [UInt8], column: String
+
+    init(_ speech: KhoSpeech) {
+        self.speech = speech
+        (filter, column) = (Array((speech.question?.kho.filter ?? "").utf8), speech.question?.kho.column ?? "")
+    }
 
     mutating func greet(into out: inout ByteWriter) {
-        append(Hello(client: "kho-bench", clientVersion: Version.current), 0, &out)
+        let features = speech.question == nil ? 0 : Feature.orderAndGroups
+        append(Hello(features: features, client: "kho-bench", clientVersion: Version.current), 0, &out)
         append(Bind(), 1, &out)
     }
 
@@ -53,6 +61,7 @@ struct KhoProtocol: LoadProtocol {
         case .deniedGet: get(speech.deniedDataset, operation.record, stream, &out)
         case .put, .update, .insert, .importBatch: write(operation, stream, &out)
         case .scan: scan(operation, slot, &out)
+        case .question: ask(operation, slot, &out)
         }
     }
 
@@ -121,14 +130,47 @@ struct KhoProtocol: LoadProtocol {
             out.write(DataShape.number(of: record))
         } else {
             out.write(ValueKind.string.rawValue)
-            out.write(Int32(speech.shape.widths[field]))
-            speech.shape.writeText(field, of: record, stamp: stamp, into: &out)
+            speech.shape.writeText32(field, of: record, stamp: stamp, into: &out)
         }
     }
 
-    private mutating func scan(_ operation: Operation, _ slot: Int, _ out: inout ByteWriter) {
+    private mutating func beginScan(_ slot: Int) {
         while scanned.count <= slot { scanned.append(0) }
         scanned[slot] = 0
+    }
+
+    /// In the layout of `Scan`, so that the filter needs no string.
+    private mutating func ask(_ operation: Operation, _ slot: Int, _ out: inout ByteWriter) {
+        beginScan(slot)
+        guard let question = speech.question, question != .count else { return count(slot, behind: [], &out) }
+        let start = out.beginFrame(.scan, stream: UInt32(slot + 1))
+        preamble(speech.dataset, &out)
+        // No prefix, first key or last key.
+        out.write(UInt32(0))
+        out.write(false)
+        let length = out.count
+        out.write(UInt16(0))
+        out.write(raw: filter)
+        out.write(UInt8(ascii: "'"))
+        question.writeLiteral(for: operation.record, into: &out)
+        out.write(UInt8(ascii: "'"))
+        out.overwrite(UInt16(out.count - length - 2), at: length)
+        out.write(UInt32(question.limit))
+        out.write(UInt16(question.limit))
+        out.write(Self.scanCredit)
+        // No token.
+        out.write(UInt16(0))
+        if !column.isEmpty { out.write16(column) }
+        end(start, &out)
+    }
+
+    private func count(_ slot: Int, behind token: [UInt8], _ out: inout ByteWriter) {
+        let preamble = RequestPreamble(handle: handle, dataset: speech.dataset)
+        append(Count(preamble: preamble, selection: Selection(), token: token, group: column), UInt32(slot + 1), &out)
+    }
+
+    private mutating func scan(_ operation: Operation, _ slot: Int, _ out: inout ByteWriter) {
+        beginScan(slot)
         append(
             Scan(
                 preamble: RequestPreamble(handle: handle, dataset: speech.dataset), selection: Selection(from: DataShape.key(operation.record)),
@@ -169,6 +211,14 @@ struct KhoProtocol: LoadProtocol {
             return Answer(slot: slot, outcome: .found, value: min(body.upperBound, body.lowerBound + Self.infoBytes + 5)..<body.upperBound)
         case .written: return Answer(slot: slot, outcome: .written)
         case .scanBatch: return try scanBatch(slot, bytes, body)
+        case .counted:
+            let counted = try? Counted(decoding: [UInt8](UnsafeRawBufferPointer(rebasing: bytes[body])))
+            guard let counted, scanned.indices.contains(slot) else { throw ProtocolFailure("a COUNTED that cannot be read") }
+            guard counted.token.isEmpty else {
+                count(slot, behind: counted.token, &out)
+                return nil
+            }
+            return Answer(slot: slot, outcome: .found, records: UInt32(counted.groups.count), value: body)
         case .error:
             let error = try? WireError(decoding: [UInt8](UnsafeRawBufferPointer(rebasing: bytes[body])))
             failure = error.map { "KHO-\($0.number): \($0.english)" } ?? "an error without a body"

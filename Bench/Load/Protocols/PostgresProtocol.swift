@@ -16,6 +16,8 @@ package struct PostgresSpeech: Sendable {
     package var denied: String
     /// Whether reads by key that are sent together share a transaction.
     package var sharesSync: Bool
+    /// With its statement, of which `$1` is the literal.
+    package var question: (kind: Question, statement: String)?
 
     package init(
         shape: DataShape, user: String, database: String, get: String, scan: String, put: String, update: String, denied: String, sharesSync: Bool = false
@@ -67,7 +69,11 @@ struct PostgresProtocol: LoadProtocol {
     }
 
     private func prepare(_ out: inout ByteWriter) {
-        for (name, text) in [("g", speech.get), ("s", speech.scan), ("p", speech.put), ("u", speech.update), ("d", speech.denied)] where !text.isEmpty {
+        let statements = [
+            ("g", speech.get), ("s", speech.scan), ("p", speech.put), ("u", speech.update), ("d", speech.denied),
+            ("q", speech.question?.statement ?? ""),
+        ]
+        for (name, text) in statements where !text.isEmpty {
             message("P", &out) { out in
                 Self.write(name, &out)
                 Self.write(text, &out)
@@ -94,6 +100,7 @@ struct PostgresProtocol: LoadProtocol {
                 out.write(UInt32(operation.count))
             }
             execute(&out)
+        case .question: ask(operation.record, &out)
         case .put, .insert: put(operation.record, operation.stamp, &out)
         case .update:
             bind("u", count: 2, &out) { out in
@@ -120,6 +127,18 @@ struct PostgresProtocol: LoadProtocol {
         execute(&out)
     }
 
+    private func ask(_ record: UInt64, _ out: inout ByteWriter) {
+        let question = speech.question?.kind ?? .count
+        bind("q", count: question == .count ? 0 : 1, &out) { out in
+            guard question != .count else { return }
+            let start = out.count
+            out.write(UInt32(0))
+            question.writeLiteral(for: record, into: &out)
+            out.overwrite(UInt32(out.count - start - 4), at: start)
+        }
+        execute(&out)
+    }
+
     private func put(_ record: UInt64, _ stamp: UInt64, _ out: inout ByteWriter) {
         bind("p", count: DataShape.fields + 1, &out) { out in
             Self.key(record, &out)
@@ -136,8 +155,7 @@ struct PostgresProtocol: LoadProtocol {
     }
 
     private func text(_ field: Int, of record: UInt64, _ stamp: UInt64, _ out: inout ByteWriter) {
-        out.write(UInt32(speech.shape.widths[field]))
-        speech.shape.writeText(field, of: record, stamp: stamp, into: &out)
+        speech.shape.writeText32(field, of: record, stamp: stamp, into: &out)
     }
 
     private static func key(_ record: UInt64, _ out: inout ByteWriter) {
@@ -207,7 +225,8 @@ struct PostgresProtocol: LoadProtocol {
                 guard bytes.count >= body.upperBound else { return nil }
                 switch bytes[place] {
                 case UInt8(ascii: "D"):
-                    if rows == 0 { row = body }
+                    // The answer to a question is all its rows.
+                    if rows == 0 { row = body } else if speech.question != nil { row = row.lowerBound..<body.upperBound }
                     rows += 1
                 case UInt8(ascii: "C"):
                     if phase == .ready, (syncs.first ?? 0) > 0 {
@@ -281,6 +300,18 @@ struct PostgresProtocol: LoadProtocol {
 
 /// A row that was captured from PostgreSQL.
 package enum PostgresRow {
+    /// The columns of each row of an answer to a question: a DataRow's body, then whole DataRows.
+    package static func rows(of answer: [UInt8]) -> [[[UInt8]?]] {
+        var (rows, place) = ([[[UInt8]?]](), 0)
+        while place < answer.count {
+            let row = columns(of: Array(answer[place...]))
+            rows.append(row)
+            // The number of columns, each with its length, and the next message's kind and length.
+            place += row.reduce(2) { $0 + 4 + ($1?.count ?? 0) } + 5
+        }
+        return rows
+    }
+
     /// The columns of a DataRow; nil for null.
     package static func columns(of row: [UInt8]) -> [[UInt8]?] {
         var columns: [[UInt8]?] = []

@@ -1,5 +1,5 @@
-/// What `kho-bench changes` found: `changes.json`.
-package struct ChangesResult: Codable, Sendable {
+/// What `kho-bench changes` or `kho-bench indexes` found.
+package struct TrialResult: Codable, Sendable {
     package var environment: RunEnvironment
     /// Every figure, with its rounds. The names say the sizes.
     package var aims: [Aim] = []
