@@ -17,6 +17,7 @@ import Scenarios
 
     @Argument(help: "Scenario files, or names of those in Cluster/Scenarios/Files.") var files: [String]
     @Option(help: "Seconds of load instead of what the file says.") var seconds: Int?
+    @Option(help: "Records to load and index instead of what the file's [index] says.") var records: Int?
     @Option(help: "The seed of the first file; each next file has the next number. By chance if not given.") var seed: UInt64?
     @Option(help: "A file to which each verdict is added as a line of JSON.") var results: String?
     @Option(help: "The folder of kho and khod.") var programs: String?
@@ -36,6 +37,14 @@ import Scenarios
             }
         }
         guard status == 0 else { throw ExitCode(status) }
+        if let records {
+            let range = Scenario.IndexBuild.recordsRange
+            guard range.contains(records), scenarios.allSatisfy({ $0.indexBuild != nil }) else {
+                say("kho-scenario: --records takes \(range.lowerBound) to \(range.upperBound), for files with [index] such as index-3")
+                throw ExitCode(1)
+            }
+            for place in scenarios.indices { scenarios[place].indexBuild?.records = records }
+        }
         let seed = seed ?? SystemRandom.uint64() >> 16
         for (place, scenario) in scenarios.enumerated() {
             let outcome = await one(scenario, seed: seed &+ UInt64(place))

@@ -19,7 +19,10 @@ package struct FaultTally: Equatable, Sendable {
     /// How often a voter has lost its data, and of damaged voters, how many and how many of them have rebuilt themselves.
     package var lostVoters = 0, damagedVoters = 0, rebuiltVoters = 0
 
-    package init(_ schedule: Schedule) {
+    package init(_ schedule: Schedule) { plan(schedule) }
+
+    /// Adds the faults of a schedule to those that are planned.
+    mutating func plan(_ schedule: Schedule) {
         for occurrence in schedule.occurrences {
             planned[occurrence.kind, default: 0] += 1
             if occurrence.isByChance { drawn[occurrence.kind, default: 0] += 1 }

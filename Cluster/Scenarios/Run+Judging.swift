@@ -126,7 +126,7 @@ extension Run {
     }
 
     /// Waits until these nodes are at one index; then their figures must be equal. The index, and what differs.
-    private func replicas(_ stage: Stage, _ nodes: [String]) async -> (UInt64?, [String]) {
+    func replicas(_ stage: Stage, _ nodes: [String]) async -> (UInt64?, [String]) {
         var index: Int64?
         var differences: [String] = []
         var last: [(node: String, answer: NodeDigests)] = []

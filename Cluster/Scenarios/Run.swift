@@ -41,6 +41,7 @@ import Synchronization
         defer { stage.tearDown() }
         if !scenario.logFaults.isEmpty { return try await runDisclosures(on: stage, schedule) }
         if scenario.hasCopies { return try await runCopies(on: stage, schedule) }
+        if let build = scenario.indexBuild { return try await runIndexes(build, on: stage, schedule) }
         try await stage.form()
         tell("\(scenario.name): the cluster stands; \(seconds) s of load and \(schedule.occurrences.count) faults; seed \(seed)")
 

@@ -38,6 +38,15 @@ package struct Scenario: Equatable, Sendable {
         package var weights: [CallKind: Int] = [.read: 40, .stale: 10, .write: 20, .conditional: 15, .delete: 3, .once: 10, .import: 2]
     }
 
+    /// A dataset that is loaded first, and then indexed.
+    package struct IndexBuild: Equatable, Sendable {
+        package static let recordsRange = 1_000...1_000_000_000
+
+        package var records: Int
+        /// A unique index is built after the first one.
+        package var hasUnique: Bool
+    }
+
     /// One fault, once or again and again.
     package struct Fault: Equatable, Sendable {
         package var name: String
@@ -92,6 +101,8 @@ package struct Scenario: Equatable, Sendable {
     package var logFaults: [LogFault] = []
     /// Consumers keep copies by WATCH, and those are judged (`CopyRun`).
     package var hasCopies = false
+    /// Indexes are built during the faults, and those are judged (`IndexRun`).
+    package var indexBuild: IndexBuild?
     package var bounds = Bounds()
 
     /// Bytes that the clients must have written in a run of the whole length, so that a log which was never cut would be twice its bound.

@@ -7,6 +7,7 @@ extension Scenario {
         "workload.pause_milliseconds", "workload.value_bytes", "workload.long_texts", "workload.import_records", "mix.kinds", "mix.every_milliseconds",
         "mix.lasts_milliseconds", "mix.together", "bounds.leader_within_milliseconds", "bounds.leader_memory", "bounds.leader_log",
         "bounds.leader_segments", "bounds.leader_state", "bounds.caught_up_within_milliseconds", "log_faults", "copies",
+        "index.records", "index.unique",
     ] + CallKind.allCases.map { "weights.\($0.rawValue)" }
     private static let faultKeys = ["kind", "target", "first_milliseconds", "every_milliseconds", "lasts_milliseconds", "amount"]
 
@@ -55,6 +56,7 @@ extension Scenario {
         bounds.caughtUpWithinMilliseconds = try reader.integer("bounds.caught_up_within_milliseconds", in: 1...600_000)
         try readLogFaults(reader)
         try readCopies(reader)
+        try readIndexBuild(reader)
         try check(reader)
     }
 
@@ -116,6 +118,14 @@ extension Scenario {
         guard query > 1, logFaults.isEmpty, (faults.map(\.kind) + (mix?.kinds ?? [])).allSatisfy({ $0 == .kill || $0 == .stop }) else {
             throw reader.error(entry, "copies needs 2 query nodes or more, and no faults but kill and stop")
         }
+    }
+
+    private mutating func readIndexBuild(_ reader: ConfigurationReader) throws(ConfigurationError) {
+        guard let entry = reader.file["index.records"] ?? reader.file["index.unique"] else { return }
+        guard let records = try reader.integer("index.records", in: IndexBuild.recordsRange), !hasCopies, mix == nil,
+            !faults.isEmpty, faults.allSatisfy({ $0.kind == .kill })
+        else { throw reader.error(entry, "[index] needs records and kill faults, and no other faults, mix or copies") }
+        indexBuild = IndexBuild(records: records, hasUnique: try reader.boolean("index.unique") ?? false)
     }
 
     /// What only the whole can tell.

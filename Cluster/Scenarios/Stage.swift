@@ -57,6 +57,15 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
 
         """
 
+    /// Millions of records need the default map, retention and checkpoints.
+    private static let indexConfiguration = """
+
+        [storage]
+        segment_size = "16MiB"
+        low_space = "8MiB"
+
+        """
+
     /// Makes certificates, network, disks and configurations; starts nothing.
     ///
     /// - Parameters:
@@ -67,7 +76,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         self.folder = folder
         defer { Self.current = self }
         cluster = LocalCluster(name: "scenario", folder: folder, programs: programs)
-        cluster.extraConfiguration = Self.configuration
+        cluster.extraConfiguration = scenario.indexBuild == nil ? Self.configuration : Self.indexConfiguration
         let spareCount = kinds.contains(.addLearner) ? 1 : 0, storageSpareCount = kinds.contains(where: \.changesVoters) ? 1 : 0
         let storageCount = scenario.storage + storageSpareCount
         let names = (1...(storageCount + scenario.query + spareCount)).map { "n\($0)" }
@@ -205,16 +214,16 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
     // MARK: Asking
 
     /// Runs `kho` as the administrator, to its end, whatever it answers; everything else goes on meanwhile.
-    func kho(_ arguments: [String]) async throws -> CommandResult {
+    func kho(_ arguments: [String], seconds: Int = 60) async throws -> CommandResult {
         commands += 1
         let files = "\(folder)/kho-\(commands)"
         let process = try ChildProcess(
             cluster.kho, arguments, environment: cluster.environment(as: "admin"), output: files + ".out", errors: files + ".err")
-        let end = MonotonicTime.now().adding(milliseconds: 60_000)
+        let end = MonotonicTime.now().adding(milliseconds: UInt64(seconds) * 1_000)
         while process.isRunning {
             guard MonotonicTime.now() < end else {
                 process.destroy()
-                throw ScenarioFailure("\(process.command) did not end within 60 s")
+                throw ScenarioFailure("\(process.command) did not end within \(seconds) s")
             }
             try? await Task.sleep(nanoseconds: 10_000_000)
         }

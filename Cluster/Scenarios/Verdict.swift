@@ -16,6 +16,8 @@ package struct Verdict: Sendable {
     package var seconds: Int
     package var storage: Int
     package var query: Int
+    /// Of a scenario with `[index]`.
+    package var records: Int?
     package var network = ""
     /// What the storage nodes' own disks are made of, where they have such: `loop` or `memory`.
     package var disks: String?
@@ -43,7 +45,7 @@ package struct Verdict: Sendable {
     /// Of the log the segments alone; and of the state.
     package var leaderSegmentsMax = 0
     package var leaderStateMax = 0
-    /// Of a scenario with `log_faults` or `copies`, which has none of the figures above.
+    /// Of a scenario with `log_faults`, `copies` or `[index]`, which has none of the figures above.
     package var reads: (asked: Int, answered: Int, faults: Int)?
     package var checks: [Check] = []
     package var folder: String?
@@ -55,6 +57,7 @@ package struct Verdict: Sendable {
     package init(_ scenario: Scenario, _ schedule: Schedule, seed: UInt64, seconds: Int) {
         (self.scenario, about, self.seed, self.seconds) = (scenario.name, scenario.about, seed, seconds)
         (storage, query) = (scenario.storage, scenario.query)
+        records = scenario.indexBuild?.records
         tally = FaultTally(schedule)
     }
 
@@ -118,7 +121,7 @@ package struct Verdict: Sendable {
         }
         if let folder {
             lines.append(line("kept", folder))
-            lines.append(line("again", "kho-scenario \(scenario) --seed \(seed) --seconds \(seconds)"))
+            lines.append(line("again", "kho-scenario \(scenario) --seed \(seed) --seconds \(seconds)" + (records.map { " --records \($0)" } ?? "")))
         }
         return lines.joined(separator: "\n")
     }

@@ -105,6 +105,7 @@ struct LongCommand {
             to: "kho-scenario mixed-3 --seconds 3 --seed 7 --keep", since: "ScenarioTests runs longer ones"),
         .read("kho-scenario disclosures-3 --seconds 60", since: "ScenarioTests runs its short form"),
         .read("kho-scenario copies-3 --seconds 60", since: "ScenarioTests runs its short form"),
+        .read("kho-scenario index-3 --records 10000000", since: "ScenarioTests runs its short form"),
         .shortened("kho-sim --seeds 200 --consumers", to: "kho-sim --seeds 2 --consumers", since: seeds),
     ]
 

@@ -5,7 +5,7 @@ import Harness
 import Scenarios
 import Testing
 
-/// Short forms of six scenarios with real processes. They run after all other tests, one after the other; `Cluster/verify` runs the long forms.
+/// Short forms of seven scenarios with real processes. They run after all other tests, one after the other; `Cluster/verify` runs the long forms.
 @Suite(.serialized) struct ScenarioTests {
     @Test func killedLeadersLoseNothing() async throws { try await hold("short-kills") }
     @Test func partitionsLoseNothing() async throws { try await hold("short-partitions") }
@@ -17,6 +17,8 @@ import Testing
     func noPersonalFieldLeavesWithoutItsLine() async throws { try await hold("short-disclosures") }
 
     @Test func aWholeCopyEqualsAScanAtItsIndex() async throws { try await hold("short-copies") }
+
+    @Test func indexesThatAreBuiltUnderKillsEndEqual() async throws { try await hold("short-index") }
 
     /// A node that waits for signals is seen to leave SIGTERM to whoever waits, so that a scenario's stop is sent at once.
     @Test func aNodeIsSeenToHear() async throws {
