@@ -67,7 +67,8 @@ extension Answering {
         var overflow: Lookup?
         let (connection, lines, selection) = (connection, worker.turnLines, message.selection)
         let hasFewRanges = search.paths.allSatisfy { $0.rangeCount <= Self.brief.ranges }
-        var (examinedMax, bytesMax) = (settings.examinedInStep(), soft)
+        var (examinedMax, bytesMax) = (isBrief ? settings.examinedMax : settings.examinedInStep(), soft)
+        search.wantedRecords = most - (partial?.rows ?? 0)
         if isBrief {
             (search.raceEntries, search.readsDataset) = (Self.brief.entries, false)
             examinedMax = min(examinedMax, Self.brief.records * Search.recordCost + Self.brief.entries / 4)

@@ -4,10 +4,10 @@ import Core
 @usableFromInline package struct FieldMask: Hashable, Sendable {
     @usableFromInline package internal(set) var words: (UInt64, UInt64, UInt64, UInt64)
 
-    package init() { words = (0, 0, 0, 0) }
+    @usableFromInline package init() { words = (0, 0, 0, 0) }
     @usableFromInline init(words: (UInt64, UInt64, UInt64, UInt64)) { self.words = words }
 
-    package init(_ fields: some Sequence<FieldID>) {
+    @inlinable package init(_ fields: some Sequence<FieldID>) {
         self.init()
         for field in fields { insert(field) }
     }
@@ -40,7 +40,7 @@ import Core
     @inline(__always)
     func isSubset(ofLow fields: UInt64) -> Bool { words.0 & ~fields | words.1 | words.2 | words.3 == 0 }
 
-    package mutating func insert(_ field: FieldID) {
+    @usableFromInline package mutating func insert(_ field: FieldID) {
         let bit = UInt64(1) << UInt64(field.rawValue & 63)
         switch field.rawValue >> 6 {
         case 0: words.0 |= bit

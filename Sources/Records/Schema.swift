@@ -90,11 +90,12 @@ public struct Schema: Equatable, Sendable {
         fields.reduce(RecordLayout.headerBytes) { $0 + RecordLayout.entryBytes + $1.contentBytesMax }
     }
 
-    public func field(_ id: FieldID) -> FieldDefinition? { fields.first { $0.id == id } }
+    public func field(_ id: FieldID) -> FieldDefinition? { fields.indices.first { fields[$0].id == id }.map { fields[$0] } }
 
     /// The field of this name, compared as bytes.
-    public func field(named name: some StringProtocol) -> FieldDefinition? {
-        fields.first { $0.name.utf8.elementsEqual(name.utf8) }
+    @inlinable public func field(named name: some StringProtocol) -> FieldDefinition? {
+        let wanted = String(name).utf8
+        return fields.indices.first { fields[$0].name.utf8.count == wanted.count && fields[$0].name.utf8.elementsEqual(wanted) }.map { fields[$0] }
     }
 }
 

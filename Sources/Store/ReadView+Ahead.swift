@@ -36,7 +36,7 @@ extension ReadView {
     }
 
     /// Fewer are looked up as quickly one after the other.
-    private static let aheadMin = 3
+    static let aheadMin = 3
     /// Bytes of a record that are fetched: many have no more, and the rest is fetched when it is found.
     private static let fetchedBytes = 576
 }

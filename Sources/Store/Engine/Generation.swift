@@ -6,6 +6,7 @@ import Synchronization
 struct Databases: Sendable {
     static let recordsName: StaticString = "records"
     static let changesName: StaticString = "changes"
+    static let indexesName: StaticString = "indexes"
 
     /// Applied state, membership, figures of each dataset.
     var meta: Database

@@ -14,7 +14,7 @@ enum SummedDatabase: Int, CaseIterable {
         switch self {
         case .usage: "usage"
         case .changes: "\(Databases.changesName)"
-        case .indexes: "indexes"
+        case .indexes: "\(Databases.indexesName)"
         }
     }
 

@@ -46,6 +46,27 @@ enum IndexEntries {
         } catch { throw failure(error) }
     }
 
+    /// The same forwards over many entries, whose pages lie all over the file: each is fetched ahead.
+    @inline(__always)
+    static func walkFar(
+        from low: RawSpan, to high: RawSpan, _ transaction: borrowing ReadTransaction, _ databases: Databases,
+        _ body: (_ key: RawSpan) throws(StoreError) -> Bool
+    ) throws(StoreError) -> Bool {
+        guard transaction.readsPages else { return try walk(from: low, to: high, transaction, databases, body) }
+        do {
+            let start = try transaction.cursor(databases[.indexes])
+            guard try position(start, at: low, backwards: false) else { return true }
+            var cursor = try transaction.forwardCursor(Databases.indexesName)
+            guard try cursor.seek(low), cursor.key.order(start.key) == 0 else { throw IndexKey.damage }
+            repeat {
+                try verify(cursor.key, cursor.value)
+                if cursor.key.order(high) >= 0 { break }
+                guard try body(cursor.key) else { return false }
+            } while try cursor.next()
+            return true
+        } catch { throw failure(error) }
+    }
+
     /// Moves to the first entry from the key on, or to the last one below it. False if there is none.
     private static func position(_ cursor: borrowing Cursor, at key: RawSpan, backwards: Bool) throws -> Bool {
         let hasLater = try cursor.seek(key)

@@ -48,26 +48,39 @@ package struct EntryCount {
     package mutating func step(in view: borrowing ReadView, examinedMax: Int) throws(StoreError) -> Progress {
         invariant(fits(view), "a count of entries has changed its snapshot")
         var (walk, search, tally) = (walk, search, tally)
-        let (tests, groupColumn) = (tests, groupColumn)
-        // Entries of one group mostly follow each other.
+        let (tests, groupColumn, layout) = (tests, groupColumn, walk.layout)
+        let deciding = (tests.map(\.column) + [groupColumn ?? -1]).max() ?? -1
+        // A run: entries that agree up to the last deciding column, and so pass or fail together and share a group.
+        var (head, run, passes) = ([UInt8](), UInt64(0), false)
+        // Runs of one group mostly follow each other.
         var (last, group, hasRoom) = ([UInt8](), Int?.none, true)
         let recordsMax = search.effort.records + max(1, examinedMax / Search.recordCost)
-        let entries = try walk.advance(by: examinedMax * 4, in: view) { entry, parts throws(StoreError) in
+        func beginRun(_ entry: RawSpan) throws(StoreError) -> Bool {
+            if passes { tally.add(run, to: group) }
+            let parts = try layout.parts(of: entry)
+            let headBytes = deciding < 0 ? IndexKey.prefixBytes : parts.column(deciding).upperBound
+            head.removeAll(keepingCapacity: true)
+            entry.withUnsafeBytes { head.append(contentsOf: $0[..<headBytes]) }
+            (run, passes) = (1, false)
             for test in tests where !Self.has(test.ranges, entry.extracting(parts.column(test.column))) { return true }
-            guard let groupColumn else {
-                tally.add(1, to: nil)
-                return true
+            if let groupColumn {
+                let column = entry.extracting(parts.column(groupColumn))
+                if column.order(last.span.bytes) != 0 {
+                    last.removeAll(keepingCapacity: true)
+                    column.withUnsafeBytes { last.append(contentsOf: $0) }
+                    group = try Self.group(of: entry, parts, column: column, &tally, &search, view)
+                    hasRoom = group != nil
+                }
             }
-            let column = entry.extracting(parts.column(groupColumn))
-            if column.order(last.span.bytes) != 0 {
-                last.removeAll(keepingCapacity: true)
-                column.withUnsafeBytes { last.append(contentsOf: $0) }
-                group = try Self.group(of: entry, parts, column: column, &tally, &search, view)
-                hasRoom = group != nil
-            }
-            if hasRoom { tally.add(1, to: group) }
+            passes = hasRoom
             return hasRoom && search.effort.records < recordsMax
         }
+        let entries = try walk.advance(by: examinedMax * 4, in: view) { entry throws(StoreError) in
+            guard run > 0, entry.starts(with: head) else { return try beginRun(entry) }
+            run += 1
+            return true
+        }
+        if passes { tally.add(run, to: group) }
         search.effort.entries += entries
         (self.walk, self.search, self.tally) = (walk, search, tally)
         return !hasRoom ? .tooManyGroups : walk.isAtEnd ? .complete : .more

@@ -48,17 +48,19 @@ extension ReadView {
     }
 
     /// Reads the record of an entry, through the mask and the whole filter. False if `body` says so.
-    func visit(_ key: RawSpan, _ search: inout Search, _ body: Found) throws(StoreError) -> Bool {
+    func visit(
+        _ key: RawSpan, at place: RecordPlace = .unknown, _ search: inout Search, _ body: Found
+    ) throws(StoreError) -> Bool {
         search.effort.records += 1
-        return try Self.visit(reader.transaction, databases, key, search.plan, search.question, body)
+        return try Self.visit(reader.transaction, databases, key, place, search.plan, search.question, body)
     }
 
     private static func visit(
-        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ plan: AccessPlan,
-        _ question: Question, _ body: Found
+        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ place: RecordPlace,
+        _ plan: AccessPlan, _ question: Question, _ body: Found
     ) throws(StoreError) -> Bool {
         do {
-            if let bytes = try transaction.get(databases.records, plan.dataset.rawValue, key) {
+            if let bytes = try transaction.get(databases.records, plan.dataset.rawValue, key, at: place.found) {
                 let view = try RecordView(bytes)
                 try view.verify(key: key)
                 guard let record = MaskedRecord(view, key: key, through: plan, for: question.action),
@@ -82,21 +84,38 @@ extension ReadView {
         let layout = search.question.order == nil ? nil : IndexKey(path.index, search.schema)
         let costMax = search.effort.cost + ranges.count / 4 + examinedMax
         var last: [UInt8]?
+        var batch = EntryBatch()
+        let recordsWanted = search.effort.records + min(search.wantedRecords, examinedMax)
+        /// Reads the records of the batch. False if the step ends at one of them.
+        func readBatch() throws(StoreError) -> Bool {
+            let (bytes, entries, ahead) = (batch.bytes, batch.entries, batch.fetch(search.plan.dataset, in: self))
+            for (number, entry) in entries.enumerated() {
+                search.effort.entries += 1
+                let key = bytes.span.bytes.extracting(entry.key)
+                var goesOn = true
+                if keys.contains(key) { goesOn = try visit(key, at: ahead?[number] ?? .unknown, &search, body) }
+                if goesOn, search.effort.cost < costMax { continue }
+                last = Array(bytes[entry.position])
+                return false
+            }
+            return true
+        }
         func take(_ entry: RawSpan, sharedBytes: Int) throws(StoreError) -> Bool {
-            search.effort.entries += 1
-            let position = sharedBytes..<entry.byteCount
-            let key = entry.extracting(try layout?.parts(of: entry).key ?? position)
-            var goesOn = true
-            if keys.contains(key) { goesOn = try visit(key, &search, body) }
-            if goesOn, search.effort.cost < costMax { return true }
-            last = entry.withUnsafeBytes { [UInt8]($0[position]) }
-            return false
+            batch.append(entry, position: sharedBytes, key: try layout?.parts(of: entry).key.lowerBound ?? sharedBytes)
+            let count = batch.entries.count
+            guard count == EntryBatch.entriesMax || search.effort.records + count == recordsWanted else { return true }
+            defer { batch.removeAll() }
+            return try readBatch()
+        }
+        func end() throws(StoreError) -> ScanEnd {
+            if last == nil { _ = try readBatch() }
+            return ScanEnd(lastKey: last, isComplete: last == nil)
         }
         if ranges.count == 1, let range = ranges.first, !range.isEmpty {
             try walkEntries(from: range.low, to: range.high, backwards: backwards) { entry throws(StoreError) in
                 try take(entry, sharedBytes: range.sharedBytes)
             }
-            return ScanEnd(lastKey: last, isComplete: last == nil)
+            return try end()
         }
         // One search for each range and one for each entry taken. Staying in a range while it is the first would be
         // faster, but its time would tell which records share a range, and a row condition's field may be hidden.
@@ -126,7 +145,7 @@ extension ReadView {
             guard try take(head.span.bytes, sharedBytes: ranges[place].sharedBytes) else { break }
             if try advance(place) { heap.firstChanged(by: precedes) } else { heap.removeFirst(by: precedes) }
         }
-        return ScanEnd(lastKey: last, isComplete: last == nil)
+        return try end()
     }
 }
 

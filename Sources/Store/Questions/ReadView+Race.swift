@@ -13,24 +13,35 @@ struct EntryWalk {
     }
 
     var isAtEnd: Bool { ranges.isEmpty }
+    private static let farEntries = 256
 
     /// Calls with the next entries, at most so many, and with fewer only at the end or if `body` says false.
     ///
     /// - Returns: the number of calls.
+    @inline(__always)
     mutating func advance(
-        by most: Int, in view: borrowing ReadView, _ body: (RawSpan, IndexKey.Parts) throws(StoreError) -> Bool
+        by most: Int, in view: borrowing ReadView, _ body: (RawSpan) throws(StoreError) -> Bool
     ) throws(StoreError) -> Int {
         var (count, goesOn) = (0, true)
+        // The second search of a far walk pays only where ranges are long.
+        let isFar = most >= Self.farEntries * ranges.count
         while goesOn, let range = ranges.last {
             var rest: [UInt8]?
-            try view.walkEntries(from: range.low, to: range.high) { [layout] entry throws(StoreError) in
+            @inline(__always) func take(_ entry: RawSpan) throws(StoreError) -> Bool {
                 guard goesOn, count < most else {
                     rest = entry.withUnsafeBytes { [UInt8]($0) }
                     return false
                 }
                 count += 1
-                goesOn = try body(entry, try layout.parts(of: entry))
+                goesOn = try body(entry)
                 return true
+            }
+            let (low, high) = (range.low, range.high)
+            if isFar {
+                _ = try IndexEntries.walkFar(
+                    from: low.span.bytes, to: high.span.bytes, view.reader.transaction, view.databases, take)
+            } else {
+                try view.walkEntries(from: low, to: high, take)
             }
             guard let rest else {
                 ranges.removeLast()
@@ -67,8 +78,9 @@ extension ReadView {
                     walks.append(EntryWalk(ranges, IndexKey(path.index, search.schema)))
                     found.append(FoundKeys(index: path.index.id))
                 }
-                search.effort.entries += try walks[place].advance(by: turn, in: self) { entry, parts in
-                    let key = entry.extracting(parts.key)
+                let layout = walks[place].layout
+                search.effort.entries += try walks[place].advance(by: turn, in: self) { entry throws(StoreError) in
+                    let key = entry.extracting(try layout.parts(of: entry).key)
                     guard keys.contains(key) else { return true }
                     let start = found[place].bytes.count
                     key.withUnsafeBytes { found[place].bytes.append(contentsOf: $0) }

@@ -30,6 +30,8 @@ package struct Search {
     package var raceEntries = Limits.scanExaminedRecords
     /// Whether the dataset is read where no index serves. Otherwise the step ends without progress.
     package var readsDataset = true
+    /// Records after which the step is expected to end. No more than these are fetched ahead.
+    package var wantedRecords = Int.max
 
     package static let recordCost = 8
 
