@@ -113,7 +113,8 @@ struct DemoScript {
     private func serve() async throws -> DemoWeb? {
         guard DemoWeb.isPossible else { return nil }
         let web = try await report.step("HTTP: kho-http for everybody, and for the data exchange bus") {
-            (try await DemoWeb(cluster, token: gateway.token(for: DemoCatalogue.tax)), [])
+            try await makeUnitsBrowsable()
+            return (try await DemoWeb(cluster, token: gateway.token(for: DemoCatalogue.tax)), [])
         }
         try web.check(report, key: own.taxCode)
         return web

@@ -18,12 +18,7 @@ extension DemoScript {
     /// Builds two indexes, and finds a household by its owner's name as somebody types it in a hurry.
     func findByName(among households: ArraySlice<BusinessHouseholds.Household>) async throws {
         try await report.step("Indexes: the owner's name without tone marks, in the province and by district") {
-            let request = ApplyRequest(kind: "dataset", object: catalogue.indexed)
-            _ = try await cluster.administration.call(.catalogueApply, request)
-            _ = try await cluster.wait(for: "the indexes", seconds: 15 + UInt64(count / 1_000)) {
-                let indexes = try await indexesOfQueryNode()
-                return indexes.count == 2 && indexes.allSatisfy { $0.state == .ready } ? indexes : nil
-            }
+            try await buildIndexes(of: catalogue.indexed)
             return ((), [])
         }
         let name = Fold.text(own.owner), filter = "fold(owner) = '\(name)'"
@@ -53,6 +48,16 @@ extension DemoScript {
             "both find the household \(own.taxCode) of \(own.owner); the tax agency searches its district alone",
             found == expected && uses.last ?? 0 > 0,
             expected: "\(expected) by indexes, found \(found) with \(uses) uses")
+    }
+
+    /// Applies a dataset, and waits until the query node has built its indexes.
+    func buildIndexes(of dataset: Document) async throws {
+        let expected = try await indexesOfQueryNode().count + (dataset["indexes"]?.array?.count ?? 0)
+        _ = try await cluster.administration.call(.catalogueApply, ApplyRequest(kind: "dataset", object: dataset))
+        _ = try await cluster.wait(for: "the indexes", seconds: 15 + UInt64(count / 1_000)) {
+            let indexes = try await indexesOfQueryNode()
+            return indexes.count == expected && indexes.allSatisfy { $0.state == .ready } ? indexes : nil
+        }
     }
 
     private func indexesOfQueryNode() async throws -> [IndexFigures] {

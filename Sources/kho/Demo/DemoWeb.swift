@@ -40,9 +40,8 @@ struct DemoWeb {
         let party = Self.portal
         try cluster.local.issue(
             .client(role: "gateway", agency: party.agency, system: party.system, name: party.identity))
-        for (kind, document) in Self.changes {
-            _ = try await cluster.administration.call(.catalogueApply, ApplyRequest(kind: kind, object: document))
-        }
+        let principal: Document = ["code": .string(party.system), "agency": .string(party.agency), "role": "gateway"]
+        _ = try await cluster.administration.call(.catalogueApply, ApplyRequest(kind: "principal", object: principal))
         open = try Self.start(party, nil, cluster)
         bus = try Self.start(DemoGateway.party, "X-JWT-Assertion", cluster)
         for service in [open, bus] {
@@ -51,22 +50,6 @@ struct DemoWeb {
             }
         }
     }
-
-    private static let changes: [(kind: String, document: Document)] = [
-        ("principal", ["code": .string(portal.system), "agency": .string(portal.agency), "role": "gateway"]),
-        (
-            "dataset",
-            [
-                "code": .string(DemoCatalogue.units),
-                "about": [
-                    "nameEnglish": "Administrative units",
-                    "description": "Danh mục tỉnh, huyện và xã của Việt Nam, với mã của Tổng cục Thống kê.",
-                    "descriptionEnglish": "Vietnam's provinces, districts and communes with their official codes.",
-                    "keywords": ["xã", "phường", "huyện"], "frequency": "irregular",
-                ],
-            ]
-        ),
-    ]
 
     private static func start(_ party: DemoParty, _ header: String?, _ cluster: DemoCluster) throws -> Service {
         let ports = HeldPort.forGood(2)
@@ -97,6 +80,15 @@ struct DemoWeb {
         try report.check(
             "everybody reads open data: \(open.url)/", page?.status == 200 && page?.text.contains("Đơn vị") == true,
             expected: "the page of \(DemoCatalogue.units), found \(page?.text ?? "nothing")")
+        let selection = "/datasets/\(DemoCatalogue.units)/records?q=bac&f.level=province&sort=name"
+        let table = Self.ask(open, selection)?.text ?? "nothing"
+        // By their keys, Bắc Kạn would be the first and Bạc Liêu the last.
+        let names = ["Bắc Giang", "Bắc Kạn", "Bạc Liêu", "Bắc Ninh"]
+        let places = names.compactMap { table.firstRange(of: $0)?.lowerBound }
+        try report.check(
+            "its pages search, filter and sort: \(open.url)\(selection)",
+            places.count == names.count && places == places.sorted() && table.contains("<ul class=\"bars\">"),
+            expected: "\(names) beside filters, found \(table)")
         let record = Self.ask(bus, path(key), token)
         try report.check(
             "a record as JSON, as \(DemoCatalogue.tax.path) sees it: with its owner, without a telephone",
