@@ -27,11 +27,15 @@ extension DatasetPages {
         let path = "/values/" + field.name
         // Only the names of one page are read, so a longer list stays in the order of its codes.
         let byName = values.map { (Fold.text(names.name(of: $0, in: field) ?? $0), $0) }.sorted { $0 < $1 }.map(\.1)
-        var next = choice
-        next.seen += UInt64(values.count)
-        let nextPage = address + path + next.parameters(of: dataset).query
-        let more: HTML =
-            next.seen < all ? "<a class=\"button\" href=\"\(nextPage)\" rel=\"nofollow\">\(words.nextPage)</a> " : ""
+        func button(_ text: String, seen: UInt64) -> HTML {
+            var other = choice
+            other.seen = seen
+            let page = address + path + other.parameters(of: dataset).query
+            return "<a class=\"button\" href=\"\(page)\" rel=\"nofollow\">\(text)</a> "
+        }
+        let (before, after) = (min(choice.seen, UInt64(Limits.webListedValues)), choice.seen + UInt64(values.count))
+        let back: HTML = before > 0 ? button(words.previousPage, seen: choice.seen - before) : ""
+        let more: HTML = after < all ? button(words.nextPage, seen: after) : ""
         let unfinished: HTML = counts.tally.isComplete ? "" : countNotice(at: path, choice)
         return site.page(
             title: "\(field.shownTitle) – \(name)", path: dataset.path + path,
@@ -41,7 +45,7 @@ extension DatasetPages {
             <h1>\(isolated: field.shownTitle) <small>(\(words.number(UInt64(all))))</small></h1>
             \(conditions(choice, names))\(unfinished)
             <div class="values">\(bars(values.count == all ? byName : values, of: counts, choice, names))</div>
-            <p class="pager">\(more)\(link(to: choice.firstPage, "", "\(words.backToRecords)"))</p>
+            <p class="pager">\(back)\(more)\(link(to: choice.firstPage, "", "\(words.backToRecords)"))</p>
             """)
     }
 

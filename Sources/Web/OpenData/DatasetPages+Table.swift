@@ -31,7 +31,7 @@ extension DatasetPages {
         }
         let shown = words.rows(choice.seen + 1, to: choice.seen + UInt64(records.count), of: listing.total)
         return """
-            <p class="rows" id="rows">\(shown)</p>
+            <div class="pager"><p class="rows" id="rows">\(shown)</p> \(firstPageLink(choice))</div>
             <div class="wide" role="region" aria-labelledby="rows" tabindex="0"><table>
             <thead><tr>\(keyHeading(choice))\(dataset.fields.map { heading(of: $0, choice) })</tr></thead>
             <tbody>\(rows)</tbody></table></div>
@@ -75,8 +75,13 @@ extension DatasetPages {
         return "\(isolated: name) <small>\(isolated: text.cell)</small>"
     }
 
+    /// A scan goes only forwards, so a page does not know where the one before it began.
+    private func firstPageLink(_ choice: RecordChoice) -> HTML {
+        choice.isFirstPage ? "" : link(to: choice.firstPage, "", "\(words.firstPage)")
+    }
+
     private func pager(_ listing: RecordListing) -> HTML {
-        let first: HTML = listing.choice.isFirstPage ? "" : link(to: listing.choice.firstPage, "", "\(words.firstPage)")
+        let first = firstPageLink(listing.choice)
         let content: HTML
         var style = "pager"
         switch listing.found.ending {

@@ -25,6 +25,7 @@ extension Words {
 
     var pages: String { say("Các trang của bảng", "Pages of the table") }
     var firstPage: String { say("Trang đầu", "First page") }
+    var previousPage: String { say("Trang trước", "Previous page") }
     var nextPage: String { say("Trang sau", "Next page") }
     var goesOn: String { say("Bảng còn tiếp.", "The table goes on.") }
     var ends: String { say("Hết bảng.", "End of the table.") }
