@@ -1,6 +1,7 @@
 import Core
 import Foundation
 import JSON
+import KhoClient
 import NIOHTTP1
 import TestSupport
 import Testing
@@ -11,6 +12,8 @@ import Testing
 @Suite(.serialized, ServedCluster.Scope()) struct BrowsingTests {
     /// Shop `n` of 120 is in commune `n % 12`, or in none for 0. It is active unless 3 divides `n`.
     private static let shops: [String] = (1_001...1_120).map { "s\(String($0).dropFirst())" }
+    /// More than the first two batches of a file.
+    private static let many = (1_000..<2_200).map { "m\($0)" }
     /// Each is a key, a code and a name.
     private static let odd = [
         ".", "..", "../a", "a//b/", "100%", "%2F", "a&b=c#d+e f", "it's", "'\u{301} OR 'a", "\"\u{301}><script>",
@@ -40,6 +43,7 @@ import Testing
                 "name: commune, kind: string, codeList: communes", "name: active, kind: bool",
                 "name: staff, kind: int64",
                 "name: rank, kind: string, codeList: ranks", "name: secret, kind: bool, sensitivity: internal"),
+            dataset("many", "class: open", name),
             dataset("odd", "class: open", name, "name: commune, kind: string, codeList: communes"))
         try await put("ranks", [("r1", ["name": "A hidden name"])])
         try await put("communes", (1...11).map { ("c\($0)", ["name": .string("Xã \($0)")]) })
@@ -56,6 +60,7 @@ import Testing
         }
         try await put("shops", shops)
         try await put("odd", Self.odd.map { ($0, ["name": .string($0), "commune": .string($0)]) })
+        try await put("many", Self.many.map { ($0, ["name": "a"]) })
         try await put("odd", [("last", .object([]))])
         // An anonymous caller reads the query node's copy.
         let end = MonotonicTime.now().adding(milliseconds: 30_000)
@@ -81,7 +86,8 @@ import Testing
         #expect(pages.map { $0.text.contains("The table goes on.") } == [true, true, false])
         #expect(pages.map { $0.text.contains("End of the table.") } == [false, false, true])
         #expect(pages[1].text.contains("Records 21–70 of 120") && pages[1].text.contains("Xã 9 c9"))
-        #expect(try pages[2].link("First page") == records)
+        let waysBack = pages.map { $0.links.filter { $0.text == "First page" }.map(\.target) }
+        #expect(waysBack == [[], [records, records], [records, records]])
     }
 
     @Test(arguments: [("dang+van", 60), ("%C4%90%E1%BA%B6NG", 60), ("+qua%CC%81n+s07", 10), ("van", 0)])
@@ -108,6 +114,9 @@ import Testing
         #expect(try both.link("Clear all") == records)
         let values = try await visitor.open(all.link("All 12 values"))
         #expect(values.bars.count == 12)
+        let later = try await visitor.open(all.link("All 12 values") + "?seen=10")
+        #expect(try later.bars.count == 2 && later.link("Previous page") == all.link("All 12 values"))
+        #expect(!values.text.contains("Previous page"))
         #expect(try await visitor.open(values.link("Xã 9 10")).bars.contains("Xã 9 10"))
     }
 
@@ -195,12 +204,45 @@ import Testing
     }
 
     @Test func aCrawlerThatFillsTheGateStopsSearchesButNotPlainPages() async throws {
-        let visitor = try Visitor(served) { ($0.running, $0.waiting) = (0, 0) }
+        let visitor = try Visitor(served, gate: QuestionGate(running: 0, waiting: 0))
         let search = try await visitor.open(records + "?q=dang")
         #expect(search.status == 429 && search.headers["Retry-After"] == ["1"] && search.html.contains("<h1>"))
         let plain = try await visitor.open(records)
         #expect(plain.keys.count == 50 && plain.text.contains("of at least 50") && plain.bars.isEmpty)
         #expect(try await visitor.open(plain.link("s001")).status == 200)
+    }
+
+    @Test(arguments: [
+        ("count", 429), ("count?by=active", 429), ("records?where=active%3DTRUE", 429), ("records?order=staff", 429),
+        ("records.csv?where=active%3DTRUE", 429), ("records", 200), ("records?prefix=s01", 200), ("records/s001", 200),
+    ])
+    func theAPIPassesTheSameGateAsThePages(_ target: String, _ status: Int) async throws {
+        let visitor = try Visitor(served, gate: QuestionGate(running: 0, waiting: 0))
+        let answer = try await visitor.open("/mo/v1/datasets/shops/" + target)
+        #expect(answer.status == status && answer.headers["Retry-After"] == (status == 429 ? ["1"] : []))
+        #expect(answer.html.contains("too many searches and counts") == (status == 429))
+    }
+
+    @Test func anonymousQuestionsWaitTheirTurnAndGetWholeAnswers() async throws {
+        let gate = QuestionGate(running: 1, waiting: 3, waitMilliseconds: .infinity)
+        let visitor = try Visitor(served, gate: gate)
+        let targets = ["count", "records?order=staff&limit=1", "records?where=staff%3D199&fields=staff"]
+        let asked = try await gate.pass(hasBegun: false) { () throws(KhoError) in
+            let asked = targets.map { target in Task { try await visitor.open("/mo/v1/datasets/shops/" + target) } }
+            try? await until("all wait") { gate.waiting == 3 }
+            #expect(gate.waiting == 3)
+            return asked
+        }
+        for (task, part) in zip(asked, ["120", "\"s120\"", "\"s001\""]) {
+            let answer = try await task.value
+            #expect(answer.status == 200 && answer.html.contains(part), "\(answer.html)")
+        }
+    }
+
+    @Test func aFileThroughTheGateHasEveryRecordOnce() async throws {
+        let file = try await served.get("/v1/datasets/many/records.csv?where=name%3D'a'", as: nil)
+        #expect(SeenPage.pieces(of: file.text, from: "\nm", to: ",").map { "m" + $0 } == Self.many)
+        #expect(file.text.hasSuffix("\r\n0\r\n\r\n"))
     }
 
     @Test func crawlersAreLedToEveryRecordAndToNoCombination() async throws {
@@ -213,7 +255,7 @@ import Testing
             return matching.filter { $0[0] != "User-agent" }.max { $0[1].count < $1[1].count }?[0] != "Disallow"
         }
         let sitemap = SeenPage.pieces(of: try await visitor.open("/mo/sitemap.xml").html, from: "<loc>", to: "</loc>")
-        #expect(sitemap.count == 22)
+        #expect(sitemap.count == 28)
         #expect(rules.last == ["Sitemap", "https://data.example.vn/mo/sitemap.xml"])
         var (waiting, seen) = (sitemap.map { String($0.dropFirst("https://data.example.vn".count)) }, Set<String>())
         while let target = waiting.popLast() {

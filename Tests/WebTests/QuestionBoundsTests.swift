@@ -1,4 +1,5 @@
 import Core
+import KhoClient
 import Records
 import Synchronization
 import TestSupport
@@ -43,10 +44,10 @@ import Wire
     }
 
     @Test func theGateLetsAFewRunKeepsAFewWaitingAndRefusesTheRest() async throws {
-        let gate = QuestionGate(running: 2, waiting: 3)
+        let gate = QuestionGate(running: 2, waiting: 3, waitMilliseconds: .infinity)
         let seen = Seen()
         @Sendable func ask() async {
-            let answer: Void? = try? await gate.pass { () throws(Problem) in
+            let answer: Void? = try? await gate.pass(hasBegun: false) { () throws(KhoError) in
                 seen.state.withLock { $0.ran += 1 }
                 try? await until("the answer") { seen.now.isAnswered }
             }
@@ -61,6 +62,28 @@ import Wire
         await ask()
         let counts = [seen.now.ran, seen.now.refused, gate.waiting]
         #expect(counts == [6, 2, 0])
+    }
+
+    @Test func aQuestionThatHasBegunWaitsInAFullGateAndIsNeverTooLate() async throws {
+        let gate = QuestionGate(running: 1, waiting: 0, waitMilliseconds: 0)
+        let seen = Seen()
+        @Sendable func ask(hasBegun: Bool) async -> Problem? {
+            do throws(KhoError) {
+                try await gate.pass(hasBegun: hasBegun) { () throws(KhoError) in
+                    seen.state.withLock { $0.ran += 1 }
+                    try? await until("the answer") { seen.now.isAnswered }
+                }
+                return nil
+            } catch { return Problem(error, hasToken: false) }
+        }
+        #expect(await ask(hasBegun: false)?.status == .serviceUnavailable)
+        try await withThrowingDiscardingTaskGroup { group in
+            for _ in 0..<3 { group.addTask { #expect(await ask(hasBegun: true) == nil) } }
+            defer { seen.state.withLock { $0.isAnswered = true } }
+            try await until("all have come") { seen.now.ran == 1 && gate.waiting == 2 }
+            #expect(await ask(hasBegun: false)?.status == .tooManyRequests)
+        }
+        #expect(seen.now.ran == 3)
     }
 
     private func question(_ filter: String, policy: UInt64 = 1) -> KeptCounts.Question {

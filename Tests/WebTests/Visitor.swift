@@ -10,18 +10,21 @@ import Testing
 
 /// Somebody who reads the open data pages of a `ServedCluster`, below the path `/mo`. The service runs in this process,
 /// so that a test can choose its bounds.
-final class Visitor {
+final class Visitor: Sendable {
     private let client: KhoClient
     private let service: WebService
 
     /// Only steps bound its pages, never the time.
-    init(_ served: ServedCluster, _ change: (inout QuestionBounds) -> Void = { _ in }) throws {
+    init(
+        _ served: ServedCluster, gate: QuestionGate = QuestionGate(),
+        _ change: (inout QuestionBounds) -> Void = { _ in }
+    ) throws {
         var bounds = QuestionBounds(countMilliseconds: 600_000, answerMilliseconds: 60_000)
         change(&bounds)
         let folder = served.cluster.folder + "/certificates/"
         let tls = KhoTLS(certificate: folder + "http.crt", key: folder + "http.key", authority: folder + "ca.crt")
         client = try KhoClient(endpoints: [served.cluster.queryNodes[0].clientAddress], tls: tls)
-        let callers = Callers(client: client, header: nil)
+        let callers = Callers(client: client, header: nil, gate: gate)
         let source = OpenDataSource(caller: callers.anonymous, bounds: bounds)
         service = WebService(url: "https://data.example.vn/mo", callers: callers, tokenHeader: nil, openData: source)
     }

@@ -46,20 +46,17 @@ struct DatasetReader {
     private func records(_ choice: RecordChoice, size: Int) async throws(Problem) -> FoundRecords {
         try await FoundRecords.find(choice, size: size, steps: source.bounds.scanSteps) {
             limit, token throws(Problem) in
-            // Without a condition the node reads no more records than it returns.
-            if !choice.isNarrowed { return try await step(choice, limit, token) }
-            return try await source.gate.pass { () throws(Problem) in try await step(choice, limit, token) }
+            try await step(choice, limit, token)
         }
     }
 
-    /// One batch. The node's scan ends with its iterator.
+    /// One batch. The node's scan ends with it.
     private func step(
         _ choice: RecordChoice, _ limit: Int, _ token: [UInt8]
     ) async throws(Problem) -> (records: [Record], token: [UInt8]) {
-        let scan = caller.client.scan(
-            dataset.published.id, choice.selection, order: choice.order, limit: UInt32(limit),
-            batchRecords: UInt16(limit), options())
-        var batches = scan.steadyBatches(behind: token).makeAsyncIterator()
+        var batches = CallerScan(
+            caller: caller, dataset: dataset.published.id, selection: choice.selection, order: choice.order,
+            limit: limit, batchRecords: limit, options: options(), token: token, hasBegun: token != choice.token)
         let rows: [ScanBatch.Row]
         do throws(KhoError) { rows = try await batches.next() ?? [] } catch { throw caller.problem(error) }
         do throws(RecordError) {
@@ -95,18 +92,13 @@ struct DatasetReader {
 
     /// Goes on with a count as far as the page's steps reach. A page is of use without it, so a failure only stops it.
     private mutating func tally(_ choice: RecordChoice, by group: String) async -> Tally {
-        let (selection, id, options, caller) = (choice.selection, dataset.published.id, options(), caller)
+        let (selection, id) = (choice.selection, dataset.published.id)
         let question = KeptCounts.Question(
             dataset: id, policy: dataset.published.policy, prefix: selection.prefix, filter: selection.filter,
             group: group)
         var tally = source.counts.tally(of: question)
         while !tally.isComplete, takeCountStep() {
-            let token = tally.token
-            let step = try? await source.gate.pass { () throws(Problem) -> Counted in
-                do throws(KhoError) {
-                    return try await caller.client.countStep(id, selection, group: group, token, options)
-                } catch { throw caller.problem(error) }
-            }
+            let step = try? await caller.countStep(id, selection, group: group, tally.token, options())
             guard let step else { break }
             tally.add(step)
             source.counts.keep(tally, of: question)

@@ -16,7 +16,7 @@ extension Limits {
     static let webSitemapAddresses = 50_000
 }
 
-/// What anonymous visitors may cost a query node. A step is one request, which the node ends after about 250 ms.
+/// What one page may cost a query node. A step is one request, which the node ends after about 250 ms.
 struct QuestionBounds: Sendable {
     /// Steps of one page to find its records.
     var scanSteps = 4
@@ -26,6 +26,4 @@ struct QuestionBounds: Sendable {
     var countMilliseconds = 1_000
     /// Milliseconds to wait for one answer of the node.
     var answerMilliseconds = 5_000
-    /// Steps of all pages that run at a time, and that may wait for their turn: 4 s at most.
-    var running = 2, waiting = 32
 }

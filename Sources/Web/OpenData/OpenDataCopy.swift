@@ -36,15 +36,12 @@ package final class OpenDataSource: Sendable {
     package typealias Question = @Sendable () async -> [DatasetDescription]?
 
     let bounds: QuestionBounds
-    /// For the steps of searches and counts of all pages.
-    let gate: QuestionGate
     let counts = KeptCounts()
     private let question: Question
     private let state = Mutex(State())
 
     init(bounds: QuestionBounds = QuestionBounds(), _ question: @escaping Question) {
         (self.bounds, self.question) = (bounds, question)
-        gate = QuestionGate(running: bounds.running, waiting: bounds.waiting)
     }
 
     /// Asks the cluster.

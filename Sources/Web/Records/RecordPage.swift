@@ -35,10 +35,9 @@ extension Caller {
             // One more than asked for tells whether there is a next page. Only the public never causes a line by it.
             let asked = self.kind == .anonymous && isByKey ? query.limit + 1 : query.limit
             let selection = view.forNode(query.selection)
-            let scan = self.client.scan(
-                view.description.id, selection, order: query.order, limit: UInt32(asked), batchRecords: UInt16(asked),
-                options)
-            var batches = scan.batches(behind: try query.token()).makeAsyncIterator()
+            var batches = CallerScan(
+                caller: self, dataset: view.description.id, selection: selection, order: query.order, limit: asked,
+                batchRecords: asked, options: options, token: try query.token(), isSteady: false)
             var page = RecordPage()
             var last: [UInt8] = []
             var goesOn = false
@@ -105,8 +104,9 @@ extension Caller {
             guard order.isEmpty else { return true }
             (selection.from, options.fields, token) = (last + [0], [], [])
         }
-        var batches = client.scan(view.description.id, selection, order: order, limit: 1, options)
-            .steadyBatches(behind: token).makeAsyncIterator()
+        var batches = CallerScan(
+            caller: self, dataset: view.description.id, selection: selection, order: order, limit: 1, batchRecords: 1,
+            options: options, token: token, hasBegun: true)
         do throws(KhoError) {
             while let rows = try await batches.next() {
                 if !rows.isEmpty || MonotonicTime.now() >= end { return true }

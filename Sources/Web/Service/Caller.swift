@@ -16,14 +16,17 @@ package final class Caller: Sendable {
     /// `role/agency/system`, or `anonymous`.
     package let principal: String
     let load: PrincipalLoad
+    /// What its counts and its scans with a condition or an order pass. Only the anonymous caller has one.
+    let gate: QuestionGate?
     private let views = Mutex<[String: DatasetView]>([:])
     private let over = Atomic(false)
 
-    init(kind: Kind, client: KhoClient, principal: String, load: PrincipalLoad) {
+    init(kind: Kind, client: KhoClient, principal: String, load: PrincipalLoad, gate: QuestionGate? = nil) {
         self.kind = kind
         self.client = client
         self.principal = principal
         self.load = load
+        self.gate = gate
     }
 
     /// The token has ended, or may stand for somebody else now: the next request asks the cluster who it is.

@@ -37,12 +37,14 @@ package final class Callers: Sendable {
     /// Tokens that the cluster is asked about for the first time, or that it refuses again and again.
     private let strangers = PrincipalLoad(requestsMax: Limits.webRequestsAnonymous, filesMax: 0)
 
-    package init(client: KhoClient, header: String?) {
+    /// - Parameter gate: for the questions of all anonymous callers.
+    init(client: KhoClient, header: String?, gate: QuestionGate = QuestionGate()) {
         self.client = client
         self.header = header
         anonymous = Caller(
             kind: .anonymous, client: client.as(.anonymous), principal: "anonymous",
-            load: PrincipalLoad(requestsMax: Limits.webRequestsAnonymous, filesMax: Limits.webDownloadsAnonymous))
+            load: PrincipalLoad(requestsMax: Limits.webRequestsAnonymous, filesMax: Limits.webDownloadsAnonymous),
+            gate: gate)
     }
 
     /// Throws if the request has no token and should, or one that the cluster does not take.

@@ -13,17 +13,17 @@ final class FileStream: @unchecked Sendable {
     /// Read and not written.
     private var rows: ArraySlice<ScanBatch.Row>
     /// Nil at the scan's end.
-    private var batches: KhoScan.Batches.Iterator?
+    private var batches: CallerScan?
 
     /// Bytes of a piece, of which a slow reader costs two.
     private static let pieceBytes = 1 << 17
     /// Bytes that `prepare` makes: of a workbook, some ten thousand records.
     private static let preparedBytes = 1 << 20
 
-    init(_ format: RecordFormat, _ columns: RecordColumns, first: [ScanBatch.Row], rest: KhoScan.Batches?) {
+    init(_ format: RecordFormat, _ columns: RecordColumns, first: [ScanBatch.Row], rest: CallerScan?) {
         writer = RecordWriter(format, columns)
         rows = first[...]
-        batches = rest?.makeAsyncIterator()
+        batches = rest
     }
 
     /// Makes the file's beginning without sending it. Throws as `write` does.

@@ -59,7 +59,9 @@ extension Caller {
         var tally = CountTally()
         repeat {
             do throws(KhoError) {
-                tally.add(try await client.countStep(view.description.id, sent, group: group, tally.token, options))
+                let step = try await countStep(
+                    view.description.id, sent, group: group, tally.token, options, hasBegun: !tally.token.isEmpty)
+                tally.add(step)
                 if tally.token.isEmpty { return tally }
             } catch {
                 guard tally.beginsAnew(after: error) else {

@@ -34,9 +34,7 @@ extension WebService {
                 ).disclosing(download.disclosure)
             }
         }
-        let stream = FileStream(
-            download.format(kind), download.columns, first: download.first,
-            rest: download.token.isEmpty ? nil : download.scan.steadyBatches(behind: download.token))
+        let stream = FileStream(download.format(kind), download.columns, first: download.first, rest: download.rest)
         // A part of a workbook is of no use, so an error should come as a status.
         if kind == .xlsx, request.method != .HEAD {
             do { try await stream.prepare(until: end) } catch {
@@ -88,19 +86,18 @@ extension Route.FileKind {
 }
 
 /// A dataset on its way to a reader as a file.
-private struct FileDownload: Sendable {
+private struct FileDownload {
     let view: DatasetView
     let columns: RecordColumns
     let dialect: CSVDialect
-    let scan: KhoScan
-    /// What was found before the answer began, and the token that goes on behind it; empty if that was all.
+    /// What was found before the answer began, and the scan that goes on after it; nil if that was all.
     let first: [ScanBatch.Row]
-    let token: [UInt8]
+    let rest: CallerScan?
     /// Of the first records.
     let disclosure: UInt64
 
     /// Records of a batch, of which a slow reader costs two.
-    private static let batchRecords: UInt16 = 1_024
+    private static let batchRecords = 1_024
 
     /// Finds the first records, and the rights that they were found under.
     static func begin(
@@ -116,17 +113,20 @@ private struct FileDownload: Sendable {
         }
         let options = ReadOptions(fields: asked, consistency: caller.consistency, context: context)
         let selection = view.forNode(query.selection)
-        // The first records need a token that has not expired, and the others do not.
-        let scan = caller.lasting.client.scan(dataset.id, selection, batchRecords: batchRecords, options).asDownload()
-        var batches = caller.client.scan(dataset.id, selection, limit: 100, options).asDownload(isDownload)
-            .steadyBatches().makeAsyncIterator()
+        var batches = CallerScan(
+            caller: caller, dataset: dataset.id, selection: selection, limit: 100, batchRecords: 100, options: options,
+            isDownload: isDownload)
         let first: [ScanBatch.Row]
         do throws(KhoError) { first = try await batches.next() ?? [] } catch {
             throw view.explained(caller.problem(error, view), filter: query.condition)
         }
+        // The first records need a token that has not expired, and the others do not.
+        let rest = CallerScan(
+            caller: caller.lasting, dataset: dataset.id, selection: selection, batchRecords: batchRecords,
+            options: options, token: batches.token, isDownload: true, hasBegun: true)
         let download = FileDownload(
             view: view, columns: RecordColumns(keyName: dataset.keyName, fields: fields), dialect: query.dialect,
-            scan: scan, first: first, token: batches.token, disclosure: batches.info?.disclosure ?? 0)
+            first: first, rest: batches.token.isEmpty ? nil : rest, disclosure: batches.info?.disclosure ?? 0)
         return (batches.info?.policyIndex ?? view.policy, download)
     }
 
