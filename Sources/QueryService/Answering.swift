@@ -202,7 +202,7 @@ struct Answering {
             }
         } catch { return fail(.internal) }
         worker.audit(connection.denial(of: party, by: handle, on: stream, request.operation, denial.dataset))
-        connection.fail(stream, WireError(denial.code, operation: denial.operation))
+        connection.fail(stream, denial.error)
     }
 
     // MARK: Records by their keys

@@ -14,16 +14,6 @@ struct RefusedWrite {
     let name: String
     let writer: Writer
     let rejection: Rejection
-
-    /// The one that was refused; nil if a retry has other operations than the first attempt.
-    var operation: WriteOperation? {
-        var command = try? Command(decoding: command)
-        if case let .byToken(_, inner)? = command { command = inner }
-        guard case let .write(write)? = command, write.operations.indices.contains(rejection.operation) else {
-            return nil
-        }
-        return write.operations[rejection.operation]
-    }
 }
 
 /// `DUPLICATE` tells that a value is taken. It leaves after an `asked` line (`AccessPlan.probed`).
@@ -43,8 +33,6 @@ extension LoopWorker {
 
     /// Answers the write. The caller hands the turn's lines to the log.
     func refuse(_ write: RefusedWrite, on stream: UInt32, of connection: ClientConnection, _ view: borrowing ReadView) {
-        // No line could say what such a retry is told.
-        guard write.operation != nil else { return connection.fail(stream, WireError(.invalidRequest)) }
         let error = WireError(write.rejection)
         guard let line = line(of: write, on: stream, of: connection, view) else {
             return connection.fail(stream, error)
@@ -60,8 +48,9 @@ extension LoopWorker {
         of write: RefusedWrite, on stream: UInt32, of connection: ClientConnection, _ view: borrowing ReadView
     ) -> DisclosureLine? {
         let (catalogue, writer) = (view.catalogue, write.writer)
-        guard let operation = write.operation, let field = write.rejection.field,
-            let dataset = catalogue.dataset(operation.dataset), let principal = catalogue.principal(writer.principal)
+        let operation = write.rejection.refusedOperation(of: write.command)
+        guard let field = write.rejection.field, let id = write.rejection.dataset ?? operation?.dataset,
+            let dataset = catalogue.dataset(id), let principal = catalogue.principal(writer.principal)
         else { return nil }
         let plan = AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: view.state.time)
         guard writer.probes || plan.probed.union(plan.needsProbe).contains(field) else { return nil }
@@ -82,12 +71,17 @@ extension LoopWorker {
         var values: [String] = []
         for field in dataset.schema.fields where unique.contains(field.id) {
             line.fields.append(field.name)
-            if let text = operation.value(of: field.id)?.text { values.append("\(field.name) = \(text)") }
+            if let text = operation?.value(of: field.id)?.text { values.append("\(field.name) = \(text)") }
         }
-        line.selection = [
-            .init("key", String(decoding: operation.key, as: UTF8.self)),
-            .init("taken", values.joined(separator: ", ")),
-        ]
+        if let operation {
+            line.selection = [
+                .init("key", String(decoding: operation.key, as: UTF8.self)),
+                .init("taken", values.joined(separator: ", ")),
+            ]
+        } else {
+            // Only the first attempt had the values, and its node may have stopped before it knew the outcome.
+            line.selection = [.init("retry", "with other operations")]
+        }
         let signed = writer.party == nil ? nil : connection.presented?.context(of: writer.handle)
         line.set(signed: signed ?? RequestContext(), said: connection.requestContexts[stream] ?? RequestContext())
         if line.purpose.isEmpty { line.purpose = purposes.joined(separator: "; ") }

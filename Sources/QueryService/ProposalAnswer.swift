@@ -57,5 +57,7 @@ extension WireError {
             case .invalid, .duplicate: .invalidRequest
             }
         self.init(code, operation: rejection.operation, field: rejection.field, rule: rejection.rule)
+        // Such a text speaks of the request alone.
+        if rejection.reason == .invalid { detail = rejection.text }
     }
 }

@@ -11,6 +11,16 @@ enum WriteCheck {
         let operation: Int
         let dataset: DatasetID
         let code: ErrorCode
+        /// The unique field, if nothing but the lack of `probe` forbids the operation.
+        var unique: FieldDefinition?
+
+        /// Follows from the catalogue and the operation's fields, never from a value.
+        var error: WireError {
+            let detail = unique.map {
+                "field \($0.name) is unique: to update it or put records, ask the dataset's owner for the action probe"
+            }
+            return WireError(code, operation: operation, field: unique?.id, detail: detail ?? "")
+        }
     }
 
     /// What becomes of a write's `described at`.
@@ -49,7 +59,8 @@ enum WriteCheck {
                 plans.lastPlan(principal: principal, dataset: operation.dataset, policyIndex: policyIndex, at: time)
                 ?? plans.plan(principal: principal, dataset: operation.dataset, in: view.catalogue, at: time)
             guard let plan, plan.allows(AccessPlan.WriteKind(operation, in: write.bytes)) else {
-                return Denial(operation: place, dataset: operation.dataset, code: .denied)
+                let unique = uniqueField(barring: operation, in: write.bytes, plan, view)
+                return Denial(operation: place, dataset: operation.dataset, code: .denied, unique: unique)
             }
             if !plan.probed.isEmpty, operation.kind != .delete {
                 let fields = operation.kind == .put ? FieldMask.all : operation.mask(in: write.bytes)
@@ -60,5 +71,16 @@ enum WriteCheck {
             }
         }
         return nil
+    }
+
+    /// A field that needs `probe`, of an operation that sets only fields which the principal may write.
+    private static func uniqueField(
+        barring operation: EncodedOperation, in bytes: RawSpan, _ plan: AccessPlan?, _ view: borrowing ReadView
+    ) -> FieldDefinition? {
+        guard let plan, operation.kind != .delete, let schema = view.catalogue.dataset(operation.dataset)?.schema
+        else { return nil }
+        let needed = operation.kind == .put ? schema.mask : operation.mask(in: bytes)
+        guard needed.isSubset(of: plan.writable) else { return nil }
+        return schema.fields.first { needed.contains($0.id) && plan.needsProbe.contains($0.id) }
     }
 }

@@ -59,6 +59,69 @@ import Wire
         let (index, taken) = (world.store.applied.position.index, try await error(near, ownerOf: 1))
         #expect(try await error(near, ownerOf: 99) == taken && taken?.code == .denied)
         #expect(world.store.applied.position.index == index)
+        #expect(taken?.field == FieldID(3) && taken?.detail.hasSuffix("for the action probe") == true)
+        // To a principal that may not write the field, nothing is said of it.
+        let other = try await error(try await Asker(world, as: "stat"), ownerOf: 1)
+        #expect(other == WireError(.denied, operation: 0))
+        await world.stop()
+    }
+
+    /// Gives houses 0, 3, 6 the owners of these houses. Those from 9 on are free.
+    private func error(
+        _ asker: Asker, owners: [Int], in dataset: DatasetID? = nil, session: SessionID = .none
+    ) async throws -> WireError? {
+        let operations = owners.enumerated().map { place, house in
+            WriteOperation(
+                kind: .update, dataset: dataset ?? asker.preamble.dataset, key: World.key(3 * place),
+                fields: [.init(FieldID(dataset == nil ? 3 : 2), .string("OWNER-CANARY-\(house)!"))])
+        }
+        let write = Write(
+            batch: operations, preamble: asker.preamble, session: session, sequence: session == .none ? 0 : 1)
+        return try await asker.client.answer(try asker.send(write)).error
+    }
+
+    @Test func aRetryWithOtherOperationsHasALineWithoutTheirValues() async throws {
+        let world = try await world(actions: ["write", "probe"])
+        try await world.change(.agreement, ["code": "near-people", "actions": ["write"]])
+        let near = try await Asker(world, as: "near")
+        let opened: SessionOpened = try await near.answer(to: try near.send(OpenSession(handle: near.preamble.handle)))
+        let first = try await error(near, owners: [98, 1], session: opened.session)
+        #expect(first?.number == WireError.duplicate.number && first?.operation == 1)
+        // Another value; too few operations; a dataset without unique fields; one that it may not write.
+        let retries: [([Int], DatasetID?)] = [
+            ([98, 99], nil), ([98], nil), ([98, 1], try world.dataset("people")), ([98, 1], DatasetID(999)),
+        ]
+        for (owners, dataset) in retries {
+            #expect(try await error(near, owners: owners, in: dataset, session: opened.session) == first)
+        }
+        #expect(try await error(near, owners: [98, 1], session: opened.session) == first)
+        let lines = try world.lines()
+        let tried: [DisclosureLine.Criterion] = [.init("key", "h000003"), .init("taken", "owner = OWNER-CANARY-1!")]
+        let unknown = retries.map { _ in [DisclosureLine.Criterion("retry", "with other operations")] }
+        #expect(lines.map(\.selection) == [tried] + unknown + [tried])
+        #expect(lines.allSatisfy { $0.dataset == "houses" && $0.fields == ["owner"] && $0.right == ["near-writes"] })
+        await world.stop()
+    }
+
+    @Test func aRefusedBatchTellsOfOneTakenValue() async throws {
+        let world = try await world(actions: ["write", "probe"])
+        let near = try await Asker(world, as: "near")
+        let refusal = try await error(near, owners: [98, 1, 2])
+        #expect(try await error(near, owners: [98, 1, 99]) == refusal && refusal?.operation == 1)
+        #expect(try world.lines().map(\.selection.last?.value) == Array(repeating: "owner = OWNER-CANARY-1!", count: 2))
+        await world.stop()
+    }
+
+    @Test func aLongKeyIsRefusedWithItsLengthAndTheLimit() async throws {
+        let world = try await world(actions: ["write"])
+        let owner = try await Asker(world, as: "own")
+        let put = WriteOperation(
+            kind: .put, dataset: owner.preamble.dataset, key: Array(repeating: 0x6B, count: 161),
+            fields: [.init(FieldID(1), .string("x"))])
+        let write = Write(batch: [put], preamble: owner.preamble, session: .none, sequence: 0)
+        let detail = "the key has 161 bytes, but a new key in a dataset with indexes has at most 160: "
+        let expected = WireError(.invalidRequest, operation: 0, detail: detail + "choose a shorter key")
+        #expect(try await owner.client.answer(try owner.send(write)).error == expected)
         await world.stop()
     }
 

@@ -78,9 +78,11 @@ import Testing
             throw Fixture.Refused(outcome: nil)
         }
         let put = try world.firm("a", "n0")
-        #expect(try world.write([put], session: session, sequence: 1) == .rejected(duplicate(0)))
+        let first = try world.write([put], session: session, sequence: 1)
+        guard case .rejected(let refusal)? = first else { throw Fixture.Refused(outcome: first) }
+        #expect(refusal.reason == .duplicate && refusal.field == FieldID(1) && refusal.dataset == put.dataset)
         try world.send(world.removal("k0000"))
-        #expect(try world.write([put], session: session, sequence: 1) == .rejected(duplicate(0)))
+        #expect(try world.write([put], session: session, sequence: 1) == first)
         #expect(try world.keys("firms").isEmpty)
     }
 
