@@ -73,7 +73,7 @@ struct BatchSender: Sendable {
                 rest = rest.dropFirst(part.count)
                 size = min(batch.records.count, size * 2)
             } catch {
-                guard let (place, reject) = self.reject(part, error, additions) else {
+                guard let (place, reject) = Self.reject(part, error, additions, in: target) else {
                     outcome.failure = error
                     return outcome
                 }
@@ -134,8 +134,8 @@ struct BatchSender: Sendable {
 
     /// The record that the error is about, and why it is not taken. The place is nil if it is one of several, which a smaller batch tells; all is nil
     /// if the error is not about a record.
-    private func reject(
-        _ part: ArraySlice<MappedRecord>, _ error: KhoError, _ additions: Set<[UInt8]>
+    static func reject(
+        _ part: ArraySlice<MappedRecord>, _ error: KhoError, _ additions: Set<[UInt8]>, in target: ImportTarget
     ) -> (place: Int?, Reject)? {
         guard let first = part.first, !error.isCatalogueChanged else { return nil }
         func one(_ place: Int, _ column: String?, _ rule: Reject.Rule, _ message: String) -> (Int?, Reject) {
@@ -148,6 +148,7 @@ struct BatchSender: Sendable {
             }
             let column = error.field.flatMap { target.name(of: $0) }
             if let rule = error.rule { return one(place, column, .schema(rule), rule.text) }
+            if !error.detail.isEmpty { return one(place, column, .refused, error.detail) }
             return one(place, column, .refused, "KHO-\(error.number): \(error.english)")
         // Who does not see every record cannot know that the key is free, and a whole record needs every field's right.
         case let .node(error) where error.code == .denied && !additions.isEmpty:
@@ -155,7 +156,12 @@ struct BatchSender: Sendable {
             guard let place, place < part.count else {
                 return (nil, Reject(line: first.line, rule: .refused, message: ""))
             }
-            guard additions.contains(part[part.startIndex + place].key) else { return nil }
+            let record = part[part.startIndex + place]
+            guard additions.contains(record.key) else { return nil }
+            // The field is unique, and the caller lacks `probe`. A file without it can still update records.
+            if let field = error.field {
+                return record.values.contains { $0.0 == field } ? nil : one(place, nil, .refused, error.detail)
+            }
             return one(
                 place, nil, .refused,
                 "there is no such record that you may see; to add one, name every field of the dataset")
