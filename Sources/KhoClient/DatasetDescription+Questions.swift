@@ -9,6 +9,18 @@ extension DatasetDescription {
     }
 }
 
+extension [FieldDefinition] {
+    /// The field that says what a record is called, by the usual names of such fields; else the first text.
+    package func nameField(inEnglish: Bool = false) -> FieldDefinition? {
+        let texts = filter { $0.kind == .string && $0.codeList == nil }
+        let english = inEnglish ? ["full_name_en", "name_en", "ten_tieng_anh"] : []
+        for name in english + ["full_name", "ten_day_du", "name", "ten"] {
+            if let field = texts.first(where: { $0.name == name }) { return field }
+        }
+        return texts.first { $0.name.hasPrefix("ten_") || $0.name.hasSuffix("_name") } ?? texts.first
+    }
+}
+
 extension Column {
     /// The field's name in an order such as `licence_date DESC` or `fold(owner)`.
     package static func fieldName(inOrder order: String) -> String {

@@ -32,6 +32,20 @@ import Testing
         #expect(lines == ["value,records", "false,1200", "true,1200"])
     }
 
+    @Test func codesAreNamedByAFieldThatCanBeRead() {
+        let fields = ["level", "name", "full_name"].enumerated().map {
+            FieldDefinition(id: FieldID(UInt16($0 + 1)), name: $1, kind: .string, sensitivity: .public)
+        }
+        var list = DatasetDescription(
+            id: DatasetID(2), code: "units", name: "U", owner: "so", keyName: "code", sharing: .open,
+            actions: [.get, .write], schema: Schema(version: 1, fields: fields))
+        #expect(CountCommand.nameField(of: list)?.name == "full_name")
+        list.writeOnly = [FieldID(3)]
+        #expect(CountCommand.nameField(of: list)?.name == "name")
+        list.actions = [.scan]
+        #expect(CountCommand.nameField(of: list) == nil)
+    }
+
     @Test(arguments: ["name", " name  desc", "name ASC", "fold(name) DESC", "FOLD ( name )"])
     func anOrderNamesItsField(_ order: String) { #expect(Column.fieldName(inOrder: order) == "name") }
 }

@@ -57,6 +57,17 @@ import Testing
         try look(level: 2, [one, nil]).checkIndexesAreKnown()
     }
 
+    @Test func anOrderIsNeitherByTheKeyNorGivenWithAGroup() throws {
+        let dataset = FilterTests.dataset
+        let refusal = #expect(throws: CommandError.self) {
+            try ScanCommand.check(dataset.keyName + " DESC", of: dataset)
+        }
+        #expect(refusal?.remedy?.description == "leave out --order: keys then ascend")
+        let question = ["d", "--as", "a/b", "--order", "x"]
+        #expect(try IndexCommand.Explain.parse(question).order == "x")
+        #expect(throws: (any Error).self) { try IndexCommand.Explain.parse(question + ["--by", "y"]) }
+    }
+
     @Test func nodesWithoutTheMethodsAreCalledOlder() {
         #expect(IndexCommand.told(WireError(.unsupported)) == .olderNodes("use indexes"))
     }
@@ -75,5 +86,37 @@ import Testing
         let groups = search.groups()
         #expect(groups.map(\.values) == [["do an", "0.0"], ["", "1.0"]])
         #expect(groups.map(\.keys) == [[[0], [2]], [[7], [8]]])
+    }
+
+    @Test func anOrderedSearchKeepsOneValueAndFindsTheSame() {
+        let (name, part) = (Column(FieldID(1)), Column(FieldID(2)))
+        var ordered = DuplicateSearch(columns: [name, part], order: Column(name.field, isFolded: true))
+        var (whole, most) = (DuplicateSearch(columns: [name, part]), 0)
+        for number in 0..<300 {
+            let texts = ["n\(number)", "N\(number)", number % 100 == 7 ? "n\(number)" : "n\(number)."]
+            for (place, text) in texts.enumerated() {
+                let key = Array("\(number)-\(place)".utf8)
+                ordered.add(key: key) { $0 == name.field ? .string(text) : .bool(true) }
+                whole.add(key: key) { $0 == name.field ? .string(text) : .bool(true) }
+                most = max(most, ordered.keptRecords)
+            }
+        }
+        #expect(most == 3 && whole.keptRecords == 900)
+        let groups = ordered.groups()
+        #expect(groups == whole.groups() && groups.map(\.values[0]) == ["n107", "n207", "n7"])
+    }
+
+    @Test func duplicatesAreScannedOnlyInAnOrderThatBringsThemTogether() {
+        func order(_ column: Column, among orders: [String]) -> String? {
+            var dataset = DatasetDescription(
+                id: DatasetID(1), code: "d", name: "D", owner: "so", keyName: "id", sharing: .open, actions: [.scan],
+                schema: Schema(version: 1, fields: [FieldDefinition(id: FieldID(1), name: "a", kind: .string)]))
+            dataset.summary = DatasetSummary(ownerName: "")
+            dataset.summary?.orders = orders
+            return IndexCommand.Duplicates.order(for: [column], in: dataset)?.text
+        }
+        #expect(order(Column(FieldID(1)), among: ["b", "fold(a)", "a"]) == "a")
+        #expect(order(Column(FieldID(1)), among: ["fold(a)"]) == "fold(a)")
+        #expect(order(Column(FieldID(1), isFolded: true), among: ["a", "b"]) == nil)
     }
 }

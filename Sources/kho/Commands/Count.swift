@@ -1,5 +1,6 @@
 import ArgumentParser
 import Console
+import Core
 import KhoClient
 import Messages
 
@@ -69,17 +70,23 @@ struct CountCommand: AsyncParsableCommand {
         return Report(schema: schema, body: .object(body), rows: "groups", columns: columns)
     }
 
-    /// The names of the groups' codes, as far as the caller may get them. It reads no personal field for that.
+    /// The field of a code list that names its codes, among those that the caller may get and that are not personal.
+    static func nameField(of list: DatasetDescription) -> FieldDefinition? {
+        guard list.actions.contains(.get) else { return nil }
+        return list.schema.fields.filter { $0.sensitivity < .personal && !list.writeOnly.contains($0.id) }.nameField()
+    }
+
+    /// The names of the groups' codes, as far as the caller may get them.
     private func names(
         of groups: [KhoGroup], in list: DatasetID?, _ client: KhoClient
     ) async throws(KhoError) -> [[UInt8]: String] {
+        // A value that is older than the field's code list need not be a key.
         let codes = groups.compactMap { $0.value.text.map { Array($0.utf8) } }
+            .filter { (1...Limits.recordKeyBytes).contains($0.count) }
         guard let list, !codes.isEmpty,
             let described = try await client.description(list, consistency: reading.consistency.value).value,
-            described.actions.contains(.get)
+            let field = Self.nameField(of: described)
         else { return [:] }
-        let texts = described.schema.fields.filter { $0.kind == .string && $0.sensitivity < .personal }
-        guard let field = texts.first(where: { ["name", "ten"].contains($0.name) }) ?? texts.first else { return [:] }
         let found = try await client.multiGet(codes, from: list, reading.options(fields: [field])).value
         var names: [[UInt8]: String] = [:]
         for (code, record) in zip(codes, found) { names[code] = record?[field.id]?.text }

@@ -26,19 +26,34 @@ extension IndexCommand {
             let dataset = try await client.dataset(named: dataset)
             let columns = try Self.columns(fields, of: dataset)
             let options = ReadOptions(fields: columns.map(\.field), context: disclosure.context)
-            var search = DuplicateSearch(columns: columns)
+            let order = Self.order(for: columns, in: dataset)
+            var search = DuplicateSearch(columns: columns, order: order?.column)
             do throws(KhoError) {
-                var records = client.scan(dataset.id, Selection(), options).makeAsyncIterator()
+                let scan = client.scan(dataset.id, Selection(), order: order?.text ?? "", options)
+                var records = scan.makeAsyncIterator()
                 while let record = try await records.next() { search.add(key: record.key) { record[$0] } }
             } catch {
                 throw CommandError(error)
             }
             let groups = search.groups()
             output.print(Self.report(groups, dataset: dataset.code))
+            // Only a caller that sees everything is told the figures.
+            if dataset.summary != nil, dataset.summary?.figures == nil {
+                StandardStreams.warn("only what you may see was compared: the dataset's owner may find more duplicates")
+            }
             guard !groups.isEmpty else { return }
             throw CommandError.checkFailed(
                 "dataset \(dataset.code) has duplicates",
                 remedy: "of the records with the same values, correct all but one with kho update")
+        }
+
+        /// An order that an index serves, and in which the search need not keep all records.
+        static func order(for columns: [Column], in dataset: DatasetDescription) -> (column: Column, text: String)? {
+            for column in DuplicateSearch.orders(for: columns) {
+                guard let text = dataset.schema.field(column.field).map({ column.text($0.name) }) else { continue }
+                if dataset.summary?.orders.contains(text) == true { return (column, text) }
+            }
+            return nil
         }
 
         private static func columns(_ text: String, of dataset: DatasetDescription) throws(CommandError) -> [Column] {

@@ -27,6 +27,11 @@ extension IndexCommand {
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
+        func validate() throws {
+            guard order != nil, by != nil else { return }
+            throw ValidationError("--order is for a scan and --by for a count: give one of them")
+        }
+
         func run() async throws {
             var question = IndexQuestion()
             (question.principal, question.dataset) = (principal, dataset)

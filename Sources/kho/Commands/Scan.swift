@@ -27,7 +27,7 @@ struct ScanCommand: AsyncParsableCommand {
         defer { client.close() }
         let (rows, options) = try await records.looked(up: client)
         let selection = try selection.selection(in: rows.dataset)
-        if !order.isEmpty { _ = try rows.dataset.field(named: Column.fieldName(inOrder: order)) }
+        if !order.isEmpty { try Self.check(order, of: rows.dataset) }
         var pages = RecordPages(rows: rows, format: output.output, terminal: .current())
         StandardStreams.write(pages.begin())
         do throws(KhoError) {
@@ -39,6 +39,16 @@ struct ScanCommand: AsyncParsableCommand {
             throw Self.noIndex(order, selection.filter, rows.dataset, principal: try? await client.identity().principal)
         }
         StandardStreams.write(pages.end())
+    }
+
+    /// Throws unless the order names a field of the dataset.
+    static func check(_ order: String, of dataset: DatasetDescription) throws(CommandError) {
+        let name = Column.fieldName(inOrder: order)
+        if name == dataset.keyName, !dataset.schema.fields.contains(where: { $0.name == name }) {
+            throw .usage(
+                "--order takes a field, and \(name) is the key", remedy: "leave out --order: keys then ascend")
+        }
+        _ = try dataset.field(named: name)
     }
 
     /// Names the orders that there are, and the command by which an administrator sees why this is none.
