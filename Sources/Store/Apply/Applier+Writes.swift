@@ -74,8 +74,7 @@ extension Applier {
             case .nothing: break
             case let .refused(reason): return .rejected(Rejection(reason, operation: place))
             case let .violates(violation): return .rejected(Rejection(.schema, operation: place, field: violation.field, rule: violation.rule))
-            case .longKey:
-                return .rejected(Rejection(.invalid, operation: place, text: "a key is at most \(Limits.indexedKeyBytes) bytes in a dataset with indexes"))
+            case .longKey: return .rejected(.longKey(operation, at: place))
             }
         }
         if noted == entry.index, let refusal = try storeNotes(of: write, at: entry, &transaction) { return .rejected(refusal) }
@@ -88,7 +87,7 @@ extension Applier {
     private func storeNotes(of write: EncodedWrite, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> Rejection? {
         let bytes = entry.payload.span.bytes
         if let move = try firstDuplicate(keys: bytes, transaction) {
-            return Rejection(.duplicate, operation: write.operations.firstIndex { $0.key == move.key } ?? 0, field: move.field)
+            return .duplicate(write, at: write.operations.firstIndex { $0.key == move.key } ?? 0, field: move.field, in: bytes)
         }
         try storeEntries(keys: bytes, &transaction)
         if pending.index == entry.index { try storeChanges(at: entry.time, &transaction) }

@@ -145,7 +145,7 @@ extension Problem {
                     + "or ask the dataset's owner to raise recordsADay of the agreement"
             } else if error.number == WireError.duplicate.number {
                 detail = "give the field another value, or change the record that has this one; nothing was written"
-            } else if error == .tooManyQuestions {
+            } else if error == .tooManyQuestions || error.operation != nil && !error.detail.isEmpty {
                 detail = error.detail
             } else if error.code == .unsupported, !error.detail.isEmpty {
                 detail = "the cluster's version cannot do this: ask the data centre to upgrade it"

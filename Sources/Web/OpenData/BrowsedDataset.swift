@@ -47,12 +47,7 @@ struct BrowsedDataset: Sendable {
 extension PublishedDataset {
     /// The field that says what a record is called, by the usual names of such fields; else the first text.
     func nameField(in language: Language) -> FieldDefinition? {
-        let texts = schema.fields.filter { $0.kind == .string && $0.codeList == nil }
-        let english = language == .english ? ["full_name_en", "name_en", "ten_tieng_anh"] : []
-        for name in english + ["full_name", "ten_day_du", "name", "ten"] {
-            if let field = texts.first(where: { $0.name == name }) { return field }
-        }
-        return texts.first { $0.name.hasPrefix("ten_") || $0.name.hasSuffix("_name") } ?? texts.first
+        schema.fields.nameField(inEnglish: language == .english)
     }
 
     var shownKeyTitle: String { keyTitle ?? keyName }

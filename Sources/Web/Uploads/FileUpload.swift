@@ -92,7 +92,9 @@ extension Problem {
     /// The `detail` of an upload that the cluster has stopped. Batches after the counted ones may be written too.
     static func stoppedUpload(_ error: KhoError, written: Int) -> String {
         var cause = "the upload has stopped"
-        if case let .node(error) = error, error.number == WireError.catalogueChanged.number, !error.detail.isEmpty {
+        if case let .node(error) = error, !error.detail.isEmpty,
+            error.number == WireError.catalogueChanged.number || error.field != nil
+        {
             cause = error.detail
         }
         let done = written > 0 ? "at least \(written) records are written" : "some records may be written"

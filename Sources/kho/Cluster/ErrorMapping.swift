@@ -69,12 +69,12 @@ extension CommandError {
         }
     }
 
-    /// Only the administration port gives a detail, and there other advice holds.
+    /// A refusal of the caller with a detail and no field is from the administration port, where other advice holds.
     private static func remedy(_ error: WireError) -> Message? {
         switch error.code {
         case _ where error.isRevocation: "copy the newer certificate and its key over the files that kho context show names"
         case .unauthenticated? where !error.detail.isEmpty: "--context, or --cert and --key, with an administrator's certificate; kho context show names the one in use"
-        case .denied? where !error.detail.isEmpty: "kho context show"
+        case .denied? where !error.detail.isEmpty && error.field == nil: "kho context show"
         default: (ErrorGuide.entry(error.number) ?? error.code.flatMap { ErrorGuide.entry($0.rawValue) })?.hint.map(Message.relayed)
         }
     }
