@@ -43,10 +43,13 @@ struct IndexAudit {
 
     /// Takes the entries in the order of their keys.
     mutating func add(entry key: RawSpan, _ value: RawSpan) throws(StoreError) {
-        try IndexEntries.verify(key, value)
+        guard key.byteCount >= IndexKey.prefixBytes else { throw IndexKey.damage }
         let number: UInt32 = key.number(at: 0)
         while place < indexes.count, indexes[place].number < number { place += 1 }
         guard place < indexes.count, indexes[place].number == number else { throw IndexKey.damage }
+        do throws(StoreError) { try IndexEntries.verify(key, value) } catch {
+            throw .corrupt(path: "indexes", what: "an entry of index \(number) does not fit its checksum")
+        }
         indexes[place].found.figures.add(key: key, value: value)
         guard let unique = try indexes[place].layout?.uniqueBytes(of: key), unique > 0 else { return }
         if unique == bytes.count, key.starts(with: bytes) { indexes[place].found.duplicates += 1 }
