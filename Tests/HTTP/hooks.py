@@ -54,6 +54,8 @@ def excuse(failure, case, response):
         return beyond_schemas(response.json(), case)
     if failure.code == UNDECLARED_METHOD and failure.method == "TRACE" and is_by_nginx:
         return "nginx itself refuses TRACE, without Allow"
+    if failure.code == INVALID_BUT_TAKEN and is_too_long_under_false_condition(failure, response):
+        return "If-Match is evaluated before the content (RFC 9110, 13.2.1)"
     if failure.code == INVALID_BUT_TAKEN and case.path.endswith("/files"):
         broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
         is_lost = broken and all(rule == "type" or place == "/properties/file" for rule, place in broken)
@@ -69,6 +71,16 @@ def excuse(failure, case, response):
     if (is_forbidden or is_offered) and case.path.endswith("/records/{key}"):
         return "a reader's document has no writes, but they exist and are not refused with 405"
     return None
+
+
+def is_too_long_under_false_condition(failure, response):
+    """A PATCH whose only fault is the length of a field's value, and whose If-Match is false."""
+    request = response.request
+    if request.method != "PATCH" or "If-Match" not in request.headers or response.status_code != 412:
+        return False
+    broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
+    is_too_long = all(rule == "maxLength" and place.startswith("/properties/fields/") for rule, place in broken)
+    return bool(broken) and is_too_long and response.json()["code"] == "KHO-3001"
 
 
 def beyond_schemas(problem, case):
