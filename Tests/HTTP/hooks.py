@@ -2,6 +2,7 @@
 
 import atexit
 import collections
+import math
 import re
 
 import schemathesis
@@ -47,7 +48,8 @@ def report():
 
 def excuse(failure, case, response):
     is_by_nginx = b"<center>nginx" in response.content
-    if response.status_code == 414 and len(response.request.url) > 8192:
+    # A URL that alone fills the 16 KiB of a request's head gets 431.
+    if len(response.request.url) > {414: 8192, 431: 16384}.get(response.status_code, math.inf):
         is_expected = failure.code in (INVALID_BUT_TAKEN, VALID_BUT_REFUSED) or is_by_nginx
         return "a URL has at most 8 KiB" if is_expected else None
     if failure.code == VALID_BUT_REFUSED and "application/problem+json" in response.headers.get("content-type", []):
@@ -56,6 +58,8 @@ def excuse(failure, case, response):
         return "nginx itself refuses TRACE, without Allow"
     if failure.code == INVALID_BUT_TAKEN and is_too_long_under_false_condition(failure, response):
         return "If-Match is evaluated before the content (RFC 9110, 13.2.1)"
+    if failure.code == INVALID_BUT_TAKEN and re.search(r"/count\?(.*&)?by=(&|$)", response.request.url):
+        return "an empty by is none" if re.findall(r"violates `(\w+)`", failure.message) == ["enum"] else None
     if failure.code == INVALID_BUT_TAKEN and case.path.endswith("/files"):
         broken = re.findall(r"violates `(\w+)`(?: at (\S+))?", failure.message)
         is_lost = broken and all(rule == "type" or place == "/properties/file" for rule, place in broken)
