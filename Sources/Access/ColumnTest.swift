@@ -102,6 +102,14 @@ enum ColumnTest {
         }
     }
 
+    /// Whether it compares no other columns than these.
+    func comparesOnly(_ allowed: [Column]) -> Bool {
+        switch self {
+        case let .among(column, _): allowed.contains(column)
+        case let .all(parts), let .any(parts): parts.allSatisfy { $0.comparesOnly(allowed) }
+        }
+    }
+
     /// Whether it is an AND of tests of one of these columns each.
     func isSeparable(by allowed: [Column]) -> Bool {
         if case let .all(parts) = self { return parts.allSatisfy { $0.isSeparable(by: allowed) } }

@@ -47,6 +47,14 @@ package struct IndexPlanner {
         return found
     }
 
+    /// Whether a scan in key order can gain nothing by another index: this path binds every column that the filter and
+    /// the row conditions compare to values.
+    package func needsNoOther(than path: IndexPath) -> Bool {
+        let columns = path.index.columns
+        return question.action == .scan && question.order == nil && path.isInKeyOrder && filter.comparesOnly(columns)
+            && grants.allSatisfy { $0.condition.comparesOnly(columns) }
+    }
+
     /// - Parameter shown: fields that every record of the answer shows. Their visibility narrows the ranges, and the
     ///   ranges must imply it: otherwise their size would tell which part of a row condition holds.
     private func path(through index: IndexDefinition, showing shown: FieldMask) -> Result<IndexPath, IndexPath.Obstacle>

@@ -125,9 +125,12 @@ extension ReadView {
     /// bound columns finds its few records sooner.
     package func entryCount(_ search: inout Search, into tally: Tally) throws(StoreError) -> EntryCount? {
         Self.check(search.plan, state.policyIndex)
-        guard let path = search.paths.first(where: { $0.entryFilter != nil }), let filter = path.entryFilter else {
-            return nil
+        // Among those with most bounds: the sooner the group's column comes, the longer are the runs.
+        func rank(_ path: IndexPath) -> (Int, Int) {
+            (-path.boundColumns, search.question.group.flatMap { path.index.columns.firstIndex(of: Column($0)) } ?? 0)
         }
+        let deciding = search.paths.filter { $0.entryFilter != nil }
+        guard let path = deciding.min(by: { rank($0) < rank($1) }), let filter = path.entryFilter else { return nil }
         let narrower = search.paths.filter { $0.boundColumns > path.boundColumns }
         if !narrower.isEmpty, try race(narrower, KeyRange(from: [], to: nil, prefix: []), &search) != nil { return nil }
         return EntryCount(path, filter, search, tally, at: state.position.index)
