@@ -97,6 +97,9 @@ final class ApplyLane: LaneWork {
     /// How many wait for an entry or an index, as of the last batch; for any thread.
     var waitingCount: Int { waiting.load(ordering: .relaxed) }
 
+    /// Whether writing that can wait should, since it would make the state's file grow; for any thread.
+    var outrunsCheckpoints: Bool { checkpoints.isBehind }
+
     /// Somebody waits to see all that is committed now, whether it is applied already or not. From any thread.
     func noteInterest() { lookedFor.store(host.now().nanoseconds, ordering: .relaxed) }
 

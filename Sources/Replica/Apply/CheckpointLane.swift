@@ -34,6 +34,10 @@ final class CheckpointLane: LaneWork {
         if before < bytesMax && after >= bytesMax { lane.post(.due) }
     }
 
+    /// Far more was written than makes a checkpoint due, and the one before is still being taken. Until it ends, the
+    /// state's file grows by every page that is written.
+    var isBehind: Bool { dirty.load(ordering: .relaxed) / 4 >= bytesMax }
+
     /// Waits for one that is being taken, which makes haste from now on.
     func whileNoneIsTaken(_ body: () throws(StoreError) -> Void) throws(StoreError) {
         waiting.add(1, ordering: .relaxed)

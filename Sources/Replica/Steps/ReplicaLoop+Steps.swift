@@ -12,6 +12,7 @@ struct Steps {
 }
 
 /// The leader asks every member after each step that it has applied, and a member answers when it has applied it too.
+/// Both hold back while their checkpoints are behind: a step writes megabytes, faster than a disk takes them.
 extension ReplicaLoop {
     /// After so long a question or its answer is taken for lost.
     private static let askAgainMilliseconds: UInt64 = 500
@@ -22,7 +23,7 @@ extension ReplicaLoop {
         proposeNextStep()
     }
 
-    /// With each tick: members fall silent, leaders change, and pauses end.
+    /// With each tick: members fall silent, leaders change, and pauses and checkpoints end.
     func tendSteps(_ now: MonotonicTime) {
         reportSteps(now)
         proposeNextStep()
@@ -51,7 +52,7 @@ extension ReplicaLoop {
     private func proposeNextStep() {
         guard let (payload, completion) = steps.next else { return }
         let leads = core.status.role == .leader
-        guard !leads || steps.pace.laggards(among: core.followers).isEmpty else { return }
+        if leads, applyLane.outrunsCheckpoints || !steps.pace.laggards(among: core.followers).isEmpty { return }
         steps.next = nil
         guard leads else { return completion(.refused(.notLeader)) }
         propose(payload) { [context] result in
@@ -78,7 +79,7 @@ extension ReplicaLoop {
     }
 
     private func reportSteps(_ now: MonotonicTime) {
-        guard !steps.reports.isEmpty else { return }
+        guard !steps.reports.isEmpty, !applyLane.outrunsCheckpoints else { return }
         let pause = context.stepPauseMilliseconds.load(ordering: .relaxed)
         let slack = UInt64(options.tickMilliseconds)
         if let index = steps.reports.due(at: now, pauseMilliseconds: pause, slackMilliseconds: slack) {
