@@ -10,8 +10,8 @@ import Testing
     private let query = NodeID(4)
     private let step = Command.indexStep(index: 4_000).encoded()
 
-    private func cluster() throws -> (ReplicaCluster, leader: NodeID) {
-        let cluster = try ReplicaCluster()
+    private func cluster(_ cluster: ReplicaCluster? = nil) throws -> (ReplicaCluster, leader: NodeID) {
+        let cluster = try cluster ?? ReplicaCluster()
         // Members report steps that their readers do not see yet.
         cluster.commitPauseMilliseconds = 1_000
         try cluster.startAll()
@@ -57,6 +57,37 @@ import Testing
         #expect(isApplied(waiting))
         for _ in 0..<30 { try #require(isApplied(try begin(at: leader, of: cluster))) }
         #expect(end(try begin(at: query, of: cluster)) == .refused(.notLeader))
+    }
+
+    @Test(arguments: [true, false]) func aBuildWaitsForACheckpointThatIsBehind(isOfLeader: Bool) throws {
+        let made = try ReplicaCluster()
+        var machines: [NodeID: StrayingMachine] = [:]
+        made.machine = { node, store in
+            let machine = StrayingMachine(store)
+            machines[node] = machine
+            return machine
+        }
+        let (cluster, leader) = try cluster(made)
+        let node = isOfLeader ? leader : query
+        let machine = try #require(machines[node])
+        func write() throws {
+            try cluster.apply(try cluster.put("k", at: leader), at: node)
+            try cluster.passBarrier(at: node)
+        }
+        machine.slowCheckpoints()
+        try cluster.wait("a slow checkpoint") {
+            try write()
+            return machine.slowCheckpointsBegun > 0
+        }
+        machine.inflateNextCommit(by: 4 * ReplicaOptions(node: node).checkpointBytes)
+        // The second commit comes after the first was counted.
+        for _ in 0..<2 { try write() }
+        for _ in 0..<(isOfLeader ? 0 : StepPace.aheadMax) { try #require(isApplied(try begin(at: leader, of: cluster))) }
+        let waiting = try begin(at: leader, of: cluster)
+        for _ in 0..<20 { try write() }
+        #expect(end(try begin(at: leader, of: cluster)) == .refused(.busy), "the step before still waits")
+        machine.endSlowCheckpoints()
+        #expect(isApplied(waiting))
     }
 
     @Test func aMemberThatIsDownHoldsNothingUpAndIsAskedAgainWhenItIsBack() throws {

@@ -16,6 +16,7 @@ final class StrayingMachine: StateMachine {
     private let isSlow = Atomic(false)
     private let slow = Atomic(0)
     private let staged = Atomic(0)
+    private let inflation = Atomic(0), inflated = Atomic(0)
 
     /// The most commands that came together so far.
     var commandsMax: Int { most.load(ordering: .relaxed) }
@@ -34,6 +35,12 @@ final class StrayingMachine: StateMachine {
     /// Checkpoints that begin from now on go on until somebody is in a hurry.
     func slowCheckpoints() { isSlow.store(true, ordering: .relaxed) }
 
+    /// Lets the one that goes on end, and those after it.
+    func endSlowCheckpoints() { isSlow.store(false, ordering: .relaxed) }
+
+    /// The next commit says that it has written so many bytes more.
+    func inflateNextCommit(by bytes: Int) { inflation.store(bytes, ordering: .relaxed) }
+
     /// How many of them have begun.
     var slowCheckpointsBegun: Int { slow.load(ordering: .relaxed) }
 
@@ -48,13 +55,16 @@ final class StrayingMachine: StateMachine {
         return try store.stage(entries)
     }
 
-    func commit() throws(StoreError) { try store.commit() }
+    func commit() throws(StoreError) {
+        try store.commit()
+        inflated.add(inflation.exchange(0, ordering: .relaxed), ordering: .relaxed)
+    }
 
     var applied: AppliedState { store.applied }
     var checkpointed: LogPosition { store.checkpointed }
     var usedBytes: Int { store.usedBytes }
     var fullness: Fullness { said.withLock { $0 } ?? store.fullness }
-    var writtenBytes: Int { store.writtenBytes }
+    var writtenBytes: Int { store.writtenBytes + inflated.load(ordering: .relaxed) }
     var damage: String? { store.damage }
     func markDamaged(_ what: String) throws(StoreError) { try store.markDamaged(what) }
     func membership() throws(StoreError) -> Membership { try (store as any StateMachine).membership() }
@@ -63,7 +73,7 @@ final class StrayingMachine: StateMachine {
         if isSlow.load(ordering: .relaxed) {
             slow.add(1, ordering: .relaxed)
             let begin = MonotonicTime.now()
-            while haste() != .great {
+            while haste() != .great, isSlow.load(ordering: .relaxed) {
                 guard MonotonicTime.now().milliseconds(since: begin) < 60_000 else { throw .corrupt(path: "state", what: "nobody was in a hurry") }
                 usleep(500)
             }

@@ -21,7 +21,9 @@ import Testing
             Asked(action: .count, filter: commune), Asked(action: .count, group: "commune"),
         ]
         for asked in questions {
-            #expect(throws: IndexKey.damage, "\(asked)") { try world.ask(asked, as: "a/sys") }
+            for step in [40, 20_000] {
+                #expect(throws: IndexKey.damage, "\(asked)") { try world.ask(asked, as: "a/sys", step: step) }
+            }
         }
         #expect(try world.ask(Asked(filter: commune + " AND day = 30"), as: "a/sys")?.0.keys == ["k30"])
     }

@@ -22,7 +22,9 @@ import Testing
             for round in 0..<90 {
                 if round % 30 == 0 { try world.churn() }
                 let (asked, path) = (draws.asked(), round % 4 == 0 ? "a/sys" : "b/sys")
-                guard let (answer, way) = try world.ask(asked, as: path) else { continue }
+                // Large steps fetch whole batches of records, and pages of entries, ahead.
+                let step = round % 3 == 0 ? 20_000 : 40
+                guard let (answer, way) = try world.ask(asked, as: path, step: step) else { continue }
                 try #require(answer == (try world.expected(asked, as: path)), "seed \(seed), \(path): \(asked)")
                 guard way.efforts[0].index != nil,
                     answer.keys.count > 1 || answer.counts.first ?? .int64(0) != .int64(0)
@@ -99,6 +101,21 @@ import Testing
         let (answer, way) = try #require(try world.ask(asked, as: "a/sys"))
         #expect(answer.counts == [.int64(11), .string("219"), .int64(5), .string("220"), .int64(6)])
         #expect(way.countsEntries && way.efforts[0].records == 0)
+    }
+
+    @Test func aCountByGroupsTakesTheIndexThatBeginsWithTheirField() throws {
+        let world = try numbered([["name", "commune"], ["commune", "day"]])
+        let ids = try #require(try world.fixture.catalogue.dataset(code: "d")).indexes.map(\.id)
+        let (answer, way) = try #require(try world.ask(Asked(action: .count, group: "commune"), as: "a/sys"))
+        #expect(answer.counts == [.int64(72), .string("219"), .int64(36), .string("220"), .int64(36)])
+        #expect(way.efforts.map(\.index) == [ids[1]])
+    }
+
+    @Test func noIndexIsPlannedAfterOneThatBindsEveryComparedColumn() throws {
+        let right = QuestionWorld.Right(fields: QuestionWorld.names, condition: "commune = $principal.district")
+        let world = try numbered([["name", "commune"], ["commune", "day"]], rights: [right])
+        #expect(try world.ask(Asked(filter: "name = 'n4'"))?.1.plan.count == 1)
+        #expect(try world.ask(Asked(filter: "name = 'n4' AND day = 4"))?.1.plan.count == 2)
     }
 
     @Test func anIndexIsNotUsedBeforeItIsBuilt() throws {

@@ -215,7 +215,7 @@ final class QuestionWorld {
             var search = planned
             let hasKeys = !asked.keys.from.isEmpty || asked.keys.to != nil || !asked.keys.prefix.isEmpty
             if collector.isCount, !hasKeys, var count = try view.entryCount(&search, into: collector.tally) {
-                while try count.step(in: view, examinedMax: 2) == .more {}
+                while try count.step(in: view, examinedMax: step / 20) == .more {}
                 (collector.tally, way.efforts, way.countsEntries) = (count.tally, [count.search.effort], true)
                 return (collector.result, way)
             }
@@ -223,11 +223,12 @@ final class QuestionWorld {
             while true {
                 search = planned
                 var taken = 0
+                search.wantedRecords = step / 10 - 1
                 let end = try view.find(&search, from: start, keys: asked.keys, examinedMax: step) { key, record in
                     // As a record that does not fit its batch: the next one begins at it.
                     taken += 1
-                    if taken < 4 { collector.take(key, record) }
-                    return taken < 4
+                    if taken < step / 10 { collector.take(key, record) }
+                    return taken < step / 10
                 }
                 // Where the dataset is read, hidden records move the ends of the steps.
                 if search.effort.index != nil || way.efforts.isEmpty { way.efforts.append(search.effort) }
