@@ -24,6 +24,8 @@ struct BatchOutcome: Sendable {
     var written = 0
     /// Of the lines that were no records, and of the records that a node refused; in the order of the file.
     var rejects: [Reject] = []
+    /// The records among the rejects whose unique values another record had.
+    var duplicates: [MappedRecord] = []
     /// Of the last write.
     var index = LogIndex(0)
     /// The batch is not settled.
@@ -35,6 +37,7 @@ struct BatchOutcome: Sendable {
         read += other.read
         written += other.written
         rejects += other.rejects
+        duplicates += other.duplicates
         index = max(index, other.index)
         failure = failure ?? other.failure
     }
@@ -79,7 +82,8 @@ struct BatchSender: Sendable {
                 }
                 if let place {
                     outcome.rejects.append(reject)
-                    rest.remove(at: rest.startIndex + place)
+                    let record = rest.remove(at: rest.startIndex + place)
+                    if error.isDuplicate { outcome.duplicates.append(record) }
                     refused += 1
                 }
                 // The first one may be alone.
@@ -88,6 +92,22 @@ struct BatchSender: Sendable {
         }
         if !outcome.rejects.isEmpty { outcome.rejects.sort { $0.line < $1.line } }
         return outcome
+    }
+
+    /// Sends the records and the removals once, as one batch. Gives its index, or nil if it was refused.
+    func sendOnce(_ records: [MappedRecord], removing removals: [WriteOperation]) async throws(KhoError) -> LogIndex? {
+        do throws(KhoError) {
+            let described = try target.description(for: records[...])
+            let writes = try await RecordOperations(client: client, dataset: described, options).operations(records[...])
+            var writing = WriteOptions(context: options.context, deadline: options.timeout)
+            writing.describedAt = described.describedAt
+            return try await client.batch(removals + writes, writing).value
+        } catch {
+            switch error {
+            case .node, .invalid: return nil
+            default: throw error
+            }
+        }
     }
 
     /// Sends the records together until a node has taken or refused them.

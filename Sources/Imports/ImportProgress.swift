@@ -48,6 +48,10 @@ package struct ImportSummary: Sendable {
     package var rejects: RejectGroups
     /// Of a dry run: the first records that are not rejected.
     package var sample: [MappedRecord] = []
+    /// Records that this run rejected because others have their unique values.
+    package var duplicates = 0
+    /// So many of the first records of a mirror's surplus are removed already.
+    package var removed = 0
 
     package var recordsPerSecond: Double { milliseconds > 0 ? Double(writtenNow) * 1_000 / milliseconds : 0 }
 }

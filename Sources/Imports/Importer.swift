@@ -5,6 +5,7 @@ import KhoClient
 /// Imports a file: makes batches of its records, keeps several under way, and settles them in the order of the file. Owned by one task.
 package final class Importer {
     private let rows: FileRecords
+    private let dataset: DatasetDescription
     private let sender: BatchSender
     private let options: ImportOptions
     private let journal: (any ImportJournal)?
@@ -27,6 +28,8 @@ package final class Importer {
     /// resumed reads these records again.
     private var firstHeld: Int?
     private var unsettled = BatchOutcome()
+    private var postponed = PostponedDuplicates()
+    private var duplicates = 0
     /// Records that are held, or sent and not answered.
     private var waiting = 0
     private var writtenNow = 0
@@ -52,6 +55,7 @@ package final class Importer {
         tell: @escaping (Int) -> Void = { _ in }
     ) {
         self.rows = rows
+        self.dataset = dataset
         self.options = options
         self.progress = progress
         self.journal = journal
@@ -61,12 +65,16 @@ package final class Importer {
     }
 
     /// Ends when everything is settled, or nothing can be any more; then the state says how far it came.
-    package func run() async throws(ImportFailure) -> ImportSummary {
+    ///
+    /// - Parameter mirror: its surplus may hold unique values that the file needs. Some of it is then removed, but only
+    ///   in the batch that completes an import without rejects.
+    package func run(mirror: MirrorPlan? = nil) async throws(ImportFailure) -> ImportSummary {
         let begun = MonotonicTime.now()
         repeat {
             await send({ failure != nil || isAtEnd || isFull ? nil : nextBatch() }, take)
             await release()
         } while failure == nil && !isAtEnd
+        let removed = await retryDuplicates(removing: mirror?.surplus ?? [])
         if let fault, fault.line > 0 {
             do throws(FileError) {
                 try journal?.write([Reject(line: fault.line, rule: .unreadable, message: fault.message)])
@@ -76,7 +84,7 @@ package final class Importer {
         if let failure { throw failure }
         return ImportSummary(
             progress: progress, milliseconds: MonotonicTime.now().milliseconds(since: begun), writtenNow: writtenNow,
-            rejects: rejects, sample: sample)
+            rejects: rejects, sample: sample, duplicates: duplicates, removed: removed)
     }
 
     // MARK: Sending
@@ -135,8 +143,29 @@ package final class Importer {
                 unsettled.rejects[place].message += "; if a later line has the code, import the file again"
             }
         }
-        settle(unsettled)
+        conclude(unsettled)
         (unsettled, firstHeld) = (BatchOutcome(), nil)
+    }
+
+    /// Gives the postponed duplicates their last try, and settles what waited for them. Returns how many it removed.
+    private func retryDuplicates(removing surplus: [MirrorPlan.Surplus]) async -> Int {
+        var removed = 0
+        if failure == nil, !postponed.outcome.duplicates.isEmpty {
+            let most = progress.rejected == 0 ? postponed.removalsMax : 0
+            let removals = surplus.prefix(most).map { $0.removal(from: dataset.id) }
+            do throws(KhoError) {
+                if let index = try await sender.sendOnce(postponed.outcome.duplicates, removing: removals) {
+                    postponed.accept(at: index)
+                    removed = removals.count
+                }
+            } catch {
+                if error == .outcomeUnknown { hasUnknownOutcome = true }
+                fail(error)
+                return 0
+            }
+        }
+        settle(postponed.outcome)
+        return removed
     }
 
     /// Writes records whatever their batches were. Nil if it failed.
@@ -187,6 +216,10 @@ package final class Importer {
             switch row.outcome {
             case let .rejected(rejects): batch.rejects += rejects
             case let .record(record):
+                if options.isDryRun, let reject = dataset.foreseenReject(of: record) {
+                    batch.rejects.append(reject)
+                    continue
+                }
                 if options.isDryRun, sample.count < Self.sampleRecords { sample.append(record) }
                 if !options.isDryRun, held.hold(record) {
                     firstHeld = firstHeld ?? batch.number
@@ -207,14 +240,18 @@ package final class Importer {
         early[outcome.number] = outcome
         while let next = early.removeValue(forKey: nextToSettle) {
             nextToSettle += 1
-            if let firstHeld, next.number >= firstHeld { unsettled.add(next) } else { settle(next) }
+            if let firstHeld, next.number >= firstHeld { unsettled.add(next) } else { conclude(next) }
         }
         tellProgress()
     }
 
     private func tellProgress() {
-        tell(max(progress.line, unsettled.lastLine - waiting))
+        tell(max(progress.line, postponed.outcome.lastLine, unsettled.lastLine - waiting))
         save(isLast: false)
+    }
+
+    private func conclude(_ outcome: BatchOutcome) {
+        if let ready = postponed.pass(outcome) { settle(ready) }
     }
 
     private func settle(_ outcome: BatchOutcome) {
@@ -222,6 +259,7 @@ package final class Importer {
         progress.read += outcome.read
         progress.written += outcome.written
         writtenNow += outcome.written
+        duplicates += outcome.duplicates.count
         progress.rejected += Set(outcome.rejects.map(\.line)).count
         progress.index = max(progress.index, outcome.index.rawValue)
         for reject in outcome.rejects { rejects.add(reject) }

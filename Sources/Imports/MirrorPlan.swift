@@ -12,6 +12,10 @@ package struct MirrorPlan: Sendable {
 
         /// The key as text; `0x` and hexadecimal digits if it is not UTF-8.
         package var text: String { String(validating: key, as: UTF8.self) ?? "0x" + Hex.encode(key) }
+
+        func removal(from dataset: DatasetID) -> WriteOperation {
+            WriteOperation(kind: .delete, dataset: dataset, key: key, condition: .modifiedAt(modifiedAt))
+        }
     }
 
     package private(set) var surplus: [Surplus] = []
@@ -39,19 +43,18 @@ package struct MirrorPlan: Sendable {
     private static let needsAll = "only who sees every field of every record can mirror a file"
 
     /// Removes what is too many, but for records that changed meanwhile. Gives how many were removed.
-    package func remove(from dataset: DatasetDescription, by client: KhoClient, timeout: Duration)
+    ///
+    /// - Parameter done: `ImportSummary.removed`. These are skipped, and counted in the result.
+    package func remove(from dataset: DatasetDescription, by client: KhoClient, timeout: Duration, after done: Int = 0)
         async throws(KhoError) -> Int
     {
-        var removed = 0
-        var rest = surplus[...]
+        var removed = done
+        var rest = surplus.dropFirst(done)
         while !rest.isEmpty {
             var part = Array(rest.prefix(Self.batch))
             rest = rest.dropFirst(part.count)
             while !part.isEmpty {
-                let operations = part.map {
-                    WriteOperation(
-                        kind: .delete, dataset: dataset.id, key: $0.key, condition: .modifiedAt($0.modifiedAt))
-                }
+                let operations = part.map { $0.removal(from: dataset.id) }
                 do throws(KhoError) {
                     _ = try await client.batch(operations, WriteOptions(deadline: timeout))
                     removed += part.count

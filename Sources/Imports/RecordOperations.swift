@@ -78,6 +78,17 @@ extension DatasetDescription {
     /// Whether the caller can ask which records there are. One that cannot writes whole ones.
     package var knowsItsRecords: Bool { !actions.isDisjoint(with: [.get, .scan]) }
 
+    /// What a node would answer to the record, where the description tells. A dataset that has an order has a usable
+    /// index, and so no record with a long key yet.
+    func foreseenReject(of record: MappedRecord) -> Reject? {
+        let (size, most) = (record.key.count, Limits.indexedKeyBytes)
+        guard size > most, summary?.orders.isEmpty == false else { return nil }
+        let message = """
+            the key has \(size) bytes, but a new key in a dataset with indexes has at most \(most): choose a shorter key
+            """
+        return Reject(line: record.line, rule: .refused, message: message)
+    }
+
     /// The fields that keep their values in an existing record if a file does not name them.
     func fieldsKept(isWhole: Bool) -> [FieldID] {
         guard knowsItsRecords else { return [] }

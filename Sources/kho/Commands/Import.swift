@@ -89,18 +89,21 @@ struct ImportCommand: AsyncParsableCommand {
         (options.isDryRun, options.isWhole) = (dryRun, state.isWhole)
         let files = try ImportFiles(state, at: statePath, rejects: rejects)
         let bar = ImportBar(lines: input.lastLine, from: state.progress.line)
+        let importer = Importer(input.records, into: dataset, by: client, from: state.progress, options, journal: files, tell: bar.update)
         let summary: ImportSummary
         do throws(ImportFailure) {
-            summary = try await Importer(input.records, into: dataset, by: client, from: state.progress, options, journal: files, tell: bar.update).run()
+            summary = try await importer.run(mirror: removal?.plan)
         } catch {
             bar.finish()
-            throw interrupted(error, statePath, files)
+            throw interrupted(error, statePath, files, isKnown: !importer.hasUnknownOutcome)
         }
         if let lastLine = input.lastLine { bar.update(lastLine) }
         bar.finish()
         if let statePath { unlink(statePath) }
         tell(summary.rejects, summary.progress.rejected)
         let removed = try await removal?.finish(summary, isDryRun: dryRun)
+        if summary.duplicates > 0 { tellWayPastDuplicates(dataset) }
+        if dryRun { tellUnchecked(dataset) }
         report(summary, dataset, input, removal, removed)
         if summary.progress.rejected > 0 { throw ExitCode(ExitStatus.badData.rawValue) }
     }
@@ -133,7 +136,8 @@ struct ImportCommand: AsyncParsableCommand {
         return path
     }
 
-    private func interrupted(_ failure: ImportFailure, _ statePath: String?, _ files: ImportFiles) -> CommandError {
+    /// - Parameter isKnown: what became of every batch. The last one of a mirror may have removals.
+    private func interrupted(_ failure: ImportFailure, _ statePath: String?, _ files: ImportFiles, isKnown: Bool) -> CommandError {
         var error: CommandError
         switch failure {
         case let .journal(failure): error = files.failure ?? .file(failure)
@@ -151,7 +155,7 @@ struct ImportCommand: AsyncParsableCommand {
             if failure.retry == .later || failure == .outcomeUnknown { error.status = .tryAgain }
         }
         guard !mirror else {
-            error.details.append("the records written so far are kept, and none was removed")
+            error.details.append(isKnown ? "the records written so far are kept, and none was removed" : "the records written so far are kept")
             error.remedy = "repeat the command"
             return error
         }
@@ -184,6 +188,21 @@ struct ImportCommand: AsyncParsableCommand {
             let rest: Message = self.rejects == nil ? "and other causes; --rejects FILE lists each record" : "and other causes"
             StandardStreams.tell("  \(rest)")
         }
+    }
+
+    private func tellWayPastDuplicates(_ dataset: DatasetDescription) {
+        StandardStreams.note("""
+            if the file is right, have an administrator declare the index without unique, repeat the import, and have it \
+            declared as before; kho index list \(dataset.code) shows it
+            """)
+    }
+
+    /// Only a node knows the other records, the indexes and the agreements.
+    private func tellUnchecked(_ dataset: DatasetDescription) {
+        if !dataset.actions.contains(.write) {
+            StandardStreams.warn("you have no right to write \(dataset.code): ask its owner for an agreement")
+        }
+        StandardStreams.note("the import may reject more: a dry run cannot check unique values, code lists, every long key, or your rights to each record and field")
     }
 
     private func report(

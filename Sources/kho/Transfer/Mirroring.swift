@@ -8,7 +8,7 @@ import Messages
 /// `kho import --mirror`: removes the records that the file does not have. Half a file is the usual accident, so somebody has to say
 /// how many records may go, before anything is written.
 struct Mirroring {
-    private let plan: MirrorPlan
+    let plan: MirrorPlan
     private let dataset: DatasetDescription
     private let client: KhoClient
     private let timeout: Duration
@@ -73,7 +73,7 @@ struct Mirroring {
             return 0
         }
         do throws(KhoError) {
-            let removed = try await plan.remove(from: dataset, by: client, timeout: timeout)
+            let removed = try await plan.remove(from: dataset, by: client, timeout: timeout, after: summary.removed)
             if removed < plan.surplus.count {
                 StandardStreams.note(
                     "\(HumanText.grouped(plan.surplus.count - removed)) records stay, since they changed meanwhile")
