@@ -17,30 +17,67 @@ extension CatalogueDifference {
         }
     }
 
-    /// Names the agreements whose consumers can no longer write the fields of a new unique index.
+    /// Names the agreements whose consumers lack `probe` for unique fields, where that is news: the index is new, or
+    /// the agreement is new or changed.
     mutating func nameWritersWithoutProbe(from old: Catalogue, to new: Catalogue, at time: LogTime) {
-        guard kind == .dataset, let before = old.dataset(code: code), let after = new.dataset(before.id),
-            after.indexes.contains(where: { $0.uniqueColumns > 0 && !before.indexes.contains($0) })
-        else { return }
-        for agreement in new.agreements where agreement.dataset == after.id && agreement.actions.contains(.write) {
-            guard agreement.state == .approved, agreement.until.map({ time < $0 }) ?? true else { continue }
-            // One whose term has not begun is stopped from its first day.
-            let start = max(time, agreement.from ?? time)
-            var stopped = FieldMask.none
-            for consumer in new.consumers(of: agreement) {
-                let now = AccessPlan.compile(for: consumer, dataset: after, in: new, at: start).needsProbe
-                let earlier = AccessPlan.compile(for: consumer, dataset: before, in: old, at: start).needsProbe
-                if consumer.active { stopped = stopped.union(now.subtracting(earlier).intersection(agreement.fields)) }
+        if kind == .dataset, let dataset = new.dataset(code: code) {
+            for agreement in new.agreements where agreement.dataset == dataset.id {
+                let names = dataset.names(of: new.fieldsBarred(byIndexesSince: old, to: agreement, at: time))
+                guard !names.isEmpty else { continue }
+                let detail = "can no longer put records or update \(names); give it the action probe on the unique fields"
+                lines.append(Line("~ agreement \(agreement.code)", .stopsWrites, detail: detail))
             }
-            guard !stopped.isEmpty else { continue }
-            let names = stopped.fields.compactMap { after.schema.field($0)?.name }.joined(separator: ", ")
-            let detail = "can no longer put records or update \(names); give it the action probe on the unique fields"
-            lines.append(Line("~ agreement \(agreement.code)", .stopsWrites, detail: detail))
         }
+        guard kind == .agreement, lines.contains(where: { !$0.change.hasPrefix("=") }),
+            let agreement = new.agreement(code: code), let dataset = new.dataset(agreement.dataset)
+        else { return }
+        let earlier = old.agreement(code: code).map { old.fieldsBarred(to: $0, at: time) } ?? .none
+        // The dataset's line names these.
+        let named = new.fieldsBarred(byIndexesSince: old, to: agreement, at: time)
+        let names = dataset.names(of: new.fieldsBarred(to: agreement, at: time).subtracting(earlier.union(named)))
+        guard !names.isEmpty else { return }
+        let detail = "cannot put records or update \(names); give it the action probe on the unique fields"
+        lines.append(Line("~ write without probe", .stopsWrites, detail: detail))
+    }
+}
+
+extension Dataset {
+    fileprivate func names(of fields: FieldMask) -> String {
+        schema.fields.filter { fields.contains($0.id) }.map(\.name).joined(separator: ", ")
     }
 }
 
 extension Catalogue {
+    /// The fields that the agreement grants to write, and for which one of its consumers lacks `probe`.
+    ///
+    /// - Parameter old: what a consumer lacked there already is left out.
+    fileprivate func fieldsBarred(to agreement: Agreement, at time: LogTime, since old: Catalogue? = nil) -> FieldMask {
+        guard agreement.actions.contains(.write), agreement.state == .approved,
+            agreement.until.map({ time < $0 }) ?? true, let dataset = dataset(agreement.dataset),
+            dataset.indexes.contains(where: { $0.uniqueColumns > 0 })
+        else { return .none }
+        // One whose term has not begun is stopped from its first day.
+        let start = max(time, agreement.from ?? time)
+        var barred = FieldMask.none
+        for consumer in consumers(of: agreement) where consumer.active {
+            var fields = AccessPlan.compile(for: consumer, dataset: dataset, in: self, at: start).needsProbe
+            if let old, let before = old.dataset(dataset.id) {
+                let earlier = AccessPlan.compile(for: consumer, dataset: before, in: old, at: start)
+                fields = fields.subtracting(earlier.needsProbe)
+            }
+            barred = barred.union(fields)
+        }
+        return barred.intersection(agreement.fields)
+    }
+
+    /// Those that are barred newly, if an older dataset has got a unique index.
+    fileprivate func fieldsBarred(byIndexesSince old: Catalogue, to agreement: Agreement, at time: LogTime) -> FieldMask {
+        guard let before = old.dataset(agreement.dataset), let after = dataset(agreement.dataset),
+            after.indexes.contains(where: { $0.uniqueColumns > 0 && !before.indexes.contains($0) })
+        else { return .none }
+        return fieldsBarred(to: agreement, at: time, since: old)
+    }
+
     /// The principals that an agreement is with.
     func consumers(of agreement: Agreement) -> [Principal] {
         switch agreement.consumer {

@@ -73,7 +73,7 @@ package struct CatalogueDifference: Equatable, Sendable {
     package func name(of field: FieldID) -> String { fields.first { $0.id == field }?.name ?? "\(field)" }
 
     /// Names the agreements whose consumers can no longer put and delete records, since they do not cover a new field:
-    /// whole records need the right to write every field. Also those that a new unique index stops. For after the last
+    /// whole records need the right to write every field. Also those that a unique index stops. For after the last
     /// of several changes, as one may grant the right.
     ///
     /// - Parameters:

@@ -38,4 +38,28 @@ import Testing
         #expect(stopped == ["~ agreement puts STOPS WRITES", "~ agreement later STOPS WRITES"])
         #expect(try lines(&world, ["indexes": [index, ["fields": ["open"]]]]) == ["+ index (open)"])
     }
+
+    @Test func anAgreementThatAUniqueIndexStopsIsNamedOnce() throws {
+        var world = try World()
+        world.catalogue.raise(to: .withdrawals, at: LogIndex(50))
+        let withoutIndex = world.catalogue
+        _ = try lines(&world, ["indexes": [["fields": ["person"], "unique": ["person"]]]])
+        try world.agree("w", ["get"], ["*"])
+        func stopped(_ members: Document, since start: Catalogue? = nil) throws -> [String] {
+            let (old, document) = (world.catalogue, Document.object([.init("code", "w")] + (members.members ?? [])))
+            let result = try world.catalogue.apply(.init(kind: .agreement, document: document), at: old.policyIndex.next)
+            var difference = CatalogueDifference(result, from: old, to: world.catalogue, at: World.now)
+            difference.nameStoppedWriters(from: start ?? old, to: world.catalogue, at: World.now)
+            return difference.lines.filter { $0.effect == .stopsWrites }.map(\.detail)
+        }
+        let warning = ["cannot put records or update person; give it the action probe on the unique fields"]
+        #expect(try stopped(["actions": ["write"]]) == warning)
+        #expect(try stopped(["actions": ["write"]]) == [])
+        #expect(try stopped(["purpose": "another"]) == [])
+        #expect(try stopped(["actions": ["write", "probe"]]) == [])
+        #expect(try stopped(["actions": ["write", "count"]]) == [])
+        #expect(try stopped(["where": "open = 'a'"]) == warning)
+        // With the index in the same file, the dataset's line names it.
+        #expect(try stopped(["purpose": "a third"], since: withoutIndex) == [])
+    }
 }
