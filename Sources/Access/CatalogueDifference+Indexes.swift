@@ -31,7 +31,7 @@ extension CatalogueDifference {
         guard kind == .agreement, lines.contains(where: { !$0.change.hasPrefix("=") }),
             let agreement = new.agreement(code: code), let dataset = new.dataset(agreement.dataset)
         else { return }
-        let earlier = old.agreement(code: code).map { old.fieldsBarred(to: $0, at: time) } ?? .none
+        let earlier = old.agreement(code: code).map { old.fieldsBarred(to: $0, at: time) } ?? FieldMask.none
         // The dataset's line names these.
         let named = new.fieldsBarred(byIndexesSince: old, to: agreement, at: time)
         let names = dataset.names(of: new.fieldsBarred(to: agreement, at: time).subtracting(earlier.union(named)))

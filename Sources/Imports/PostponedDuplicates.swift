@@ -1,7 +1,7 @@
 import Core
 import Files
 
-/// Records that a node refused because another record had their unique values, which a later line or a removal may free.
+/// Records that were refused because another record had their unique values, which a later line or a removal may free.
 /// They get one more try at the end of the file, all in one batch: a node judges a batch by its result.
 ///
 /// What became of the lines after the first of them waits here too, so that rejects stay in the order of the file.

@@ -192,8 +192,8 @@ struct ImportCommand: AsyncParsableCommand {
 
     private func tellWayPastDuplicates(_ dataset: DatasetDescription) {
         StandardStreams.note("""
-            if the file is right, have an administrator declare the index without unique, repeat the import, and have it \
-            declared as before; kho index list \(dataset.code) shows it
+            if the file is right, have an administrator declare the index without unique, repeat the import, and \
+            have it declared as before; kho index list \(dataset.code) shows it
             """)
     }
 
@@ -202,7 +202,10 @@ struct ImportCommand: AsyncParsableCommand {
         if !dataset.actions.contains(.write) {
             StandardStreams.warn("you have no right to write \(dataset.code): ask its owner for an agreement")
         }
-        StandardStreams.note("the import may reject more: a dry run cannot check unique values, code lists, every long key, or your rights to each record and field")
+        StandardStreams.note("""
+            the import may reject more: a dry run cannot check unique values, code lists, every long key, or your \
+            rights to each record and field
+            """)
     }
 
     private func report(
