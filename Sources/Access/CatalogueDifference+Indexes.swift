@@ -24,7 +24,8 @@ extension CatalogueDifference {
             for agreement in new.agreements where agreement.dataset == dataset.id {
                 let names = dataset.names(of: new.fieldsBarred(byIndexesSince: old, to: agreement, at: time))
                 guard !names.isEmpty else { continue }
-                let detail = "can no longer put records or update \(names); give it the action probe on the unique fields"
+                let detail =
+                    "can no longer put records or update \(names); give it the action probe on the unique fields"
                 lines.append(Line("~ agreement \(agreement.code)", .stopsWrites, detail: detail))
             }
         }
@@ -71,7 +72,8 @@ extension Catalogue {
     }
 
     /// Those that are barred newly, if an older dataset has got a unique index.
-    fileprivate func fieldsBarred(byIndexesSince old: Catalogue, to agreement: Agreement, at time: LogTime) -> FieldMask {
+    fileprivate func fieldsBarred(byIndexesSince old: Catalogue, to agreement: Agreement, at time: LogTime) -> FieldMask
+    {
         guard let before = old.dataset(agreement.dataset), let after = dataset(agreement.dataset),
             after.indexes.contains(where: { $0.uniqueColumns > 0 && !before.indexes.contains($0) })
         else { return .none }

@@ -98,7 +98,8 @@ struct BatchSender: Sendable {
     func sendOnce(_ records: [MappedRecord], removing removals: [WriteOperation]) async throws(KhoError) -> LogIndex? {
         do throws(KhoError) {
             let described = try target.description(for: records[...])
-            let writes = try await RecordOperations(client: client, dataset: described, options).operations(records[...])
+            let writes = try await RecordOperations(client: client, dataset: described, options).operations(
+                records[...])
             var writing = WriteOptions(context: options.context, deadline: options.timeout)
             writing.describedAt = described.describedAt
             return try await client.batch(removals + writes, writing).value

@@ -47,7 +47,8 @@ import Testing
         try world.agree("w", ["get"], ["*"])
         func stopped(_ members: Document, since start: Catalogue? = nil) throws -> [String] {
             let (old, document) = (world.catalogue, Document.object([.init("code", "w")] + (members.members ?? [])))
-            let result = try world.catalogue.apply(.init(kind: .agreement, document: document), at: old.policyIndex.next)
+            let result = try world.catalogue.apply(
+                .init(kind: .agreement, document: document), at: old.policyIndex.next)
             var difference = CatalogueDifference(result, from: old, to: world.catalogue, at: World.now)
             difference.nameStoppedWriters(from: start ?? old, to: world.catalogue, at: World.now)
             return difference.lines.filter { $0.effect == .stopsWrites }.map(\.detail)

@@ -51,7 +51,8 @@ extension ProcessTests {
 
         let twice = try await numbered.load("a,3 d,3 e,x f,9")
         #expect(twice.status == 65 && twice.errors.contains("without unique"), "\(twice.errors)")
-        #expect(try Files.text(numbered.rejects).split(separator: "\r\n").dropFirst().map { $0.prefix(1) } == ["3", "4"])
+        #expect(
+            try Files.text(numbered.rejects).split(separator: "\r\n").dropFirst().map { $0.prefix(1) } == ["3", "4"])
         #expect(try await numbered.rows() == "a,3 b,4 c,2 f,9")
     }
 
