@@ -52,7 +52,10 @@ package enum Explanation {
                 "because": .string(reasons.isEmpty ? "nothing grants it" : reasons.joined(separator: "; ")),
             ]
         }
-        let warnings = catalogue.principal(plan.principal).map { SelfOpening.warnings(for: $0, dataset: dataset, in: catalogue) } ?? []
+        var warnings = catalogue.principal(plan.principal).map { SelfOpening.warnings(for: $0, dataset: dataset, in: catalogue) } ?? []
+        for field in dataset.schema.fields where plan.writable.contains(field.id) && plan.needsProbe.contains(field.id) {
+            warnings.append("field \(field.name) is unique: without the action probe, the principal can neither update it nor put records")
+        }
         return [
             "dataset": .string(dataset.code), "policyIndex": .int(Int64(plan.policyIndex.rawValue)),
             "actions": .array(Actions.names.filter { plan.actions.contains($0.1) }.map { .string($0.0) }), "record": recordState,

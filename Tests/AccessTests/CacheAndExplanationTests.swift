@@ -75,6 +75,16 @@ import Testing
         return world
     }
 
+    @Test func aWriterIsWarnedOfAUniqueFieldUntilItMayProbe() throws {
+        var world = try world()
+        world.catalogue.raise(to: .withdrawals, at: LogIndex(50))
+        try world.change(.dataset, ["code": "d", "indexes": [["fields": ["health"], "unique": ["health"]]]])
+        #expect(try explain(world)["warnings"]?.array?.map { $0.string?.hasPrefix("field health is unique") } == [true])
+        #expect(try explain(world, "c/sys")["warnings"] == [])
+        try world.agree("g4", ["write", "probe"], ["health"])
+        #expect(try explain(world)["warnings"] == [])
+    }
+
     @Test func ofTheDatasetAsAWhole() throws {
         let document = try explain(world())
         #expect(access(document) == ["visible", "visible", "visible in some records", "withheld", "unknown"])

@@ -232,9 +232,17 @@ extension ErrorGuide {
             ],
             remedies: [
                 "Find the other record with `kho scan --where`, and correct one of the two.",
+                "If you may not see the other record, ask the owner of the dataset.",
                 "To exchange the values of two records, write both in one batch.",
+                """
+                If a file is right and its import is rejected, have an administrator declare the index without \
+                `unique`. Repeat the import, and have the index declared as before.
+                """,
             ],
-            hint: "kho scan with --where on this field to find the other record",
+            hint: """
+                another value, or kho scan with --where on this field; if that shows no other record, ask the \
+                dataset's owner
+                """,
             overHTTP: """
                 Nothing was written. Give the field that the answer names another value, or change the record that \
                 has this one.
