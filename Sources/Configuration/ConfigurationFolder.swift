@@ -20,12 +20,15 @@ package struct ConfigurationFolder {
         folder = isFile ? Self.folder(of: file) : ""
     }
 
+    /// The path without a look at the working directory.
+    package func beside(_ path: String) -> String { path.utf8.starts(with: "/".utf8) ? path : folder + path }
+
     /// The path as the program has to use it.
     ///
     /// - Parameter isMade: the program makes the file if it is missing, so that its folder tells the place as well.
     package mutating func path(_ path: String, of key: String, isMade: Bool = false) -> String {
-        guard !path.utf8.starts(with: "/".utf8), !folder.isEmpty else { return path }
-        let beside = folder + path
+        let beside = beside(path)
+        guard beside != path else { return path }
         var isElsewhere = FileAccess.isMissing(beside) && FileAccess.exists(path)
         let above = Self.folder(of: path)
         if isMade, !above.isEmpty, FileAccess.isMissing(beside), FileAccess.isMissing(path) {

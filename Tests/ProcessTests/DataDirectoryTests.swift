@@ -32,10 +32,21 @@ extension ProcessTests {
         #expect(shown.contains("\"data\": \"data\""), "\(shown)")
         #expect(shown.contains("\"dataDirectory\": \"\(node.dataFolder)\""), "\(shown)")
 
-        // The first release took paths from the folder in which it was started.
+        // What a configuration has found by itself is nobody's by the working directory.
         try #require(rename(node.dataFolder, elsewhere + "/data") == 0)
-        let old = try await small.trial(in: elsewhere, ["--existing"])
-        #expect(old.status == 0 && old.errors.contains("write data = \"\(elsewhere)/data\""), "\(old.errors)")
+        #expect(try await small.trial(in: elsewhere, ["--existing"]).status == 75)
+
+        // The first release took paths from the folder in which it was started. A copy of the file may lie there.
+        try #require(unlink(elsewhere + "/data/anchored") == 0)
+        let text = try Files.text(node.configuration)
+        for _ in 0..<2 {
+            let old = try await small.trial(in: elsewhere, ["--existing"])
+            #expect(old.status == 0 && old.errors.contains("write data = \"\(elsewhere)/data\""), "\(old.errors)")
+            try Files.write(text, to: elsewhere + "/copy.toml")
+        }
+        // With another certificate the file is another node's.
+        try Files.write(text.replacing("n1.crt", with: "admin.crt"), to: elsewhere + "/copy.toml")
+        #expect(try await small.trial(in: elsewhere, ["--existing"]).status == 75)
         #expect(!Files.exists(node.dataFolder))
     }
 

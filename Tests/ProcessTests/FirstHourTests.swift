@@ -73,6 +73,23 @@ import Testing
         }
     }
 
+    @Test func aStartFromInsideAnotherFolderLeavesItsDataAlone() throws {
+        let (first, second) = (try StartedFolder(), try StartedFolder())
+        try first.expect(first.start())
+        try first.expect(first.run("stop", first.path))
+        // As a release without anchors has left it.
+        #expect(unlink(first.path + "/n1/data/anchored") == 0)
+        func identities(_ user: StartedFolder) throws -> [[UInt8]] {
+            try ["n1", "q1"].map { try Files.bytes("\(user.path)/\($0)/data/identity") }
+        }
+        let before = try identities(first), started = try second.expect(second.start(in: first.path))
+        #expect(!started.errors.contains("working directory"), "\(started.errors)")
+        try second.expect(second.run("stop", second.path))
+        #expect(try identities(first) == before && identities(second) != before)
+        FileAccess.removeTree(second.path + "/n1")
+        expect(try second.start(in: first.path), 65, "no new cluster is formed")
+    }
+
     @Test func thePrintedCommandsWorkWhateverTheContextsAre() throws {
         let user = try StartedFolder(), contexts = user.home.path + "/.config/kho/contexts.toml"
         try user.expect(user.run("context", "add", "admin", "--admin-endpoints", "127.0.0.1:\(HeldPort().number)"))

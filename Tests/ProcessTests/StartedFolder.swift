@@ -58,6 +58,12 @@ final class StartedFolder {
 
     func start() throws -> CommandResult { try run("start", path, "--port", "\(port)", "--background") }
 
+    /// The same from this working directory.
+    func start(in directory: String) throws -> CommandResult {
+        let words = [directory, programs + "/kho", "start", path, "--port", "\(port)", "--background"]
+        return try ChildProcess.run("/bin/sh", ["-c", "cd \"$0\" && exec \"$@\""] + words, environment: environment)
+    }
+
     /// Begins `kho start` in the foreground. What it says is in `said`.
     func launch() throws -> ChildProcess {
         let log = home.path + "/said"

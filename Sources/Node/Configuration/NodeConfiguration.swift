@@ -78,6 +78,8 @@ package struct NodeConfiguration: Equatable, Sendable {
     package var knownLevel = Level.newest
     /// The file that this process was started with. No key of the file.
     package var filePath: String?
+    /// Whether `data` was found only by way of the working directory. No key of the file.
+    var isDataByWorkingDirectory = false
     /// What does not keep the node from starting, and should be changed in the file.
     package var warnings: [String] = []
 }
@@ -155,19 +157,6 @@ extension NodeConfiguration {
         return taken.contains(admin.port + 1) ? nil : "127.0.0.1:\(admin.port + 1)"
     }
 
-    private mutating func findPaths(from start: ConfigurationFolder, namesAudit: Bool, namesDisclosures: Bool) {
-        var folder = start
-        data = folder.path(data, of: "data")
-        audit = namesAudit ? folder.path(audit, of: "audit", isMade: true) : data + "/audit.jsonl"
-        disclosures.folder =
-            namesDisclosures ? folder.path(disclosures.folder, of: "disclosures.folder") : DisclosureSettings.folder(beside: data)
-        tls.certificate = folder.path(tls.certificate, of: "tls.certificate")
-        tls.key = folder.path(tls.key, of: "tls.key")
-        tls.ca = folder.path(tls.ca, of: "tls.ca")
-        backupKey = backupKey.map { folder.path($0, of: "backup.key") }
-        warnings = folder.warnings
-    }
-
     /// Reads the file of this path. Its relative paths begin at its folder (`ConfigurationFolder`), for every program that reads it.
     ///
     /// - Parameter asWritten: leaves the paths as the file has them, for showing it.
@@ -182,7 +171,7 @@ extension NodeConfiguration {
         var configuration = try NodeConfiguration(file)
         if !asWritten {
             configuration.findPaths(
-                from: ConfigurationFolder(of: path), namesAudit: file["audit"] != nil, namesDisclosures: file["disclosures.folder"] != nil)
+                of: path, namesAudit: file["audit"] != nil, namesDisclosures: file["disclosures.folder"] != nil)
         }
         return configuration
     }

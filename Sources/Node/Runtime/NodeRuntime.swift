@@ -61,6 +61,8 @@ package final class NodeRuntime: Sendable {
                     metadata: ["error": "\(error)"])
             }
         } catch { throw .file(error) }
+        // Before the identity is saved, which syncs the directory.
+        configuration.anchorData()
         try identity.begin(in: configuration.data)
         state = Mutex(State(identity: identity))
     }
