@@ -35,7 +35,8 @@ import Testing
         }
         let name = "name: name, kind: string"
         try served.apply(
-            dataset("communes", "class: open", name).replacing("kind: dataset", with: "kind: codeList"),
+            dataset("communes", "class: open", name, "name: name_en, kind: string")
+                .replacing("kind: dataset", with: "kind: codeList"),
             dataset("ranks", "class: sharedOnRequest", name).replacing("kind: dataset", with: "kind: codeList"),
             dataset(
                 "shops", "class: open, indexes: [{fields: ['fold(name)']}, {fields: [staff]}, {fields: [secret]}]",
@@ -47,6 +48,7 @@ import Testing
             dataset("odd", "class: open", name, "name: commune, kind: string, codeList: communes"))
         try await put("ranks", [("r1", ["name": "A hidden name"])])
         try await put("communes", (1...11).map { ("c\($0)", ["name": .string("Xã \($0)")]) })
+        try await put("communes", [("c2", ["name": "Xã 2", "name_en": "Commune 2"])])
         try await put("communes", Self.odd.map { ($0, ["name": .string($0)]) })
         let shops = Self.shops.enumerated().map { place, key -> (String, Document) in
             let number = place + 1
@@ -95,6 +97,31 @@ import Testing
         let pages = try await Visitor(served).walk(from: "\(records)?q=\(text)", by: "Next page")
         #expect(pages.flatMap(\.keys).count == found && pages[0].text.contains("Matches the beginning"))
         #expect(pages[0].text.contains(found == 0 ? "No record matches." : " of \(found)"))
+    }
+
+    @Test func anEnglishPageHasTheVietnameseNameWhereThereIsNoOther() async throws {
+        let visitor = try Visitor(served), table = try await visitor.open(records)
+        #expect(table.text.contains("Xã 1 c1") && table.text.contains("Commune 2 c2"))
+        let record = try await visitor.open("/mo/en/datasets/communes/record?key=c1")
+        #expect(SeenPage(SeenPage.pieces(of: record.html, from: "<h1>", to: "</h1>")[0]).text == "Xã 1")
+    }
+
+    @Test func aFieldThatWasJustHiddenLeavesTheRecordsPage() async throws {
+        func declare(_ sensitivity: String) async throws {
+            let fields = "{name: name, kind: string}, {name: phone, kind: string, sensitivity: \(sensitivity)}"
+            try served.apply("{kind: dataset, code: many, fields: [\(fields)]}")
+            // An anonymous caller reads the query node's copy.
+            let end = MonotonicTime.now().adding(milliseconds: 30_000), isShown = sensitivity == "public"
+            while try await served.get("/v1/datasets/many", as: nil).text.contains("phone") != isShown {
+                try #require(MonotonicTime.now() < end)
+                try await Task.sleep(for: .milliseconds(20))
+            }
+        }
+        try await declare("public")
+        let (visitor, page) = (try Visitor(served), "/mo/en/datasets/many/record?key=m1000")
+        #expect(try await visitor.open(page).text.contains("phone"))
+        try await declare("internal")
+        #expect(try await !visitor.open(page).text.contains("phone"))
     }
 
     @Test func aKeyIsSearchedByItsBeginning() async throws {

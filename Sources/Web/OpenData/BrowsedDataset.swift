@@ -45,9 +45,15 @@ struct BrowsedDataset: Sendable {
 }
 
 extension PublishedDataset {
-    /// The field that says what a record is called, by the usual names of such fields; else the first text.
-    func nameField(in language: Language) -> FieldDefinition? {
-        schema.fields.nameField(inEnglish: language == .english)
+    /// The fields that say what a record is called, in the order of preference: English falls back on Vietnamese.
+    func nameFields(in language: Language) -> [FieldID] {
+        guard let first = schema.fields.nameField(inEnglish: language == .english)?.id else { return [] }
+        return [first] + [schema.fields.nameField()?.id].compactMap { $0 }.filter { $0 != first }
+    }
+
+    /// Nil if the record has no name.
+    func name(of record: Record, in language: Language) -> String? {
+        nameFields(in: language).map { Readable.value(record[$0], in: language) }.first { !$0.isEmpty }?.cell
     }
 
     var shownKeyTitle: String { keyTitle ?? keyName }

@@ -76,8 +76,7 @@ extension DatasetPages {
 
     func record(_ record: Record, names: CodeNames) -> HTML {
         let (published, key) = (dataset.published, String(decoding: record.key, as: UTF8.self))
-        let called = published.nameField(in: language).map { Readable.value(record[$0.id], in: language) } ?? ""
-        let title = called.isEmpty ? key : called.cell
+        let title = published.name(of: record, in: language) ?? key
         let rows: [HTML] = dataset.fields.map {
             "<div><dt>\(isolated: $0.shownTitle)</dt><dd>\(value(record[$0.id], of: $0, names))</dd></div>\n"
         }

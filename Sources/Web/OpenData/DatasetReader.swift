@@ -36,10 +36,18 @@ struct DatasetReader {
 
     // MARK: Records
 
-    /// Nil if there is none.
-    func record(_ key: String) async throws(Problem) -> Record? {
+    /// The record, and the dataset as it is described now: a field that was hidden since the copy was taken must not
+    /// look empty. Nil if there is no such record, or the dataset is no longer open.
+    func record(_ key: String) async throws(Problem) -> (record: Record, dataset: PublishedDataset)? {
+        let known = dataset.published
         do throws(KhoError) {
-            return try await caller.client.get(Array(key.utf8), from: dataset.published.id, options()).value
+            let reply = try await caller.client.get(Array(key.utf8), from: known.id, options())
+            guard let record = reply.value else { return nil }
+            guard reply.info.policyIndex > known.policy else { return (record, known) }
+            let deadline = Duration.milliseconds(source.bounds.answerMilliseconds)
+            let now = try await caller.client.describe(
+                code: known.code, consistency: caller.consistency, deadline: deadline)
+            return now.flatMap(PublishedDataset.init).flatMap { $0.id == known.id ? (record, $0) : nil }
         } catch { throw caller.problem(error) }
     }
 
@@ -128,12 +136,13 @@ struct DatasetReader {
         var names = CodeNames()
         for (list, codes) in codes.values {
             let keys = codes.map { Array($0.utf8) }.filter { (1...Limits.recordKeyBytes).contains($0.count) }
-            guard let field = list.nameField(in: language), !keys.isEmpty,
-                let found = try? await caller.client.multiGet(keys, from: list.id, options(fields: [field.id]))
+            let fields = list.nameFields(in: language).sorted()
+            guard !fields.isEmpty, !keys.isEmpty,
+                let found = try? await caller.client.multiGet(keys, from: list.id, options(fields: fields))
             else { continue }
             for case let record? in found.value {
-                guard case .string(let name)? = record[field.id], !name.isEmpty else { continue }
-                names.lists[list.id, default: [:]][String(decoding: record.key, as: UTF8.self)] = name.cell
+                let code = String(decoding: record.key, as: UTF8.self)
+                names.lists[list.id, default: [:]][code] = list.name(of: record, in: language)
             }
         }
         return names

@@ -21,8 +21,10 @@ extension WebService {
         case ("record", 1):
             let key = TextRules.normalised(request.target.query.first { $0.name == "key" }?.value ?? "")
             guard (1...Limits.recordKeyBytes).contains(key.utf8.count) else { return nil }
-            let (reader, pages) = try await open(published, copy, in: language)
-            guard let record = try await reader.record(key) else { return nil }
+            guard let (record, current) = try await open(published, copy, in: language).reader.record(key) else {
+                return nil
+            }
+            let (reader, pages) = try await open(current, copy, in: language)
             return Self.page(pages.record(record, names: await reader.names(of: [], and: [record])))
         case ("records", 1), ("values", 2):
             let (reader, pages) = try await open(published, copy, in: language)
