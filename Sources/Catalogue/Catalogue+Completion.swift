@@ -47,6 +47,24 @@ extension Catalogue {
         }
     }
 
+    /// Throws if a document can only be meant to change a dataset or an agreement, and its code names none. For a node
+    /// that is about to propose it: applying it would name the first member that a new object lacks.
+    package func expectSubject(of change: CatalogueChange) throws(CatalogueError) {
+        guard change.verb == .apply, let code = change.document.code("code") else { return }
+        func lacks(_ members: String...) -> Bool { members.allSatisfy { change.document[$0] == nil } }
+        let message: String
+        if change.kind == .dataset, lacks("owner", "fields"), dataset(code: code) == nil {
+            message = "there is no dataset \(code), and a new one needs owner, class and fields"
+                + NearestName.hint(code, among: datasets.map(\.code))
+        } else if change.kind == .agreement, lacks("dataset", "purpose"), agreement(code: code) == nil {
+            message = "there is no agreement \(code), and a new one needs dataset, consumer and purpose"
+                + NearestName.hint(code, among: agreements.map(\.code))
+        } else {
+            return
+        }
+        throw CatalogueError(path: "code", message: message)
+    }
+
     // MARK: Agencies and principals
 
     private func completedAgency(_ document: Document) -> CompletedChange {

@@ -51,6 +51,13 @@ extension Dataset {
                     path: own.child("fields"), message: "expected a list of 1 to \(Limits.indexColumns) fields")
             }
             let unique = try self.columns(own, "unique", fields: fields, old: old)
+            if let stray = unique.first(where: { !columns.contains($0) }) {
+                let names = columnNames(of: IndexDefinition(id: 0, columns: [stray] + columns))
+                let list = names.dropFirst().joined(separator: ", ")
+                throw CatalogueError(
+                    path: own.child("unique"),
+                    message: "the index has no column \(names[0]); write unique as the beginning of [\(list)]")
+            }
             guard columns.starts(with: unique) else {
                 throw CatalogueError(
                     path: own.child("unique"),

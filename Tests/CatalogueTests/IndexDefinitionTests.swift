@@ -99,6 +99,29 @@ import Testing
         #expect(world.refusal(.dataset, World.houses(["indexes": list], fields: fields))?.path == path)
     }
 
+    @Test func aUniqueFieldThatTheIndexHasOnlyFoldedIsNotSentToTheFront() throws {
+        var world = try world()
+        let index: Document = ["fields": ["fold(owner)"], "unique": ["owner"]]
+        #expect(
+            world.refusal(.dataset, World.houses(["indexes": [index]]))?.message
+                == "the index has no column owner; write unique as the beginning of [fold(owner)]")
+    }
+
+    @Test func aPartOfADocumentUnderAnUnknownCodeIsAMistypedCode() throws {
+        var world = try world()
+        try world.change(.agreement, World.agreement(["code": "grant"]))
+        func refusal(_ kind: ObjectKind, _ document: Document) -> String? {
+            let change = CatalogueChange(kind: kind, document: document)
+            do throws(CatalogueError) { try world.catalogue.expectSubject(of: change) } catch { return error.message }
+            return nil
+        }
+        #expect(refusal(.dataset, ["code": "housse", "indexes": []])?.hasSuffix("mean \"houses\"?") == true)
+        #expect(refusal(.agreement, ["code": "grnt", "actions": ["get"]])?.hasSuffix("mean \"grant\"?") == true)
+        #expect(refusal(.dataset, ["code": "houses", "indexes": []]) == nil)
+        #expect(refusal(.dataset, World.houses(["code": "new"])) == nil)
+        #expect(refusal(.agreement, World.agreement()) == nil)
+    }
+
     /// The last index's number, its unique columns, its count of columns, a field, and `fold` of a decimal.
     @Test(arguments: [(9, 9), (8, 3), (7, 0), (5, 99), (4, 1)] as [(Int, UInt8)])
     func impossibleStoredIndexesAreNotRead(fromEnd: Int, byte: UInt8) throws {

@@ -30,6 +30,10 @@ import Testing
         let rows = IndexCommand.Advise.report([question("b", 3_000, needs: []), twice, twice]).body["questions"]?.array
         #expect(rows?.map { $0["requests"] } == [2, 1])
         #expect(rows?.map { $0["line"] } == ["- {fields: [commune, fold(a)]}", Document.null])
+        var late = question("c", 9_000, needs: [])
+        late.requests = 0
+        let first = IndexCommand.Advise.report([twice, twice, late], rowsMax: 1).body["questions"]?.array
+        #expect(first?.map { $0["requests"] } == [1])
     }
 
     @Test func theRemedyForDuplicatesCanBePasted() {
@@ -66,6 +70,28 @@ import Testing
         let question = ["d", "--as", "a/b", "--order", "x"]
         #expect(try IndexCommand.Explain.parse(question).order == "x")
         #expect(throws: (any Error).self) { try IndexCommand.Explain.parse(question + ["--by", "y"]) }
+    }
+
+    @Test func theKeyIsNoUnknownField() {
+        let dataset = FilterTests.dataset, key = dataset.keyName
+        let unique = #expect(throws: CommandError.self) { try IndexCommand.Duplicates.columns(key, of: dataset) }
+        let group = #expect(throws: CommandError.self) { try dataset.groupField(named: key) }
+        #expect(unique?.description.contains("is the key") == true && group?.description.contains("neither") == true)
+    }
+
+    @Test func aRefusedOrderNamesWhatWouldHelp() {
+        var answer = IndexExplanation()
+        func remedy() -> String { IndexCommand.Explain.refusal(answer, principal: "a/b")?.remedy?.description ?? "" }
+        (answer.dataset, answer.refusal) = ("d", "the principal has no right to ask this")
+        #expect(remedy() == "kho access explain --as a/b --dataset d")
+        answer.refusal = WireError.noIndex.english
+        #expect(remedy().hasSuffix("or leave out --order"))
+        answer.needs = ["n"]
+        #expect(remedy().hasPrefix("add {fields: [n]}"))
+        answer.indexes = Array(repeating: IndexExplanation.Index(), count: 8)
+        #expect(remedy().contains("replace one by {fields: [n]}"))
+        answer.indexes[0].ranges = 1
+        #expect(remedy() == "kho index list d")
     }
 
     @Test func nodesWithoutTheMethodsAreCalledOlder() {

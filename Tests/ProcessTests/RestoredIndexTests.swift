@@ -52,8 +52,18 @@ extension ProcessTests {
         small.cluster.kill("n1")
         try Files.write(try Files.text(configuration) + "\n[storage]\nlow_space = \"900000GiB\"\n", to: configuration)
         try small.cluster.start("n1")
-        try Files.write("{kind: dataset, code: shelves, indexes: [{fields: [name]}]}", to: catalogue)
-        try await small.succeed(["apply", "-f", catalogue])
+        let index = "indexes: [{fields: [name], unique: [name]}]"
+        try Files.write("{kind: dataset, code: shelves, \(index)}", to: catalogue)
+        var applied = ""
+        try await wait(for: "the leader", seconds: 30, saying: { applied }) {
+            let result = try small.cluster.run(["apply", "-f", catalogue])
+            applied = result.errors
+            return result.status == 0
+        }
+        #expect(applied.contains("accepts duplicates until it is built"), "\(applied)")
+        #expect(try small.cluster.run(["index", "list"]).errors.contains("building waits: the leader n1 is low"))
+        try Files.write("{kind: dataset, code: shelfes, \(index)}", to: catalogue)
+        #expect(try small.cluster.run(["apply", "-f", catalogue]).errors.contains("did you mean \"shelves\""))
     }
 
     private func index(of small: SmallCluster) async throws -> Document? {

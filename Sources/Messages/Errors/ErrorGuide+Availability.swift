@@ -84,13 +84,11 @@ extension ErrorGuide {
                 "The state comes near `[storage] map_size` of the configuration.",
             ],
             remedies: [
-                "See the alarm LOW_SPACE: `kho cluster status`.", "Free space on the disk, or add some.",
-                "Delete records that nobody needs, or raise `map_size` on every node.",
+                "See the alarm LOW_SPACE: `kho cluster status`.",
+                "For the disk: free space on it, or add some. Deleting records or indexes frees no disk space.",
+                "For the state: raise `map_size` on every node, or delete records or indexes that nobody needs.",
             ],
-            hint: """
-                delete records with kho delete, or add disk space to the nodes that kho cluster status shows an \
-                alarm for
-                """,
+            hint: "free disk space or raise map_size on the nodes that kho cluster status shows an alarm for",
             overHTTP: "An administrator has to make room. Reading and deleting go on."),
     ]
 

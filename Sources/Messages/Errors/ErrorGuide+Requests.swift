@@ -221,8 +221,8 @@ extension ErrorGuide {
             ],
             hint: "leave out --order; kho index explain shows an administrator the reason",
             overHTTP: """
-                Choose one of the “orders” of GET /v1/datasets/{dataset}, leave out “order”, or ask the dataset's \
-                owner for an index.
+                Choose one of the “orders” of GET /v1/datasets/{dataset}, or leave out “order”. Another order \
+                needs an index, and a new index serves only when it is built.
                 """),
         Entry(
             3010, "another record has this value, which must be unique",

@@ -24,6 +24,8 @@ extension AdminService {
             var difference: CatalogueDifference
             /// The dataset whose records it asks about, if it has any.
             var dataset: DatasetID?
+            /// Whether it gives a unique index to a dataset that was there before.
+            var buildsUniqueIndex = false
         }
     }
 
@@ -88,14 +90,18 @@ extension AdminService {
         for (place, change) in changes.enumerated() {
             let before = changed
             do throws(CatalogueError) {
+                try changed.expectSubject(of: change)
                 let (result, whole) = try changed.applyCompleted(
                     change, at: state.position.index.next, time: state.time)
                 try expectHarmless(result, changed, stack)
                 var difference = CatalogueDifference(result, from: before, to: changed, at: state.time)
                 if change.verb == .apply, result.effect != .created { difference.addKept(change.document, in: changed) }
-                let dataset = result.kind == .dataset ? before.dataset(code: result.code)?.id : nil
+                let old = result.kind == .dataset ? before.dataset(code: result.code) : nil
+                let added = old.flatMap { old in changed.dataset(old.id)?.indexes.filter { !old.indexes.contains($0) } }
                 plan.steps.append(
-                    .init(change: change, whole: whole, result: result, difference: difference, dataset: dataset))
+                    .init(
+                        change: change, whole: whole, result: result, difference: difference, dataset: old?.id,
+                        buildsUniqueIndex: added?.contains { $0.uniqueColumns > 0 } == true))
             } catch { throw Self.refused(place, error.path, error.message) }
             try expectEmpty(plan.steps[place], at: place, stack)
         }
@@ -249,6 +255,9 @@ extension AdminService {
                     (try? view(stack) { view throws(StoreError) in view.warnings(about: step.result.code) }) ?? []
             }
             let (kind, code) = (step.result.kind.name, step.result.code)
+            if step.buildsUniqueIndex, !isDryRun {
+                warnings.append("a new unique index of \(code) accepts duplicates until it is built")
+            }
             objects.append(
                 ChangedObject(
                     kind: kind, code: code, effect: step.result.effect.rawValue,

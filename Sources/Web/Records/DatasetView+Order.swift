@@ -34,7 +34,7 @@ extension DatasetView {
             let orders = (description.summary?.orders ?? []).joined(separator: ", ")
             problem.detail =
                 (orders.isEmpty ? "leave out order" : "order by one of \(orders)")
-                + ", or ask the dataset's owner for an index"
+                + "; another order needs an index, and a new index serves only when it is built"
         case ErrorCode.invalidToken.rawValue: return .wrongPageToken
         case ErrorCode.invalidCondition.rawValue, ErrorCode.invalidRequest.rawValue: problem.detail = Self.orderForm
         default: break

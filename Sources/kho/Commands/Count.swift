@@ -97,12 +97,15 @@ struct CountCommand: AsyncParsableCommand {
 extension DatasetDescription {
     /// The visible field of this name, if records can be counted by it.
     func groupField(named name: String) throws(CommandError) -> FieldDefinition {
-        let field = try field(named: name)
-        guard !groupFields.contains(field) else { return field }
+        if name != keyName {
+            let field = try field(named: name)
+            if groupFields.contains(field) { return field }
+        }
+        let filtered: Message =
+            name == keyName ? "kho count \(code)" : "kho count \(code) --where \(shell: "\(name) IS NOT NULL")"
         throw .badData(
             "--by takes a bool or a field with a code list that you may see, and \(name) is neither",
             details: groupFields.isEmpty ? [] : ["such fields: \(groupFields.map(\.name).joined(separator: ", "))"],
-            remedy: groupFields.first.map { "kho count \(code) --by \($0.name)" }
-                ?? "kho count \(code) --where \(shell: "\(name) IS NOT NULL")")
+            remedy: groupFields.first.map { "kho count \(code) --by \($0.name)" } ?? filtered)
     }
 }

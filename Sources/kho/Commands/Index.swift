@@ -27,10 +27,9 @@ struct IndexCommand: ParsableCommand {
 
     /// What each query node answers. One that does not is left out with a warning, since its requests are missing.
     private static func askQueryNodes<Request, Row>(
-        _ call: AdminCall<Request, [Row]>, _ request: Request, _ administration: Administration
-    ) async throws(CommandError) -> [Row] {
-        let nodes = try await ClusterLook.take(administration, isBrief: true).nodes
-            .filter { $0.servesClients && $0.endpoint != nil }
+        _ call: AdminCall<Request, [Row]>, _ request: Request, _ look: ClusterLook, _ administration: Administration
+    ) async -> [Row] {
+        let nodes = look.nodes.filter { $0.servesClients && $0.endpoint != nil }
         var rows: [Row] = []
         for (node, answer) in zip(nodes, await administration.askAll(nodes.compactMap(\.endpoint), call, request)) {
             switch answer {
@@ -57,9 +56,14 @@ struct IndexCommand: ParsableCommand {
         func run() async throws {
             let (administration, request) = (try cluster.administration(), IndexListRequest(dataset: dataset))
             let indexes = try await administration.call(.indexList, request, told: IndexCommand.told)
-            let served = try await IndexCommand.askQueryNodes(.indexList, request, administration)
+            let look = try await ClusterLook.take(administration, isBrief: true)
+            let served = await IndexCommand.askQueryNodes(.indexList, request, look, administration)
             output.print(Self.report(indexes, served: served))
             for finding in indexes.flatMap(\.findings) { StandardStreams.warn(.relayed(finding)) }
+            guard indexes.contains(where: { $0.state == .building }), let leader = look.leader,
+                leader.answer?.alarms.contains("LOW_SPACE") == true
+            else { return }
+            StandardStreams.warn("building waits: the leader \(leader.name) is low on space (kho help KHO-5006)")
         }
 
         /// - Parameter served: what all query nodes say.
@@ -92,6 +96,8 @@ struct IndexCommand: ParsableCommand {
                 Counts since the start of each query node. Paste a line under indexes in the dataset's file, beside \
                 those that are there, and run kho apply. It has the fields of the caller's row condition too, which \
                 follows UNDER. No value of a filter is kept.
+
+                The table has the 20 costliest questions; -o json has all.
                 """)
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
@@ -100,11 +106,15 @@ struct IndexCommand: ParsableCommand {
             let administration = try cluster.administration()
             // A refusal must not look as if there were nothing to advise.
             _ = try await administration.call(.indexAdvise, NoBody(), told: IndexCommand.told)
-            output.print(Self.report(try await IndexCommand.askQueryNodes(.indexAdvise, NoBody(), administration)))
+            let look = try await ClusterLook.take(administration, isBrief: true)
+            let questions = await IndexCommand.askQueryNodes(.indexAdvise, NoBody(), look, administration)
+            output.print(Self.report(questions, rowsMax: output.output == .table ? Self.tableRows : .max))
         }
 
+        private static let tableRows = 20
+
         /// Adds up what several nodes say of one question.
-        static func report(_ questions: [CostlyQuestion]) -> Report {
+        static func report(_ questions: [CostlyQuestion], rowsMax: Int = .max) -> Report {
             var sums: [CostlyQuestion] = []
             for one in questions {
                 let place = sums.firstIndex {
@@ -117,9 +127,11 @@ struct IndexCommand: ParsableCommand {
                 sums[place].requests += one.requests
                 sums[place].microseconds += one.microseconds
             }
-            let rows = sums.sorted { $0.microseconds > $1.microseconds }.map { sum -> Document in
-                [
-                    "dataset": .string(sum.dataset), "question": .string(sum.question), "requests": .int(sum.requests),
+            let rows = sums.sorted { $0.microseconds > $1.microseconds }.prefix(rowsMax).map { sum -> Document in
+                // A node that began to keep a question in mid-scan has not counted that request.
+                let requests = max(1, sum.requests)
+                return [
+                    "dataset": .string(sum.dataset), "question": .string(sum.question), "requests": .int(requests),
                     "milliseconds": .double(Double(sum.microseconds) / 1_000), "needs": sum.needs.document,
                     "line": sum.needs.isEmpty ? .null : .string("- " + IndexCommand.line(fields: sum.needs)),
                 ]

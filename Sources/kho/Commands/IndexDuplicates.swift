@@ -56,10 +56,13 @@ extension IndexCommand {
             return nil
         }
 
-        private static func columns(_ text: String, of dataset: DatasetDescription) throws(CommandError) -> [Column] {
+        static func columns(_ text: String, of dataset: DatasetDescription) throws(CommandError) -> [Column] {
             var columns: [Column] = []
             for part in text.split(separator: ",", omittingEmptySubsequences: false) {
                 let (name, isFolded) = Column.parts(of: String(part))
+                guard name != dataset.keyName else {
+                    throw .usage("\(name) is the key, which is always unique", remedy: "name only fields")
+                }
                 let field = try dataset.field(named: name)
                 let column = Column(field.id, isFolded: isFolded)
                 guard isFolded ? field.kind == .string : field.kind != .bytes && field.kind != .list else {

@@ -1,5 +1,6 @@
 import ArgumentParser
 import Console
+import Core
 import KhoClient
 import Messages
 
@@ -39,20 +40,40 @@ extension IndexCommand {
             let reply = try await cluster.administration().reply(.indexExplain, question, told: IndexCommand.told)
             let answer = reply.answer
             output.print(Self.report(reply.document, principal: principal))
-            let line = IndexCommand.line(fields: answer.needs)
-            let advice: Message? =
-                answer.needs.isEmpty ? nil : "add \(line) to the indexes of \(dataset), and run kho apply"
-            if let refusal = answer.refusal {
-                let rights: Message =
-                    principal == "anonymous"
-                    ? "kho dataset show \(dataset)" : "kho access explain --as \(principal) --dataset \(dataset)"
-                let other: Message = answer.indexes.isEmpty ? rights : "kho index list \(dataset)"
-                throw CommandError.checkFailed(
-                    "this question would be refused", details: [.relayed(refusal)], remedy: advice ?? other)
-            }
+            if let refusal = Self.refusal(answer, principal: principal) { throw refusal }
             guard !answer.indexes.contains(where: \.isPermitted) else { return }
             StandardStreams.note("this question reads the whole dataset")
-            if let advice { StandardStreams.note(advice) }
+            if let advice = Self.advice(answer) { StandardStreams.note(advice) }
+        }
+
+        /// Why the question would be refused, with the way on; nil if it would be answered.
+        static func refusal(_ answer: IndexExplanation, principal: String) -> CommandError? {
+            guard let reason = answer.refusal else { return nil }
+            var error = CommandError.checkFailed("this question would be refused", details: [.relayed(reason)])
+            if reason != WireError.noIndex.english {
+                error.remedy =
+                    principal == "anonymous"
+                    ? "kho dataset show \(answer.dataset)"
+                    : "kho access explain --as \(principal) --dataset \(answer.dataset)"
+            } else if answer.indexes.contains(where: { $0.ranges != nil }) {
+                // It would serve, but is not in use.
+                error.remedy = "kho index list \(answer.dataset)"
+            } else if let advice = advice(answer) {
+                error.remedy = advice
+            } else {
+                error.details.append(
+                    "an order needs values (= or IN) for all other fields of the row condition, at most two")
+                error.remedy = "give those fields values in --where, or leave out --order"
+            }
+            return error
+        }
+
+        private static func advice(_ answer: IndexExplanation) -> Message? {
+            guard !answer.needs.isEmpty else { return nil }
+            let line = IndexCommand.line(fields: answer.needs)
+            return answer.indexes.count < Limits.indexesPerDataset
+                ? "add \(line) to the indexes of \(answer.dataset), and run kho apply"
+                : "\(answer.dataset) can have no more indexes: replace one by \(line), and run kho apply"
         }
 
         private static func report(_ answer: Document, principal: String) -> Report {

@@ -36,7 +36,9 @@ struct ScanCommand: AsyncParsableCommand {
         } catch {
             StandardStreams.write(pages.flush())
             guard error.isNoIndex else { throw CommandError(error) }
-            throw Self.noIndex(order, selection.filter, rows.dataset, principal: try? await client.identity().principal)
+            // Indexes may have been dropped during the scan.
+            let dataset = (try? await client.describe(rows.dataset.id)) ?? rows.dataset
+            throw Self.noIndex(order, selection.filter, dataset, principal: try? await client.identity().principal)
         }
         StandardStreams.write(pages.end())
     }
@@ -44,7 +46,7 @@ struct ScanCommand: AsyncParsableCommand {
     /// Throws unless the order names a field of the dataset.
     static func check(_ order: String, of dataset: DatasetDescription) throws(CommandError) {
         let name = Column.fieldName(inOrder: order)
-        if name == dataset.keyName, !dataset.schema.fields.contains(where: { $0.name == name }) {
+        if name == dataset.keyName {
             throw .usage(
                 "--order takes a field, and \(name) is the key", remedy: "leave out --order: keys then ascend")
         }
@@ -58,7 +60,8 @@ struct ScanCommand: AsyncParsableCommand {
         let system = principal?.split(separator: "/").suffix(2).joined(separator: "/") ?? "AGENCY/SYSTEM"
         let orders = dataset.summary?.orders ?? []
         var error = CommandError(WireError.noIndex)
-        if !orders.isEmpty { error.details = ["orders that need no filter: \(orders.joined(separator: ", "))"] }
+        error.details = ["a new index serves only when it is built"]
+        if !orders.isEmpty { error.details.append("orders that need no filter: \(orders.joined(separator: ", "))") }
         error.remedy =
             filter.isEmpty
             ? "kho index explain \(dataset.code) --as \(system) --order \(shell: order)"
