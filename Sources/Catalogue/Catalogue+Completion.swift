@@ -54,10 +54,12 @@ extension Catalogue {
         func lacks(_ members: String...) -> Bool { members.allSatisfy { change.document[$0] == nil } }
         let message: String
         if change.kind == .dataset, lacks("owner", "fields"), dataset(code: code) == nil {
-            message = "there is no dataset \(code), and a new one needs owner, class and fields"
+            message =
+                "there is no dataset \(code), and a new one needs owner, class and fields"
                 + NearestName.hint(code, among: datasets.map(\.code))
         } else if change.kind == .agreement, lacks("dataset", "purpose"), agreement(code: code) == nil {
-            message = "there is no agreement \(code), and a new one needs dataset, consumer and purpose"
+            message =
+                "there is no agreement \(code), and a new one needs dataset, consumer and purpose"
                 + NearestName.hint(code, among: agreements.map(\.code))
         } else {
             return
