@@ -59,7 +59,8 @@ extension Applier {
         // A damaged key may have misled the search for the cursor, or ended the dataset early.
         if status.isBuilt, try statuses[place].status.entries + status.longKeys != records(of: dataset.id, transaction)
         {
-            throw .corruptRecord(dataset: dataset.id)
+            let what = "the status of index \(index.id) does not fit the records of dataset \(dataset.id)"
+            throw .corrupt(path: "indexes", what: what)
         }
         return found.count + Int(status.longKeys - before)
     }
