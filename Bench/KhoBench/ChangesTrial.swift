@@ -102,7 +102,8 @@ import Core
             let alone = runs[0].map(figure.of)
             findings.add("\(figure.name), \(request.shape), \(sides[0].name)", alone.compactMap { $0 }, figure.unit)
             for side in sides.indices.dropFirst() {
-                findings.add("\(figure.name), \(sides[side].name)", Findings.ratios(runs[side].map(figure.of), alone), "×")
+                findings.add(
+                    "\(figure.name), \(sides[side].name)", Findings.ratios(runs[side].map(figure.of), alone), "×")
             }
         }
     }

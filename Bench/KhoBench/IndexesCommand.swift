@@ -5,7 +5,8 @@ import BenchTargets
 /// `kho-bench indexes`
 struct IndexesCommand: AsyncParsableCommand, Sendable {
     static let configuration = CommandConfiguration(
-        commandName: "indexes", abstract: "Indexes: their build beside readers, questions beside PostgreSQL, and writes.",
+        commandName: "indexes",
+        abstract: "Indexes: their build beside readers, questions beside PostgreSQL, and writes.",
         discussion: """
             Kho has one storage node and one query node. Without --records, 10,000,000 records are loaded, and a \
             tenth of them into a second cluster. Writes indexes.json.

@@ -36,7 +36,8 @@ package enum Register {
     package static func write(_ field: Int, of number: UInt64, into out: inout ByteWriter) {
         switch field {
         // The factor has no divisor in common with ten, so no two numbers below 10^12 give one citizen.
-        case citizenField: DataShape.writeDigits(UInt64(UInt128(number) * 618_033_988_749 % 1_000_000_000_000), 12, into: &out)
+        case citizenField:
+            DataShape.writeDigits(UInt64(UInt128(number) * 618_033_988_749 % 1_000_000_000_000), 12, into: &out)
         case communeField: out.bytes.append(contentsOf: communes[Int(number % UInt64(communes.count))].utf8)
         case dayField:
             let day = DataShape.mixed(number) % (10 * 12 * 28)

@@ -82,7 +82,9 @@ import Testing
         machine.inflateNextCommit(by: 4 * ReplicaOptions(node: node).checkpointBytes)
         // The second commit comes after the first was counted.
         for _ in 0..<2 { try write() }
-        for _ in 0..<(isOfLeader ? 0 : StepPace.aheadMax) { try #require(isApplied(try begin(at: leader, of: cluster))) }
+        for _ in 0..<(isOfLeader ? 0 : StepPace.aheadMax) {
+            try #require(isApplied(try begin(at: leader, of: cluster)))
+        }
         let waiting = try begin(at: leader, of: cluster)
         for _ in 0..<20 { try write() }
         #expect(end(try begin(at: leader, of: cluster)) == .refused(.busy), "the step before still waits")

@@ -41,7 +41,9 @@ package struct Search {
     /// The paths that can find records sooner than the dataset's order does. One in key order makes those needless
     /// that are bound by no other columns.
     var candidates: [IndexPath] {
-        guard paths.count > 1, let ordered = paths.first(where: \.isInKeyOrder) else { return paths.filter { $0.boundColumns > 0 } }
+        guard paths.count > 1, let ordered = paths.first(where: \.isInKeyOrder) else {
+            return paths.filter { $0.boundColumns > 0 }
+        }
         return paths.filter { path in
             path.index.id == ordered.index.id
                 || !path.index.columns.prefix(path.boundColumns).allSatisfy(ordered.index.columns.contains)
