@@ -72,9 +72,11 @@ import Testing
         }
     }
 
-    /// Short sentences of `vi.po` that can be a file's name and a TOML string.
+    /// Short sentences of `vi.po` that can be a file's name and a TOML string. `standard input` is Kho's own name for a
+    /// file, and is translated wherever a file is named (`PhraseTable.named`).
     private static let sentences = Vietnamese.entries.map(\.id).filter { (12..<40).contains($0.utf8.count) }
         .map { $0.replacing("@1", with: "7") }.filter { $0.allSatisfy { $0.isLowercase || $0 == " " || $0 == "7" } }
+        .filter { $0 != "standard input" }
 
     /// One or two of them, joined as Kho joins sentences.
     private static func phrase(_ random: inout SeededRandom) -> String {

@@ -47,8 +47,9 @@ extension ProcessTests {
 
         let seed: UInt64 = 1
         var random = SeededRandom(seed: seed)
+        // `standard input` is Kho's own name for a file, and is translated wherever a file is named.
         let sentences = Vietnamese.entries.map(\.id).filter { id in
-            (12..<40).contains(id.utf8.count) && id.allSatisfy { $0.isLowercase || $0 == " " }
+            (12..<40).contains(id.utf8.count) && id.allSatisfy { $0.isLowercase || $0 == " " } && id != "standard input"
         }
         let first = try #require(sentences.randomElement(using: &random))
         let second = try #require(sentences.randomElement(using: &random))
