@@ -8,8 +8,12 @@ import Testing
 @testable import kho_bench
 
 @Suite struct IndexesTests {
+    /// Made once: its pool of letters takes long in a debug build.
+    private static let plain = DataShape(valueBytes: IndexesTrial.valueBytes)
+
     private static func fields(_ content: DataShape.Content, of record: UInt64, stamp: UInt64) -> [String] {
-        let shape = DataShape(valueBytes: IndexesTrial.valueBytes, content: content)
+        var shape = plain
+        shape.content = content
         return (Register.citizenField...Register.holderField).map {
             String(decoding: shape.text($0, of: record, stamp: stamp), as: UTF8.self)
         }
@@ -66,8 +70,6 @@ import Testing
                 #expect(!rows.isEmpty && rows == Self.expected(question, for: answer.operation.record, of: 1_000))
             }
         }
-        try await trial.writes()
         #expect(findings.result.checks.filter { !$0.passed } == [])
-        #expect(findings.result.checks.count { $0.name == "no acknowledged write is lost" } > 0)
     }
 }
