@@ -53,7 +53,7 @@ import Wire
 
     @Test(arguments: [[], [["unit", "ill"]], [["unit"], ["ill"]]])
     func groupsAreTheSameWithAndWithoutIndexesAndLeaveOutWhatIsWithheld(_ indexes: [[String]]) async throws {
-        let world = try await world(shops: 13) { $0.examinedMax = 1 }
+        let world = try await world(shops: 13) { ($0.examinedMax, $0.stepMilliseconds) = (1, .infinity) }
         try await world.index(indexes, of: "shops")
         let (owner, near) = (
             try await Asker(world, as: "own", about: "shops"), try await Asker(world, as: "near", about: "shops")
