@@ -27,13 +27,16 @@ struct EntryBatch {
         entries.removeAll(keepingCapacity: true)
     }
 
-    /// The places of the records, in the order of the entries. Nil if they are too few to gain by it.
-    mutating func fetch(_ dataset: DatasetID, in view: borrowing ReadView) -> RecordsAhead? {
+    /// The places of the records among `keys`, in the order of the entries. Nil if they are too few to gain by it.
+    mutating func fetch(_ keys: KeyRange, of dataset: DatasetID, in view: borrowing ReadView) -> RecordsAhead? {
         guard entries.count >= ReadView.aheadMin else { return nil }
         let (found, bytes) = (ahead ?? RecordsAhead(), bytes)
         ahead = found
         found.removeAll()
-        for entry in entries { found.append(bytes.span.bytes.extracting(entry.key), in: dataset) }
+        for entry in entries {
+            let key = bytes.span.bytes.extracting(entry.key)
+            if keys.contains(key) { found.append(key, in: dataset) }
+        }
         view.fetch(found)
         return found
     }

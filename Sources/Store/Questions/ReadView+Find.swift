@@ -88,12 +88,17 @@ extension ReadView {
         let recordsWanted = search.effort.records + min(search.wantedRecords, examinedMax)
         /// Reads the records of the batch. False if the step ends at one of them.
         func readBatch() throws(StoreError) -> Bool {
-            let (bytes, entries, ahead) = (batch.bytes, batch.entries, batch.fetch(search.plan.dataset, in: self))
-            for (number, entry) in entries.enumerated() {
+            let (bytes, entries) = (batch.bytes, batch.entries)
+            let ahead = batch.fetch(keys, of: search.plan.dataset, in: self)
+            var visited = 0
+            for entry in entries {
                 search.effort.entries += 1
                 let key = bytes.span.bytes.extracting(entry.key)
                 var goesOn = true
-                if keys.contains(key) { goesOn = try visit(key, at: ahead?[number] ?? .unknown, &search, body) }
+                if keys.contains(key) {
+                    goesOn = try visit(key, at: ahead?[visited] ?? .unknown, &search, body)
+                    visited += 1
+                }
                 if goesOn, search.effort.cost < costMax { continue }
                 last = Array(bytes[entry.position])
                 return false
