@@ -94,7 +94,7 @@ struct BatchSender: Sendable {
         return outcome
     }
 
-    /// Sends the records and the removals once, as one batch. Gives its index, or nil if it was refused.
+    /// Sends the records and the removals once, as one batch. Gives its index, or nil if it was refused for good.
     func sendOnce(_ records: [MappedRecord], removing removals: [WriteOperation]) async throws(KhoError) -> LogIndex? {
         do throws(KhoError) {
             let described = try target.description(for: records[...])
@@ -105,7 +105,7 @@ struct BatchSender: Sendable {
             return try await client.batch(removals + writes, writing).value
         } catch {
             switch error {
-            case .node, .invalid: return nil
+            case .node where error.retry == .never && !error.isCatalogueChanged, .invalid: return nil
             default: throw error
             }
         }

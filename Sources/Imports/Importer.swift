@@ -149,6 +149,8 @@ package final class Importer {
 
     /// Gives the postponed duplicates their last try, and settles what waited for them. Returns how many it removed.
     private func retryDuplicates(removing surplus: [MirrorPlan.Surplus]) async -> Int {
+        // An import that is resumed must read them again.
+        guard failure == nil || fault != nil else { return 0 }
         var removed = 0
         if failure == nil, !postponed.outcome.duplicates.isEmpty {
             let most = progress.rejected == 0 ? postponed.removalsMax : 0

@@ -1,8 +1,10 @@
 import Core
+import Files
 import Harness
 import KhoClient
 import Testing
 
+@testable import Imports
 @testable import kho
 
 /// Imports into a dataset whose numbers are unique.
@@ -38,7 +40,47 @@ import Testing
     }
 }
 
+/// Keeps the last line that an import has called done.
+private final class LastLine: ImportJournal {
+    var line = 0
+
+    func write(_ rejects: [Reject]) {}
+    func save(_ progress: ImportProgress, isLast: Bool) { line = progress.line }
+}
+
+/// Imports a file whose second line needs the third, and loses the cluster after them. Gives the last line done.
+private func interruptedImport(into dataset: DatasetDescription, by client: KhoClient) async throws -> Int {
+    let text = InputFile(Array("key,n\na,2\nb,4\nd,5\n".utf8), name: "numbers")
+    let file = try SurveyedFile(text, names: ColumnNames(schema: dataset.schema, keyName: dataset.keyName))
+    var options = ImportOptions()
+    (options.batchRecords, options.concurrency) = (1, 1)
+    let journal = LastLine()
+    let importer = Importer(try file.records(requiresAll: true), into: dataset, by: client, options, journal: journal) {
+        if $0 == 3 { client.close() }
+    }
+    #expect((try? await importer.run()) == nil)
+    return journal.line
+}
+
 extension ProcessTests {
+    @Test func aDuplicateWithoutItsLastTryIsLeftForTheResumedImport() async throws {
+        let numbered = try await Numbered()
+        let client = try numbered.world.client(DemoCatalogue.home.identity)
+        defer { client.close() }
+        let dataset = try await client.dataset(named: numbered.code)
+        let lost = try numbered.world.client(DemoCatalogue.home.identity)
+        #expect(try await interruptedImport(into: dataset, by: lost) < 2)
+
+        // Nor is a last try that meets a changed dataset a refusal.
+        let field: Document = ["name": "n", "kind": "int64", "sensitivity": "public"]
+        let added: Document = ["name": "m", "kind": "int64", "sensitivity": "public"]
+        try await numbered.world.apply("dataset", ["code": .string(numbered.code), "fields": [field, added]])
+        let sender = BatchSender(client: client, dataset: dataset, ImportOptions())
+        let record = MappedRecord(line: 2, key: Array("a".utf8), values: [])
+        let error = await #expect(throws: KhoError.self) { try await sender.sendOnce([record], removing: []) }
+        #expect(error?.isCatalogueChanged == true)
+    }
+
     @Test func uniqueValuesMoveBetweenTheRecordsOfAnImport() async throws {
         let numbered = try await Numbered()
         // A renumbering, and a circle.
