@@ -39,10 +39,10 @@ extension ProcessTests {
         // The first release took paths from the folder in which it was started. A copy of the file may lie there.
         try #require(unlink(elsewhere + "/data/anchored") == 0)
         let text = try Files.text(node.configuration)
-        for _ in 0..<2 {
+        for copy in [nil, text, text.replacing("n1.crt", with: "removed.crt")] {
+            if let copy { try Files.write(copy, to: elsewhere + "/copy.toml") }
             let old = try await small.trial(in: elsewhere, ["--existing"])
             #expect(old.status == 0 && old.errors.contains("write data = \"\(elsewhere)/data\""), "\(old.errors)")
-            try Files.write(text, to: elsewhere + "/copy.toml")
         }
         // With another certificate the file is another node's.
         try Files.write(text.replacing("n1.crt", with: "admin.crt"), to: elsewhere + "/copy.toml")

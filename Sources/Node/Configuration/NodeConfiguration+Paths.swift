@@ -39,13 +39,15 @@ extension NodeConfiguration {
     private func isWorkingDirectoryAnothers(_ folder: ConfigurationFolder) -> Bool {
         guard let found = Self.resolved(data), found != Self.resolved(folder.beside(data)) else { return false }
         guard FileAccess.isMissing(data + "/" + Self.anchorName) else { return true }
-        // Earlier releases left no anchor. A file with this node's certificate is a copy of this configuration.
+        // Earlier releases left no anchor. A file with this node's certificate is a copy of this configuration, and one
+        // whose certificate is gone starts no node.
         var folder = folder
         let certificate = try? FileAccess.bytes(folder.path(tls.certificate, of: "tls.certificate"))
         return ((try? SystemDisk.shared.names(in: ".")) ?? []).contains { name in
             var status = stat()
             guard name.hasSuffix(".toml"), stat(name, &status) == 0, status.st_mode & S_IFMT == S_IFREG,
-                let other = try? Self.load(name, asWritten: true), Self.resolved(other.data) == found
+                let other = try? Self.load(name, asWritten: true), Self.resolved(other.data) == found,
+                !FileAccess.isMissing(other.tls.certificate)
             else { return false }
             return (try? FileAccess.bytes(other.tls.certificate)) != certificate
         }
