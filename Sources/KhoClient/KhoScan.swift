@@ -20,6 +20,8 @@ public struct KhoScan: AsyncSequence, Sendable {
     var token: [UInt8] = []
     /// Each batch is asked for by the token of the one before.
     var keepsRights = false
+    /// Where it keeps its rights: the next batch is asked for before the caller wants it.
+    var asksAhead = true
     /// Of its frames.
     var flags: UInt16 = 0
 
@@ -70,6 +72,13 @@ extension KhoScan {
         scan.token = token
         scan.keepsRights = true
         return Batches(scan: scan)
+    }
+
+    /// The same, and the node works on no batch before the caller asks for it.
+    package func singleBatches(behind token: [UInt8]) -> Batches {
+        var scan = self
+        scan.asksAhead = false
+        return scan.steadyBatches(behind: token)
     }
 
     /// A scan's batches. One is empty where the node has looked for a while and found nothing.
@@ -151,7 +160,7 @@ private final class ScanCursor {
         try await awaitBatch(isolation: isolation)
         position = rows.count
         // The next one comes while the caller looks at this one. If nobody can be asked, the next call says so.
-        if scan.keepsRights, !isComplete, stream == nil { _ = try? await open(isolation: isolation) }
+        if scan.keepsRights, scan.asksAhead, !isComplete, stream == nil { _ = try? await open(isolation: isolation) }
         return rows
     }
 

@@ -112,6 +112,18 @@ extension ClientTests {
             await second.stop()
         }
 
+        @Test func singleBatchesAreNotReadAhead() async throws {
+            let script = ScanScript()
+            let node = try await ScriptedNode.start(.init { script($0, $1) })
+            let client = try client(node)
+            var batches = client.scan(dataset).singleBatches(behind: []).makeAsyncIterator()
+            #expect(try await batches.next()?.count == 10)
+            try await until("the scan is cancelled") { node.seen(.cancel).count == 1 }
+            #expect(script.batches.value == 1 && node.seen(.scan).count == 1)
+            client.close()
+            await node.stop()
+        }
+
         @Test func aSlowReaderGetsNoMoreThanItsCredit() async throws {
             let script = ScanScript()
             let node = try await ScriptedNode.start(.init { script($0, $1) })

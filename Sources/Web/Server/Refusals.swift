@@ -24,7 +24,7 @@ extension Problem {
     static let hosts = Problem(.invalidRequest, detail: "the header field Host must be there once")
     static let headersTooLarge = Problem(
         .tooLarge, status: .requestHeaderFieldsTooLarge,
-        detail: "the header fields have more than \(Limits.webHeaderBytes) bytes")
+        detail: "URL and header fields have more than \(Limits.webHeaderBytes) bytes")
     static let urlTooLong = Problem(
         .tooLarge, status: .uriTooLong,
         detail:

@@ -33,7 +33,7 @@ struct CallerScan {
         guard limit != 0, info == nil || !token.isEmpty else { return nil }
         let rows: [ScanBatch.Row]?
         if let gate = caller.gate, !selection.filter.isEmpty || !order.isEmpty {
-            let step = scan(limit: min(limit ?? .max, batchRecords)).batches(behind: token)
+            let step = scan(limit: min(limit ?? .max, batchRecords)).singleBatches(behind: token)
             (rows, token, info) = try await gate.pass(hasBegun: hasBegun) { () throws(KhoError) in
                 var batches = step.makeAsyncIterator()
                 let rows = try await batches.next()
