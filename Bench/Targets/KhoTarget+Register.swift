@@ -51,15 +51,21 @@ extension KhoTarget {
     func declareIndexes(_ count: Int) async throws {
         let indexes = Self.indexes.prefix(count).map { ["fields": .array($0.map { .string($0) })] as Document }
         try await apply("dataset", ["code": "things", "indexes": .array(indexes)])
+        lastBuilt = nil
     }
 
-    /// How many indexes every query node can use.
+    /// How many indexes every query node can use. Throws if a build has stood still for five minutes.
     func readyIndexes() async throws -> Int {
-        var least = Self.indexes.count
-        for node in nodes {
-            least = min(least, try await node.call(.indexList, IndexListRequest()).count { $0.state == .ready })
+        var lists: [[IndexFigures]] = []
+        for node in nodes { lists.append(try await node.call(.indexList, IndexListRequest())) }
+        let (entries, now) = (lists.joined().reduce(0) { $0 + $1.entries }, MonotonicTime.now())
+        if lastBuilt?.entries != entries { lastBuilt = (entries, now) }
+        if let since = lastBuilt?.at, now.milliseconds(since: since) > 300_000,
+            lists.joined().contains(where: { $0.state != .ready })
+        {
+            throw BenchError("the indexes have gained no entry for five minutes; look for free space on the disk")
         }
-        return least
+        return lists.map { $0.count { $0.state == .ready } }.min() ?? 0
     }
 
     /// Returns when all indexes are built.

@@ -17,6 +17,8 @@ final class KhoTarget: Target {
     private var dataset = DatasetID(0), secrets = DatasetID(0)
     /// The owner's loads go to `secrets`, which has the fields of `things` and never an index.
     var loadsTwin = false
+    /// The entries of all indexes when they were last seen to grow.
+    var lastBuilt: (entries: Int64, at: MonotonicTime)?
     private var reads = Workload.Reads.readIndex
     private var isLogged = false
     private var disclosed = DisclosedKeys()

@@ -37,17 +37,12 @@ import Testing
 
     /// Twenty consumers need two principals, of which the second is not full.
     @Test @Conductor func consumersOfARealClusterHearAndCatchUp() async throws {
-        let environment = RunEnvironment(
-            processor: "", processors: 2, memoryBytes: 1 << 30, kernel: "Linux", diskSyncNanoseconds: nil,
-            build: "debug", revision: "0", loadBefore: 0)
         let kho = try ChangesTarget(programs: Places.programs)
         let session = TargetSession(kho.target, records: 1_000, valueBytes: 168)
         defer { session.stop() }
         try await session.start()
-        let request = TargetSession.Request(
-            shape: LoadShape(connections: 1, depth: 1), warmUpSeconds: 0, seconds: 0.1, threads: 1, seed: 1,
-            environment: environment)
-        let findings = Findings("changes", environment, folder: "")
+        let request = TargetSession.Request.brief
+        let findings = Findings("changes", request.environment, folder: "")
         let trial = ChangesTrial(kho, session, request, rounds: 1, findings: findings)
         try await trial.catchUp(changes: 50)
         try await trial.latency(waiting: 20, areDistinct: true)

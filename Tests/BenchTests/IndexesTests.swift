@@ -48,17 +48,12 @@ import Testing
     }
 
     @Test @Conductor func aRealClusterBuildsItsIndexesAndAnswersEachQuestion() async throws {
-        let environment = RunEnvironment(
-            processor: "", processors: 2, memoryBytes: 1 << 30, kernel: "Linux", diskSyncNanoseconds: nil,
-            build: "debug", revision: "0", loadBefore: 0)
         let kho = try IndexesTarget(programs: Places.programs)
         let session = TargetSession(kho.target, records: 1_000, valueBytes: IndexesTrial.valueBytes, isRegister: true)
         defer { session.stop() }
         try await session.start()
-        let request = TargetSession.Request(
-            shape: LoadShape(connections: 1, depth: 1), warmUpSeconds: 0, seconds: 0.1, threads: 1, seed: 1,
-            environment: environment)
-        let findings = Findings("indexes", environment, folder: "")
+        let request = TargetSession.Request.brief
+        let findings = Findings("indexes", request.environment, folder: "")
         let trial = IndexesTrial(kho, session, request, rounds: 1, findings)
         try await trial.build()
         #expect(try await kho.readyIndexes() == 3)
