@@ -66,9 +66,11 @@ extension ProcessTests {
     @Test func aDuplicateWithoutItsLastTryIsLeftForTheResumedImport() async throws {
         let numbered = try await Numbered()
         let client = try numbered.world.client(DemoCatalogue.home.identity)
-        defer { client.close() }
         let dataset = try await client.dataset(named: numbered.code)
-        let lost = try numbered.world.client(DemoCatalogue.home.identity)
+        // Not the world's, which other tests use too.
+        let lost = try KhoClient(
+            endpoints: numbered.world.cluster.queryNodes.map(\.clientAddress),
+            tls: numbered.world.tls(DemoCatalogue.home.identity))
         #expect(try await interruptedImport(into: dataset, by: lost) < 2)
 
         // Nor is a last try that meets a changed dataset a refusal.
