@@ -52,6 +52,8 @@ def excuse(failure, case, response):
     if len(response.request.url) > {414: 8192, 431: 16384}.get(response.status_code, math.inf):
         is_expected = failure.code in (INVALID_BUT_TAKEN, VALID_BUT_REFUSED) or is_by_nginx
         return "a URL has at most 8 KiB" if is_expected else None
+    if response.status_code == 413 and len(response.request.body or "") > 8 << 20:
+        return "a body has at most 8 MiB" if failure.code in (INVALID_BUT_TAKEN, VALID_BUT_REFUSED) else None
     if failure.code == VALID_BUT_REFUSED and "application/problem+json" in response.headers.get("content-type", []):
         return beyond_schemas(response.json(), case)
     if failure.code == UNDECLARED_METHOD and failure.method == "TRACE" and is_by_nginx:

@@ -55,6 +55,10 @@ import Testing
         RecordKey.explain(&refused, key: Array(key.utf8))
         RecordKey.explain(&other, key: Array(key.utf8))
         #expect(refused.detail == detail && other.detail == nil)
+        let rule = "a key is 1 to 507 bytes of UTF-8 in NFC"
+        var named = Problem.invalid(rule)
+        RecordKey.explain(&named, key: Array(key.utf8))
+        #expect(named.detail == detail ?? rule)
     }
 
     @Test func trackingParametersAreLeftOut() throws {
