@@ -99,7 +99,7 @@ let package = Package(
             name: "KhoClient", dependencies: ["Wire", "Transport", "Records", "Core"] + nio, swiftSettings: common),
         .target(
             name: "QueryService",
-            dependencies: ["Tokens", "Reads", "Disclosures", "Wire", "Transport", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"] + nio,
+            dependencies: ["Tokens", "Reads", "Disclosures", "Wire", "TLSServer", "Transport", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"] + nio,
             swiftSettings: common),
         // Tokens that say who asks.
         .target(name: "Tokens", dependencies: ["Catalogue", "Records", "Cryptography", "Core"], swiftSettings: common),
@@ -107,6 +107,7 @@ let package = Package(
         // Who was shown what: the files of the disclosure log.
         .target(name: "Disclosures", dependencies: ["Records", "Cryptography", "JSON", "Core", "CKhoPlatform", "CZlib"], swiftSettings: common),
         .target(name: "Wire", dependencies: ["Records", "Core", "CKhoPlatform"], swiftSettings: strict),
+        .target(name: "TLSServer", dependencies: ["Transport", "Core", "CTLSServer"] + nio, swiftSettings: common),
 
         // Nodes talk to each other.
         .target(name: "Peers", dependencies: ["Admission", "Transport", "Core", log] + nio, swiftSettings: common),
@@ -142,6 +143,9 @@ let package = Package(
         .target(
             name: "CTranslations", exclude: ["vi.po"],
             cSettings: [.enableWarning("all"), .disableWarning("c23-extensions"), .treatAllWarnings(as: .error)]),
+        .target(
+            name: "CTLSServer", dependencies: [.product(name: "NIOSSL", package: "swift-nio-ssl")],
+            cSettings: [.enableWarning("all"), .treatAllWarnings(as: .error)]),
         .target(name: "CKhoPlatform", cSettings: [.enableWarning("all"), .treatAllWarnings(as: .error)]),
         .systemLibrary(name: "CEpoll"),
         .systemLibrary(name: "CLMDB", pkgConfig: "lmdb", providers: [.apt(["liblmdb-dev"])]),
@@ -159,7 +163,7 @@ let package = Package(
             name: "BenchEngine", dependencies: ["Reads", "Wire", "Store", "LMDB", "Access", "Catalogue", "Records", "Core"], path: "Bench/Engine",
             swiftSettings: common),
         .target(
-            name: "BenchTargets", dependencies: ["BenchLoad", "BenchMeasure", "Harness", "KhoClient", "Transport", "Wire", "Records", "LMDB", "Core"] + nio,
+            name: "BenchTargets", dependencies: ["BenchLoad", "BenchMeasure", "Harness", "KhoClient", "TLSServer", "Transport", "Wire", "Records", "LMDB", "Core"] + nio,
             path: "Bench/Targets", swiftSettings: common),
         .target(
             name: "BenchLoad",

@@ -1,6 +1,4 @@
 import Core
-import NIOCore
-import NIOSSL
 import Synchronization
 import Transport
 
@@ -34,10 +32,9 @@ package final class CertificateEnds: Sendable {
 
     package init() {}
 
-    /// Notes the other end of a connection whose handshake is complete. On the connection's event loop.
-    package func note(_ peer: TLSPeer, on pipeline: ChannelPipeline.SynchronousOperations) {
-        let der = try? pipeline.nioSSL_peerCertificate()?.toDERBytes()
-        let presented = Presented(peer: peer, der: der ?? [], time: WallClock.now())
+    /// Notes the other end of a connection whose handshake is complete, with its certificate.
+    package func note(_ peer: TLSPeer, der: [UInt8]) {
+        let presented = Presented(peer: peer, der: der, time: WallClock.now())
         let client = Client(newest: presented, last: presented)
         clients.withLock { clients in
             // As many as there can be principals.

@@ -1,5 +1,6 @@
 import Catalogue
 import Core
+import TLSServer
 import Transport
 import Wire
 
@@ -22,10 +23,10 @@ extension ClientConnection {
     }
 
     func endIfExpiredOrUntrusted(_ wallMilliseconds: Int64) {
-        guard isOpen, certificate != nil, let context else { return }
+        guard isOpen, certificate != nil else { return }
         if certificateEndsAt <= wallMilliseconds / 1_000 {
             refuseCertificate(WireError(.unauthenticated, detail: "the certificate has expired"))
-        } else if !trust.holds(context.pipeline.syncOperations, now: wallMilliseconds) {
+        } else if !trust.holds(certificate: socket.peerCertificate, now: wallMilliseconds) {
             refuseCertificate(WireError(.unauthenticated, detail: PeerTrust.endedText))
         }
     }

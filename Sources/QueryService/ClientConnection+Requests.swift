@@ -1,5 +1,6 @@
 import Core
 import Reads
+import TLSServer
 import Wire
 
 /// From a frame's body to the worker: what is asked, whether there is room for it, and when the worker gets it.
@@ -118,7 +119,7 @@ extension ClientConnection {
     // MARK: Requests on their way to the worker
 
     /// So many bytes wait to be written that no more answers are made.
-    var isFull: Bool { !isWritable || out.count &+ held.bytes >= outgoingBytesMax || context == nil }
+    var isFull: Bool { !socket.isWritable || out.count &+ held.bytes >= outgoingBytesMax || !isOpen }
 
     func submit(_ request: Request) {
         if !request.isLong, queue.isWithoutShort, !isFull { return worker.submit(request, from: self) }

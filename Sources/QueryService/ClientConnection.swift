@@ -1,20 +1,16 @@
 import Core
 import NIOCore
-import NIOSSL
-import NIOTLS
 import Reads
+import TLSServer
 import Transport
 import Wire
 
 /// One client's connection: bytes in, requests to the loop's worker, answers out in one write for all that were answered together.
 /// Used on its event loop only.
-final class ClientConnection: ChannelInboundHandler {
-    typealias InboundIn = ByteBuffer
-    typealias OutboundOut = ByteBuffer
-
+final class ClientConnection: TLSSocketDelegate {
     let worker: LoopWorker
-    var context: ChannelHandlerContext?
-    private(set) var remote = "?"
+    let socket: TLSSocket
+    let remote: String
     /// Nil before the handshake.
     private(set) var certificate: CertificateName?
     private(set) var certificateEndsAt: Int64 = .max
@@ -25,11 +21,11 @@ final class ClientConnection: ChannelInboundHandler {
     // What is marked as unchecked here is a value that calls nothing while it changes, so nothing can come back to it: that is not checked for each request.
     @exclusivity(unchecked) var state = ServerConnectionState(port: .client)
     @exclusivity(unchecked) private var splitter = FrameSplitter(frameBytesMax: Limits.greetingFrameBytes)
-    private var patience: Patience
-    /// Bytes received and not yet taken apart.
-    var inbound: [UInt8] = []
+    @exclusivity(unchecked) private var patience: Patience
+    /// What has come of a frame that is not complete.
+    @exclusivity(unchecked) var inbound: [UInt8] = []
     /// Those of them that are counted among the bytes that all connections hold.
-    var heldBytes = 0
+    @exclusivity(unchecked) var heldBytes = 0
     /// Counted among its principal's connections.
     private var hasPlace = false
     /// The principals that the handles 1, 2, … stand for.
@@ -66,20 +62,18 @@ final class ClientConnection: ChannelInboundHandler {
     @exclusivity(unchecked) var held = HeldAnswers()
     /// Bytes of the largest frame that the client takes.
     private(set) var frameBytesMax = Limits.frameBytes
-    private(set) var isOpen = false
+    private(set) var isOpen = true
     /// Closes as soon as the system has taken what was written.
     private var isFinishing = false
-    /// Bytes that went through TLS, in both directions.
-    private var tlsBytes = 0
     private var isFlushScheduled = false
-    private var isReadingPaused = false
-    /// The channel takes more.
-    private(set) var isWritable = true
+    private var traffic = Traffic()
     /// Bytes that may wait to be written.
     private(set) var outgoingBytesMax: Int
 
-    init(worker: LoopWorker, trust: PeerTrust) {
+    init(worker: LoopWorker, socket: TLSSocket, remote: SocketAddress?, trust: PeerTrust) {
         self.worker = worker
+        self.socket = socket
+        self.remote = remote.map { "\($0.ipAddress ?? "?"):\($0.port ?? 0)" } ?? "?"
         self.trust = trust
         let settings = worker.settings
         outgoingBytesMax = settings.outgoingBytesMax
@@ -90,26 +84,9 @@ final class ClientConnection: ChannelInboundHandler {
     /// The certificate's name as auditors read it.
     private(set) var principalText = "?"
 
-    // MARK: The channel
+    // MARK: The socket
 
-    func handlerAdded(context: ChannelHandlerContext) {
-        self.context = context
-        remote = context.remoteAddress.map { "\($0.ipAddress ?? "?"):\($0.port ?? 0)" } ?? "?"
-        isOpen = true
-        worker.add(self)
-    }
-
-    func handlerRemoved(context: ChannelHandlerContext) {
-        self.context = nil
-        end()
-    }
-
-    func channelInactive(context: ChannelHandlerContext) {
-        end()
-        context.fireChannelInactive()
-    }
-
-    private func end() {
+    func closed() {
         guard isOpen else { return }
         isOpen = false
         scans = [:]
@@ -124,15 +101,11 @@ final class ClientConnection: ChannelInboundHandler {
         if hasPlace { worker.occupancy.leave(principalText) }
         state.closed()
         worker.remove(self)
+        traffic.ended(atBytes: socket.encryptedBytes)
     }
 
-    func userInboundEventTriggered(context: ChannelHandlerContext, event: Any) {
-        if let event = event as? TLSUserEvent, case let .handshakeCompleted(negotiated) = event { handshakeCompleted(negotiated, context) }
-        context.fireUserInboundEventTriggered(event)
-    }
-
-    private func handshakeCompleted(_ negotiated: String?, _ context: ChannelHandlerContext) {
-        guard negotiated == QueryProtocol.name, let peer = TLSPeer(pipeline: context.pipeline.syncOperations) else { return close() }
+    func handshakeCompleted() {
+        guard socket.hasProtocol, let der = socket.peerCertificate, let peer = TLSPeer(certificate: der) else { return close() }
         certificate = peer.name
         principalText = "\(peer.name.role)/\(peer.name.agency)/\(peer.name.system)"
         (certificateBegan, certificateEndsAt) = (peer.notBefore, peer.notAfter)
@@ -140,80 +113,55 @@ final class ClientConnection: ChannelInboundHandler {
             worker.audit(.unauthenticated(certificate: peer.name.description, remote: remote))
             return fatal(WireError(.unauthenticated))
         }
-        worker.certificateEnds.note(peer, on: context.pipeline.syncOperations)
+        worker.certificateEnds.note(peer, der: der)
         guard let number = worker.occupancy.enter(principalText) else {
             return fatal(WireError(.throttled, retryAfterMilliseconds: 1_000))
         }
         hasPlace = true
         outgoingBytesMax = worker.settings.outgoingBytesMax(ofConnection: number)
-        if outgoingBytesMax < worker.settings.outgoingBytesMax {
-            let mark = ChannelOptions.Types.WriteBufferWaterMark(low: outgoingBytesMax / 4, high: outgoingBytesMax)
-            context.channel.setOption(.writeBufferWaterMark, value: mark).whenFailure { _ in }
-        }
+        socket.limitBacklog(toBytes: outgoingBytesMax)
         // A session that is resumed does not show its certificate again.
         endIfExpiredOrUntrusted(worker.settings.wallClock())
     }
 
-    func errorCaught(context: ChannelHandlerContext, error: any Error) { close() }
-
-    func channelWritabilityChanged(context: ChannelHandlerContext) {
-        isWritable = context.channel.isWritable
-        if isWritable {
-            if isReadingPaused {
-                isReadingPaused = false
-                patience.resumed(now: worker.settings.clock())
-                context.channel.setOption(.autoRead, value: true).whenFailure { _ in }
-            }
-            giveToWorker()
-        } else if !isReadingPaused {
-            // Who does not take its answers gives no new work.
-            isReadingPaused = true
-            patience.paused(now: worker.settings.clock())
-            context.channel.setOption(.autoRead, value: false).whenFailure { _ in }
-        }
-        context.fireChannelWritabilityChanged()
+    func writabilityChanged() {
+        guard socket.isWritable else { return patience.paused(now: worker.settings.clock()) }
+        patience.resumed(now: worker.settings.clock())
+        giveToWorker()
     }
 
     // MARK: Frames in
 
-    func channelRead(context: ChannelHandlerContext, data: NIOAny) {
-        guard isOpen else { return }
-        let buffer = unwrapInboundIn(data)
-        buffer.withUnsafeReadableBytes { inbound.append(contentsOf: $0) }
-        tlsBytes += buffer.readableBytes + Limits.tlsPieceBytes
-        hold()
-    }
-
-    func channelReadComplete(context: ChannelHandlerContext) {
-        takeFrames()
-        flushOutgoing()
-        context.fireChannelReadComplete()
-    }
-
-    /// Every whole frame that has come.
-    private func takeFrames() {
-        guard isOpen, !inbound.isEmpty else { return }
-        var bytes: [UInt8] = []
-        swap(&bytes, &inbound)
-        while isOpen {
-            let frame: FrameSplitter.Frame?
-            do throws(FrameError) { frame = try splitter.next(in: bytes.span.bytes) } catch { return misbehaved(state.failed(error.code)) }
-            guard let frame else { break }
-            let body = bytes.span.bytes.extracting(frame.body)
-            take(frame.header, ByteReader(body))
-        }
-        guard isOpen else { return }
-        submitGathered()
-        patience.received(
-            tookFrames: splitter.offset > 0, isBetweenFrames: splitter.offset == bytes.count, now: worker.settings.clock())
-        if splitter.offset == bytes.count {
-            bytes.removeAll(keepingCapacity: bytes.capacity <= Limits.receivedBytesFree)
+    func received(_ bytes: RawSpan) {
+        if inbound.isEmpty {
+            let used = takeFrames(bytes)
+            if isOpen, used < bytes.byteCount { bytes.extracting(used...).withUnsafeBytes { inbound.append(contentsOf: $0) } }
         } else {
-            bytes.removeSubrange(..<splitter.offset)
+            var all = inbound
+            inbound = []
+            bytes.withUnsafeBytes { all.append(contentsOf: $0) }
+            let used = takeFrames(all.span.bytes)
+            all.removeSubrange(..<used)
+            if isOpen, !all.isEmpty || all.capacity <= Limits.receivedBytesFree { inbound = all }
         }
-        splitter.discardedConsumedBytes()
-        swap(&bytes, &inbound)
         hold()
+        flushOutgoing()
+    }
+
+    /// Takes every whole frame. Returns their bytes.
+    private func takeFrames(_ bytes: RawSpan) -> Int {
+        while isOpen {
+            do throws(FrameError) {
+                guard let frame = try splitter.next(in: bytes) else { break }
+                take(frame.header, ByteReader(bytes.extracting(frame.body)))
+            } catch { misbehaved(state.failed(error.code)) }
+        }
+        guard isOpen else { return bytes.byteCount }
+        submitGathered()
+        let used = splitter.offset
+        splitter.discardedConsumedBytes()
+        patience.received(tookFrames: used > 0, isBetweenFrames: used == bytes.byteCount, now: worker.settings.clock())
+        return used
     }
 
     private func take(_ header: FrameHeader, _ body: consuming ByteReader) {
@@ -305,19 +253,21 @@ final class ClientConnection: ChannelInboundHandler {
     }
 
     private func writeOutgoing() {
-        guard !out.bytes.isEmpty, let context else { return }
-        var buffer = context.channel.allocator.buffer(capacity: out.count)
-        buffer.writeBytes(out.bytes)
-        tlsBytes += buffer.readableBytes + Limits.tlsPieceBytes
-        if out.bytes.capacity <= 1 << 20 { out.bytes.removeAll(keepingCapacity: true) } else { out = ByteWriter(capacity: 4_096) }
-        context.writeAndFlush(wrapOutboundOut(buffer), promise: nil)
+        guard !out.bytes.isEmpty else { return }
+        // Taken out first: the socket may call back.
+        var bytes: [UInt8] = []
+        swap(&bytes, &out.bytes)
+        bytes.withUnsafeBytes { socket.send($0) }
+        guard out.bytes.isEmpty, bytes.capacity <= 1 << 20 else { return }
+        bytes.removeAll(keepingCapacity: true)
+        swap(&bytes, &out.bytes)
     }
 
     /// Writes what waits at the end of this turn of the loop, with whatever else comes until then.
     func flushSoon() {
-        guard !isFlushScheduled, let context else { return }
+        guard !isFlushScheduled, isOpen else { return }
         isFlushScheduled = true
-        context.eventLoop.assumeIsolated().execute { [self] in
+        worker.eventLoop.assumeIsolated().execute { [self] in
             isFlushScheduled = false
             flushOutgoing()
         }
@@ -343,11 +293,7 @@ final class ClientConnection: ChannelInboundHandler {
         close()
     }
 
-    func close() {
-        guard let context else { return }
-        end()
-        context.close(promise: nil)
-    }
+    func close() { socket.close() }
 
     /// Takes no new requests; closes when those under way are answered, and their answers delivered. A scan without credit ends
     /// at once: its client goes on elsewhere, and may never grant more here.
@@ -364,13 +310,11 @@ final class ClientConnection: ChannelInboundHandler {
     /// Everything is answered. Closes once the system has taken all that was written, since a TLS connection that is closed has
     /// only half a second left for what still waits. Whoever drains it bounds how long that may take.
     private func finish() {
-        guard isOpen, !isFinishing, held.isEmpty, let context else { return }
+        guard isOpen, !isFinishing, held.isEmpty else { return }
         isFinishing = true
         patience.paused(now: worker.settings.clock())
         writeOutgoing()
-        let written = context.eventLoop.makePromise(of: Void.self)
-        written.futureResult.assumeIsolated().whenComplete { [self] _ in flushOutgoingAndClose() }
-        context.writeAndFlush(wrapOutboundOut(context.channel.allocator.buffer(capacity: 0)), promise: written)
+        socket.whenSent { [self] in flushOutgoingAndClose() }
     }
 
     func checkPatience(_ now: MonotonicTime, wallMilliseconds: Int64) {
@@ -380,20 +324,19 @@ final class ClientConnection: ChannelInboundHandler {
         endIfExpiredOrUntrusted(wallMilliseconds)
         dropEndedHandles(now: wallMilliseconds)
         // The client goes on with another connection, and so with other keys.
-        if isOpen, state.phase == .open, tlsBytes > worker.settings.tlsKeyBytesMax { drain(.goingAway) }
+        if isOpen, state.phase == .open, socket.encryptedBytes > worker.settings.tlsKeyBytesMax { drain(.goingAway) }
+        if isOpen, traffic.hasFallenIdle(atBytes: socket.encryptedBytes) { shrink() }
     }
 
     // MARK: Figures
 
     /// Bytes of answers that wait, here and in the channel.
-    private var outgoingBytes: Int {
-        out.count + ((try? context?.channel.syncOptions?.getOption(.bufferedWritableBytes)) ?? 0)
-    }
+    private var outgoingBytes: Int { out.count + (socket.backlogBytes ?? 0) }
 
     var load: QueryLoad {
         QueryLoad(
             connections: 1, requestsUnderWay: state.requestsInFlight, scans: scans.count, requestsKeptBack: queue.count,
             receivedBytes: inbound.count, heldBytes: heldBytes + reservedBytes,
-            outgoingBytes: outgoingBytes + held.bytes, paused: isReadingPaused ? 1 : 0)
+            outgoingBytes: outgoingBytes + held.bytes, paused: socket.isWritable ? 0 : 1)
     }
 }

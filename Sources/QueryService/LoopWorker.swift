@@ -7,6 +7,7 @@ import NIOCore
 import Reads
 import Replica
 import Store
+import TLSServer
 import Tokens
 import Transport
 import Wire
@@ -70,6 +71,7 @@ final class LoopWorker: @unchecked Sendable {
     var keptViews = KeptViews()
     var largeWrites: LargeWrites
     let polling: BusyPolling
+    let buffers = LoopBuffers()
     /// The newest revocation that the open connections were judged by.
     var judgedBy = LogIndex(0)
     /// Of all loops.

@@ -4,11 +4,11 @@ import Disclosures
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
-import NIOSSL
 import Reads
 import Replica
 import Store
 import Synchronization
+import TLSServer
 import Transport
 import Wire
 
@@ -52,16 +52,13 @@ package final class QueryServer: Sendable {
 
     /// Listens. The port, which is the system's choice if 0 was asked for.
     package func start(host: String, port: Int, identity: RenewableIdentity) async throws -> Int {
-        let tls = try identity.context { identity throws(TransportError) in try identity.serverContext(protocols: [QueryProtocol.name]) }
+        let tls = try identity.context { identity throws(TransportError) in try TLSServerContext(identity, protocol: QueryProtocol.name) }
         let bootstrap = ServerBootstrap(group: group)
             .serverChannelOption(.backlog, value: 1_024)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
             .serverChannelInitializer { [limit] in limit.watch($0) }
             .childChannelOption(.tcpOption(.tcp_nodelay), value: 1)
             .childChannelOption(.socketOption(.so_keepalive), value: 1)
-            .childChannelOption(.maxMessagesPerRead, value: 4)
-            .childChannelOption(
-                .writeBufferWaterMark, value: .init(low: settings.outgoingBytesMax / 4, high: settings.outgoingBytesMax))
             .childChannelInitializer { [self] channel in initialise(channel, tls) }
         let channel = try await bootstrap.bind(host: host, port: port).get()
         listener.withLock { $0 = channel }
@@ -91,13 +88,14 @@ package final class QueryServer: Sendable {
         _ = try await start(host: place.host, port: place.port, identity: place.identity)
     }
 
-    private func initialise(_ channel: any Channel, _ tls: RenewableContext) -> EventLoopFuture<Void> {
+    private func initialise(_ channel: any Channel, _ tls: Renewable<TLSServerContext>) -> EventLoopFuture<Void> {
         guard let worker = worker(of: channel.eventLoop) else { return channel.close() }
         return channel.eventLoop.makeCompletedFuture {
             let (context, trust) = tls.begin()
-            let connection = ClientConnection(worker: worker, trust: trust)
-            try IdleMemory.add(to: channel, tls: context, shrink: connection.shrink)
-            try channel.pipeline.syncOperations.addHandler(connection)
+            let socket = try TLSSocket(channel, context: context, buffers: worker.buffers)
+            let connection = ClientConnection(worker: worker, socket: socket, remote: channel.remoteAddress, trust: trust)
+            try socket.start(connection)
+            worker.add(connection)
             worker.polling.watch(channel)
         }
     }

@@ -28,7 +28,18 @@ package struct TLSPeer: Equatable, Sendable {
 
     /// From the TLS handler of a pipeline, on its event loop; nil where there is none, or the certificate has no name.
     package init?(pipeline: ChannelPipeline.SynchronousOperations) {
-        guard let found = try? pipeline.nioSSL_peerCertificate(), let name = CertificateName(certificate: found) else { return nil }
+        guard let found = try? pipeline.nioSSL_peerCertificate() else { return nil }
+        self.init(found)
+    }
+
+    /// From the DER of a certificate that the handshake has verified; nil if it has no name.
+    package init?(certificate: [UInt8]) {
+        guard let found = try? NIOSSLCertificate(bytes: certificate, format: .der) else { return nil }
+        self.init(found)
+    }
+
+    private init?(_ found: NIOSSLCertificate) {
+        guard let name = CertificateName(certificate: found) else { return nil }
         self.name = name
         notAfter = Int64(found.notValidAfter)
         notBefore = Int64(found.notValidBefore)
@@ -46,4 +57,9 @@ package struct TLSPeer: Equatable, Sendable {
             }
         }
     }
+}
+
+extension ChannelPipeline.SynchronousOperations {
+    /// The other end's certificate as DER, where the pipeline has a handler of NIOSSL.
+    package var peerCertificate: [UInt8]? { try? nioSSL_peerCertificate()?.toDERBytes() }
 }

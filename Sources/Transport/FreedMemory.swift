@@ -6,7 +6,7 @@ import Synchronization
 ///
 /// A thread that allocates meanwhile may have to wait. So it is done off the event loops, only if there is enough to
 /// return, and once for all that was freed within some seconds. Shared by all event loops, as the heap is.
-enum FreedMemory {
+package enum FreedMemory {
     /// Bytes from which on it is worth while.
     private static let bytesMin = 1 << 20
     /// Seconds from then until they are returned.
@@ -20,7 +20,7 @@ enum FreedMemory {
     private static let pauseEnd = Mutex(ContinuousClock.now)
 
     /// A connection has freed up to so many bytes, or is about to. Does not block.
-    static func add(bytes: Int) {
+    package static func add(bytes: Int) {
         let (before, after) = freed.add(bytes, ordering: .relaxed)
         guard before < bytesMin, after >= bytesMin else { return }
         giveBackSoon()

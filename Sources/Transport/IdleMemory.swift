@@ -46,7 +46,7 @@ package final class IdleMemory: ChannelDuplexHandler, NIOScheduledCallbackHandle
     /// Starts the empty pipeline of an accepted connection: TLS, if there is a context, and this handler after it.
     /// Called on the channel's event loop.
     ///
-    /// - Parameter shrink: frees the buffers of the handlers that follow. Requests may still be in flight.
+    /// - Parameter shrink: called each time that the buffers were freed.
     package static func add(to channel: any Channel, tls: NIOSSLContext?, shrink: @escaping () -> Void = {}) throws {
         let handler = IdleMemory(tls: tls.map { NIOSSLServerHandler(context: $0) }, shrink: shrink)
         try channel.syncOptions?.setOption(.recvAllocator, value: GrowingReceiveBuffer())

@@ -2,6 +2,12 @@ import Core
 import NIOCore
 import NIOSSL
 
+/// Knows which authorities a service trusts.
+protocol TrustSource: Sendable {
+    /// Whether each of these is trusted at this time, in milliseconds since 1970.
+    func trusts(_ wanted: [CertificateLinks], now: Int64) -> Bool
+}
+
 /// The authorities that one connection depends on. TLS checks a certificate once, at the handshake; this tells later
 /// whether its authority is still trusted. Owned by the connection's event loop.
 package struct PeerTrust: Sendable {
@@ -9,11 +15,11 @@ package struct PeerTrust: Sendable {
     package static let endedText =
         "the authority of this certificate is no longer trusted; use a certificate of the new authority"
 
-    private let source: RenewableContext
+    private let source: any TrustSource
     /// One of them has issued the other side's certificate.
     private var authorities: [CertificateLinks]
 
-    init(source: RenewableContext, authorities: [CertificateLinks]) {
+    init(source: any TrustSource, authorities: [CertificateLinks]) {
         self.source = source
         self.authorities = authorities
     }
@@ -23,16 +29,23 @@ package struct PeerTrust: Sendable {
     /// known, and it depends on all that were trusted at the handshake.
     ///
     /// - Parameters:
-    ///   - pipeline: has the connection's TLS handler.
+    ///   - certificate: the other side's, as DER.
     ///   - now: milliseconds since 1970.
-    package mutating func holds(_ pipeline: ChannelPipeline.SynchronousOperations, now: Int64) -> Bool {
+    package mutating func holds(certificate: @autoclosure () -> [UInt8]?, now: Int64) -> Bool {
         if source.trusts(authorities, now: now) { return true }
-        guard let certificate = try? pipeline.nioSSL_peerCertificate() else { return false }
+        guard let der = certificate(), let certificate = try? NIOSSLCertificate(bytes: der, format: .der) else {
+            return false
+        }
         let links = CertificateLinks(certificate)
         let issuers = authorities.filter(links.names(asIssuer:))
         guard !issuers.isEmpty else { return false }
         authorities = issuers
         return source.trusts(authorities, now: now)
+    }
+
+    /// The same for a connection whose pipeline has a handler of NIOSSL.
+    package mutating func holds(_ pipeline: ChannelPipeline.SynchronousOperations, now: Int64) -> Bool {
+        holds(certificate: pipeline.peerCertificate, now: now)
     }
 
     /// Checks once a second, and cuts the connection without TLS's farewell when the trust has ended. For connections

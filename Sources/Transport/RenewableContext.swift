@@ -2,20 +2,23 @@ import Core
 import NIOSSL
 import Synchronization
 
+/// A context of NIOSSL that can be renewed.
+package typealias RenewableContext = Renewable<NIOSSLContext>
+
 /// The TLS context of a service for its next connection, and the authorities that it trusts.
-package final class RenewableContext: Sendable {
-    private let state: Mutex<(context: NIOSSLContext, authorities: [CertificateLinks])>
+package final class Renewable<Context: Sendable>: TrustSource {
+    private let state: Mutex<(context: Context, authorities: [CertificateLinks])>
 
     /// `authorities`: the context's trust roots; none if it asks for no certificate.
-    package init(_ context: NIOSSLContext, trusting authorities: [NIOSSLCertificate]) {
+    package init(_ context: Context, trusting authorities: [NIOSSLCertificate]) {
         state = Mutex((context, authorities.map(CertificateLinks.init)))
     }
 
     /// The context that a connection would begin with now.
-    package var current: NIOSSLContext { state.withLock { $0.context } }
+    package var current: Context { state.withLock { $0.context } }
 
     /// What a new connection needs, both of the same moment: its context, and the trust that it must keep checking.
-    package func begin() -> (context: NIOSSLContext, trust: PeerTrust) {
+    package func begin() -> (context: Context, trust: PeerTrust) {
         var (context, authorities) = state.withLock { $0 }
         let now = WallClock.now() / 1_000
         // Otherwise all connections share one array.
@@ -24,12 +27,11 @@ package final class RenewableContext: Sendable {
     }
 
     /// New connections use this context, and the `PeerTrust` of open ones goes by these authorities.
-    package func replace(_ context: NIOSSLContext, trusting authorities: [NIOSSLCertificate]) {
+    package func replace(_ context: Context, trusting authorities: [NIOSSLCertificate]) {
         let links = authorities.map(CertificateLinks.init)
         state.withLock { $0 = (context, links) }
     }
 
-    /// Whether each of these is trusted at this time, in milliseconds since 1970.
     func trusts(_ wanted: [CertificateLinks], now: Int64) -> Bool {
         let trusted = state.withLock { $0.authorities }
         return wanted.allSatisfy { one in trusted.contains { $0.notAfter > now / 1_000 && $0.isSameHolder(as: one) } }

@@ -1,13 +1,10 @@
-import NIOSSL
 import Synchronization
 
 /// A program's TLS identity, which another one may replace while the program runs, and the contexts made from it.
 package final class RenewableIdentity: Sendable {
-    package typealias Maker = @Sendable (TLSIdentity) throws(TransportError) -> NIOSSLContext
-
     private struct State {
         var identity: TLSIdentity
-        var contexts: [(context: RenewableContext, make: Maker)] = []
+        var renewals: [any Renewal] = []
     }
 
     private let state: Mutex<State>
@@ -19,10 +16,12 @@ package final class RenewableIdentity: Sendable {
     /// A context that follows the identity. Kept as long as the identity: for services, not for connections.
     ///
     /// - Parameter make: makes it from the identity, now and at each renewal.
-    package func context(_ make: @escaping Maker) throws(TransportError) -> RenewableContext {
+    package func context<Context>(
+        _ make: @escaping @Sendable (TLSIdentity) throws(TransportError) -> Context
+    ) throws(TransportError) -> Renewable<Context> {
         try state.withLock { state throws(TransportError) in
-            let context = RenewableContext(try make(state.identity), trusting: state.identity.authority)
-            state.contexts.append((context, make))
+            let context = Renewable(try make(state.identity), trusting: state.identity.authority)
+            state.renewals.append(ContextRenewal(context: context, make: make))
             return context
         }
     }
@@ -30,10 +29,25 @@ package final class RenewableIdentity: Sendable {
     /// Has connections that begin from now on use the new identity. Where a context cannot be made, all stay as they are.
     package func renew(_ identity: TLSIdentity) throws(TransportError) {
         try state.withLock { state throws(TransportError) in
-            var made: [NIOSSLContext] = []
-            for entry in state.contexts { made.append(try entry.make(identity)) }
-            for (entry, new) in zip(state.contexts, made) { entry.context.replace(new, trusting: identity.authority) }
+            var replacements: [() -> Void] = []
+            for renewal in state.renewals { replacements.append(try renewal.prepare(identity)) }
+            for replace in replacements { replace() }
             state.identity = identity
         }
+    }
+}
+
+private protocol Renewal: Sendable {
+    /// Makes a context from a new identity, and gives what puts it into use.
+    func prepare(_ identity: TLSIdentity) throws(TransportError) -> () -> Void
+}
+
+private struct ContextRenewal<Context: Sendable>: Renewal {
+    let context: Renewable<Context>
+    let make: @Sendable (TLSIdentity) throws(TransportError) -> Context
+
+    func prepare(_ identity: TLSIdentity) throws(TransportError) -> () -> Void {
+        let new = try make(identity)
+        return { context.replace(new, trusting: identity.authority) }
     }
 }

@@ -111,6 +111,16 @@ package struct TLSIdentity: Sendable {
         return chain.contains { authorities.contains(where: CertificateLinks($0).names(asIssuer:)) }
     }
 
+    /// The own certificates, their key and the authorities that are believed, as DER.
+    package func encoded() throws(TransportError) -> (chain: [[UInt8]], key: [UInt8], authorities: [[UInt8]]) {
+        do { return (try chain.map { try $0.toDERBytes() }, try key.derBytes, try authority.map { try $0.toDERBytes() }) } catch {
+            throw refusal("\(error)")
+        }
+    }
+
+    /// Says that the TLS library cannot use this identity.
+    package func refusal(_ reason: String) -> TransportError { .refused(path: files.certificate, reason: reason) }
+
     /// A context for accepting connections: TLS 1.3, a certificate of the authority is demanded. Expensive; make it once.
     ///
     /// `protocols` are the ALPN names offered. The handshake also completes without a common one: who uses the context compares what was
@@ -137,7 +147,7 @@ package struct TLSIdentity: Sendable {
         settings.shutdownTimeout = .milliseconds(Int64(farewellMilliseconds))
         if verifiesHost { settings.certificateVerification = .fullVerification }
         do { return try NIOSSLContext(configuration: settings) } catch {
-            throw .refused(path: files.certificate, reason: "\(error)")
+            throw refusal("\(error)")
         }
     }
 

@@ -38,10 +38,11 @@ import Testing
         "Yams": ["Console"],
         "ArgumentParser": ["kho", "khod", "kho-http"],
         "NIOHTTP1": ["Web", "Node"],
-        "NIOCore": ["KhoClient", "QueryService", "Peers", "Transport", "Node", "Web"],
+        "CTLSServer": ["TLSServer"],
+        "NIOCore": ["KhoClient", "QueryService", "TLSServer", "Peers", "Transport", "Node", "Web"],
         "NIOPosix": ["KhoClient", "QueryService", "Peers", "Transport", "Node", "Web"],
-        "NIOSSL": ["KhoClient", "QueryService", "Peers", "Transport", "Node", "Web"],
-        "NIOTLS": ["KhoClient", "QueryService", "Peers", "Transport", "Node", "Web"],
+        "NIOSSL": ["KhoClient", "Peers", "Transport", "Node", "Web"],
+        "NIOTLS": ["KhoClient", "Peers", "Transport", "Node", "Web"],
     ]
 
     @Test func librariesStayInTheirRooms() throws {

@@ -83,7 +83,7 @@ final class AdminConnection: ChannelInboundHandler {
             }
             certificateEndsAt = peer.notAfter
             if peer.name.role == "administrator" {
-                service.runtime.administrators.note(peer, on: context.pipeline.syncOperations)
+                service.runtime.administrators.note(peer, der: context.pipeline.syncOperations.peerCertificate ?? [])
             } else if !service.isOwn(peer.name) {
                 secondsLeft = Self.otherNodeSeconds
             }
