@@ -12,6 +12,8 @@ import Synchronization
     private let warmUpSeconds: Double
     private let seconds: Double
     private(set) var usage: ProcessUsage?
+    /// The processor time of the target's processes on this machine; nil if it has none.
+    private(set) var localSeconds: Double?
     /// Of all processors, while it was measured: what they worked, and what the machine's host withheld.
     private(set) var busySeconds = 0.0, stolenSeconds = 0.0
     /// Of the reads meanwhile, the share that a read lease answered, 0 to 1; nil if the target does not say, or there were none.
@@ -40,6 +42,7 @@ import Synchronization
         // It takes a moment to begin, and must end before the load does.
         if isProfiled { recording = try PerfRecording.begin(seconds: seconds - TargetSession.profileMargin) }
         let grounds = try await target.readGrounds()
+        let readings = target.nodeReadings()
         let meter = ProcessMeter(target.processes), before = EnvironmentProbe.processorSeconds
         var events: [Int: String] = [:]
         if let fault {
@@ -54,6 +57,8 @@ import Synchronization
         }
         try await sleep(until: begin.nanoseconds + UInt64(seconds * 1e9))
         usage = meter.usage
+        localSeconds = usage?.processorSeconds
+        if usage == nil { usage = ProcessUsage(from: readings, to: target.nodeReadings()) }
         let after = EnvironmentProbe.processorSeconds
         (busySeconds, stolenSeconds) = (after.busy - before.busy, after.stolen - before.stolen)
         if let grounds { leasedShare = try await target.readGrounds()?.leasedShare(since: grounds) }

@@ -17,7 +17,7 @@ struct MeasureOptions: ParsableArguments {
     @Option(help: "The folder of the results; a new one below \(Places.resultsBelowCheckout) if not given.") var out: String?
 
     func validate() throws {
-        if let records { guard (1_000...100_000_000).contains(records) else { throw ValidationError("--records is from 1000 to 100000000, not \(records)") } }
+        if let records { guard Workload.recordCounts.contains(records) else { throw ValidationError("--records is from 1000 to 100000000, not \(records)") } }
         guard seconds >= 0.1, seconds <= 3_600 else { throw ValidationError("--seconds is from 0.1 to 3600, not \(seconds)") }
         guard warmUp >= 0, warmUp <= 600 else { throw ValidationError("--warm-up is from 0 to 600, not \(warmUp)") }
         if let threads { guard (1...256).contains(threads) else { throw ValidationError("--threads is from 1 to 256, not \(threads)") } }

@@ -24,18 +24,29 @@ enum Places {
         return nil
     }
 
+    /// The checkout's workloads, else those that the package installs.
+    static var workloadFolder: String { checkout.map { $0 + "/Bench/Workloads" } ?? installedWorkloads(beside: programs) }
+
+    /// `/usr/share/kho-bench/workloads` for the programs in `/usr/lib/kho`.
+    static func installedWorkloads(beside programs: String) -> String {
+        URL(fileURLWithPath: programs).deletingLastPathComponent().deletingLastPathComponent().appendingPathComponent("share/kho-bench/workloads").path
+    }
+
     /// A workload by its name, or by the path of its file.
     static func workload(_ name: String) throws -> Workload {
-        let path = name.hasSuffix(".toml") ? name : (checkout ?? ".") + "/Bench/Workloads/\(name).toml"
+        let path = name.hasSuffix(".toml") ? name : "\(workloadFolder)/\(name).toml"
         guard let text = try? String(contentsOfFile: path, encoding: .utf8) else {
-            throw BenchError("there is no workload \(name): \(path) cannot be read", remedy: "the workloads are \(workloads.joined(separator: ", "))")
+            let known = workloads.joined(separator: ", ")
+            throw BenchError(
+                "there is no workload \(name): \(path) cannot be read",
+                remedy: known.isEmpty ? "give --workload the path of a .toml file, or install the package kho-bench" : "the workloads are \(known)")
         }
         let workload = try Workload(text, file: path)
         return workload
     }
 
     static var workloads: [String] {
-        Files.names(in: (checkout ?? ".") + "/Bench/Workloads").filter { $0.hasSuffix(".toml") }.map { String($0.dropLast(5)) }
+        Files.names(in: workloadFolder).filter { $0.hasSuffix(".toml") }.map { String($0.dropLast(5)) }
     }
 
     /// Below the checkout, where git ignores it and a clean build leaves it alone.

@@ -11,7 +11,8 @@ struct RunCommand: AsyncParsableCommand {
         commandName: "run", abstract: "Starts one target, loads it, gives it one load, and writes a folder of what was found.",
         discussion: """
             A shape is connections by depth, as 64x16: a closed load, in which a request follows an answer. open-5000 is an open load of 5,000 requests \
-            a second that are sent when they are due, whether answers come or not; latency counts from when they were due.
+            a second that are sent when they are due, whether answers come or not; latency counts from when they were due. With --endpoints it measures \
+            a running cluster instead, after prepare and load.
             """)
 
     @Option(help: "kho, redis, redis-tls, redis-tls-io, redis-repl, redis-repl-io, etcd, postgres, postgres-batch, lmdb, null (knows nothing, on epoll and OpenSSL), null-nio (the same on swift-nio).") var target = "kho"
@@ -19,8 +20,11 @@ struct RunCommand: AsyncParsableCommand {
     @Option(help: "64x16, open-5000. (default: 64x16; 4x4 for a workload that imports)") var shape: String?
     @Flag(help: "Looks where the processors' time goes, with perf and as root.") var profile = false
     @OptionGroup var options: MeasureOptions
+    @OptionGroup(title: "A running cluster") var choice: TargetChoice
 
     func validate() throws {
+        try choice.validate(target: target, options)
+        guard !profile || !choice.isRunningCluster else { throw ValidationError("--profile sees only this machine: leave it out, and use --metrics") }
         guard !profile || options.seconds >= 2 else { throw ValidationError("--profile needs --seconds of at least 2, not \(options.seconds)") }
     }
 
@@ -34,7 +38,7 @@ struct RunCommand: AsyncParsableCommand {
         let environment = MeasureOptions.environment()
         let folder = options.folder("\(target)-\(workload.name)-\(shape)")
         try await Stage.whileSet {
-            let session = try await Stage.session(target, records: options.records ?? workload.records, [workload], queryNodes: options.queryNodes)
+            let session = try await choice.session(target, workload, connections: shape.connections, options)
             var request = options.request(shape, environment, ceilings: options.calibration(environment).ceilings)
             request.isProfiled = profile
             let (result, histograms) = try await session.measure(workload, request)

@@ -52,6 +52,9 @@ struct SearchCommand: AsyncParsableCommand {
     @Option(help: "As p99=5ms.") var slo = "p99=5ms"
     @Option(help: "The rate to begin with.") var from = 2_000.0
     @OptionGroup var options: MeasureOptions
+    @OptionGroup(title: "A running cluster") var choice: TargetChoice
+
+    func validate() throws { try choice.validate(target: target, options) }
 
     func run() async throws {
         let workload = try Places.workload(workload), objective = try Objective(slo)
@@ -60,15 +63,15 @@ struct SearchCommand: AsyncParsableCommand {
         // A comparison of one target: its report has the picture of the rate against p99.
         var comparison = Comparison(beganAt: WallClock.now() / 1_000, environment: environment, rounds: 1, runs: [], warnings: [], aims: [])
         try await Stage.whileSet {
-            let session = try await Stage.session(target, records: options.records ?? workload.records, [workload], queryNodes: options.queryNodes)
+            let session = try await choice.session(target, workload, connections: LoadShape.openConnections, options)
             var held: Double?
             var failed: Double?
             var rate = from
             while failed == nil || failed! / (held ?? 1) > 1.05 {
                 let shape = LoadShape(connections: LoadShape.openConnections, depth: LoadShape.openDepth, ratePerSecond: rate.rounded())
-                let line = ComparisonPlan.Line(target: target, workload: workload.name, shape: shape)
                 let (result, histograms) = try await session.measure(workload, options.request(shape, environment, ceilings: [:]))
                 try RunFolder.write(result, histograms: histograms, to: "\(folder)/runs/\(shape)")
+                let line = ComparisonPlan.Line(target: result.target.name, workload: workload.name, shape: shape)
                 comparison.add(result, line, round: 1, folder: "runs/\(shape)")
                 try RunFolder.write(comparison, to: folder)
                 let holds = try holds(result, objective)

@@ -21,7 +21,7 @@ extension TargetSession {
         }
         if !outcome.ledger.records.isEmpty, !isEmpty { checks.append(try await checkWrites(outcome.ledger)) }
         if !imported.isEmpty, !isEmpty { checks.append(try await checkImports(imported)) }
-        if !workload.imports, ["kho", "postgres", "postgres-batch"].contains(target.name) {
+        if !workload.imports, ["kho", "kho-cluster", "postgres", "postgres-batch"].contains(target.name) {
             // Before the key reads of the check of writes another reader may have been prepared.
             try await target.prepare(workload)
             checks.append(try await checkRights(workload))
@@ -51,13 +51,21 @@ extension TargetSession {
         let sample = certain.striding(Self.writesRead)
         let answers = try await read(sample, workload)
         let failed = answers.filter { $0.outcome == .failed }
-        let lost = answers.count { answer in
-            let stamp = answer.outcome == .found ? target.seen(answer, workload)?.stamp : nil
-            return answer.outcome != .failed && ledger.isLost(answer.operation.record, showing: stamp ?? 0)
+        var (lost, overwritten) = (0, 0)
+        for answer in answers where answer.outcome != .failed {
+            let seen = answer.outcome == .found ? target.seen(answer, workload) : nil
+            let isOlder = ledger.isLost(answer.operation.record, showing: seen?.stamp ?? 0)
+            // Stamps of other generators are of other clocks. Only a record that nobody has changed since the run began is lost for certain.
+            if let before = target.indexBeforeSharedWrites, let changed = seen?.modifiedAt {
+                if changed <= before { lost += 1 } else if isOlder { overwritten += 1 }
+            } else if isOlder {
+                lost += 1
+            }
         }
+        let others = overwritten > 0 ? ", \(overwritten) show another write of this time, which only another generator explains" : ""
         let unread = failed.first.map { ", \(failed.count) could not be read: \($0.failure)" } ?? ""
         return CheckResult(
-            name: name, passed: lost == 0 && failed.isEmpty, detail: "\(sample.count) records read of \(ledger.records.count) written, \(lost) lost\(unread)")
+            name: name, passed: lost == 0 && failed.isEmpty, detail: "\(sample.count) records read of \(ledger.records.count) written, \(lost) lost\(others)\(unread)")
     }
 
     /// Of a sample of the batches that were acknowledged, that a record of each is there as it was written.

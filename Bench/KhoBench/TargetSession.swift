@@ -12,7 +12,7 @@ import Glibc
     let shape: DataShape
     private let shared: OperationSource.Shared
     /// The first number of records that an import will write.
-    private var importNext: UInt64
+    var importNext: UInt64
     private(set) var loadSeconds = 0.0
     private(set) var loadedPerSecond = 0.0
 
@@ -46,26 +46,31 @@ import Glibc
 
     /// Writes all records and verifies them.
     func load() async throws {
+        try await write(0..<records)
+        try await verify()
+    }
+
+    /// Writes the records of these numbers.
+    func write(_ numbers: Range<Int>) async throws {
         let workload = try Self.plain("import")
         try await target.prepare(workload)
         let loading = target.loading
         let load = LoadDescription(model: .closed, connections: loading.connections, depth: loading.depth, threads: 1, ratePerSecond: nil, arrivals: nil)
         var job = LoadJob(
-            endpoints: [], tls: nil, load: load, source: .imports(from: 0, end: UInt64(records), batch: loading.batch, isScattered: false),
+            endpoints: [], tls: nil, load: load, source: .imports(from: UInt64(numbers.lowerBound), end: UInt64(numbers.upperBound), batch: loading.batch, isScattered: false),
             shared: .init(records: UInt64(records)), warmUpSeconds: 0, seconds: nil)
         job.repeats = Self.repeats
         let outcome = try await target.run(job, workload) { _ in }
         let written = outcome[.importBatch]?.records ?? 0
-        guard outcome.errors == 0, written >= UInt64(records) else {
-            throw BenchError("\(target.name): \(written) of \(records) records were loaded: \(outcome[.importBatch]?.errorSamples.joined(separator: "; ") ?? "")")
+        guard outcome.errors == 0, written >= UInt64(numbers.count) else {
+            throw BenchError("\(target.name): \(written) of \(numbers.count) records were loaded: \(outcome[.importBatch]?.errorSamples.joined(separator: "; ") ?? "")")
         }
         loadSeconds = outcome.seconds
         loadedPerSecond = Double(written) / max(0.001, outcome.seconds)
-        try await verify()
     }
 
     /// A sample of what was loaded is read and compared with what it must be.
-    private func verify() async throws {
+    func verify() async throws {
         let workload = try Self.plain("get")
         let step = max(1, records / Self.samples)
         let answers = try await read(stride(from: 0, to: records, by: step).map { UInt64($0) }, workload)
@@ -172,7 +177,7 @@ import Glibc
         let events = try await disturbance.value
         let beside = try await background
         let usage = course.usage
-        let others = Warnings.othersShare(busySeconds: course.busySeconds, targetSeconds: usage?.processorSeconds, outcome, processors: request.environment.processors)
+        let others = Warnings.othersShare(busySeconds: course.busySeconds, targetSeconds: course.localSeconds, outcome, processors: request.environment.processors)
         let stolen = Warnings.stolenShare(seconds: course.stolenSeconds, outcome, processors: request.environment.processors)
         importNext += (workload.imports ? Self.imported(outcome, job) : 0) + (beside.map { Self.imported($0.outcome, $0.job) } ?? 0)
         let checkBegin = MonotonicTime.now()
@@ -200,7 +205,7 @@ import Glibc
             ceilingPerSecond: Warnings.ceiling(of: operations, request, protocolName: target.name),
             leasedShare: workload.reads == .lease ? course.leasedShare : nil, stolenShare: stolen, restoredBytes: restored, profile: profile, checks: checks,
             warnings: Warnings.of(outcome, operations, request, busyShare: busy, othersShare: others, isFaulty: workload.fault != nil, protocolName: target.name)
-                + Warnings.ofReads(workload, leasedShare: course.leasedShare) + Warnings.ofHost(stolenShare: stolen))
+                + Warnings.ofReads(workload, leasedShare: course.leasedShare) + Warnings.ofHost(stolenShare: stolen) + target.warnings(usage: usage))
         return (result, histograms)
     }
 

@@ -220,14 +220,17 @@ final class KhoTarget: Target {
         return try await job.run(speech, began: began)
     }
 
+    static func filtering(_ rights: Workload.Rights) -> String {
+        switch rights {
+        case .none: "the owner of the dataset: no filter"
+        case .field: "field mask by agreement, 8 of 10 fields"
+        case .row: "row condition by agreement, \(DataShape.rowCondition)"
+        case .both: "field mask and row condition by agreement, 8 of 10 fields, \(DataShape.rowCondition)"
+        }
+    }
+
     func description(of workload: Workload) -> TargetDescription {
-        let filtering =
-            switch workload.rights {
-            case .none: "the owner of the dataset: no filter"
-            case .field: "field mask by agreement, 8 of 10 fields"
-            case .row: "row condition by agreement, \(DataShape.rowCondition)"
-            case .both: "field mask and row condition by agreement, 8 of 10 fields, \(DataShape.rowCondition)"
-            }
+        let filtering = Self.filtering(workload.rights)
         let commune = workload.question?.isOfCommune == true ? "; row condition \(Self.communeCondition)" : ""
         let logging = workload.isLogged ? "; key and person in the disclosure log, fdatasync before the answer" : ""
         return TargetDescription(
@@ -238,11 +241,15 @@ final class KhoTarget: Target {
             configuration: ["storage.map_size = 32GiB", "log.level = notice", "backup.key = a file"])
     }
 
-    func seen(_ answer: CapturedAnswer, _ workload: Workload) -> SeenRecord? { Self.seen(answer.value, DataShape.key(answer.operation.record)) }
+    func seen(_ answer: CapturedAnswer, _ workload: Workload) -> SeenRecord? { Self.seen(answer) }
+
+    static func seen(_ answer: CapturedAnswer) -> SeenRecord? { seen(answer.value, DataShape.key(answer.operation.record)) }
 
     var tellsScans: Bool { true }
 
-    func scanned(_ answer: CapturedAnswer) -> [(number: UInt64, seen: SeenRecord)]? {
+    func scanned(_ answer: CapturedAnswer) -> [(number: UInt64, seen: SeenRecord)]? { Self.scanned(answer) }
+
+    static func scanned(_ answer: CapturedAnswer) -> [(number: UInt64, seen: SeenRecord)]? {
         guard let rows = try? ScanBatch(decoding: answer.value).rows else { return nil }
         var records: [(UInt64, SeenRecord)] = []
         for row in rows {
@@ -262,7 +269,9 @@ final class KhoTarget: Target {
             default: break
             }
         }
-        return SeenRecord(fields: fields)
+        var seen = SeenRecord(fields: fields)
+        seen.modifiedAt = record.modifiedAt
+        return seen
     }
 
     // MARK: Faults

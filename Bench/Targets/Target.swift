@@ -14,7 +14,7 @@ package struct BenchError: Error, Sendable, CustomStringConvertible {
     package init(_ what: String, remedy: String? = nil) { description = what + (remedy.map { "\n  " + $0 } ?? "") }
 }
 
-/// Somebody that a load can be given to. Starts its servers on the loopback interface, with their data in a temporary folder, and stops them.
+/// Somebody that a load can be given to. All but `ClusterTarget` start their servers on the loopback interface, with their data in a temporary folder, and stop them.
 @Conductor package protocol Target: AnyObject {
     /// `kho`, `redis-tls`, …
     var name: String { get }
@@ -51,6 +51,12 @@ package struct BenchError: Error, Sendable, CustomStringConvertible {
     var logsReads: Bool { get }
     /// Keys that the files of that log have, since it was started.
     func loggedKeys() throws -> UInt64
+    /// What its servers on other machines say of their processes now.
+    func nodeReadings() -> [NodeReading]
+    /// Where other generators may write the same records: the log's index when the last writing workload was prepared.
+    var indexBeforeSharedWrites: LogIndex? { get }
+    /// What spoils a run with this usage, as far as only the target knows it.
+    func warnings(usage: ProcessUsage?) -> [String]
     /// Begins a fault and gives what was done, then ends it.
     func begin(_ fault: Workload.Fault.Kind) async throws -> String
     func end(_ fault: Workload.Fault.Kind) async throws -> String
@@ -90,6 +96,8 @@ package struct Loading: Sendable {
 package struct SeenRecord: Sendable {
     /// By field; nil for one that is not shown.
     package var fields: [[UInt8]?]
+    /// Of Kho: the log entry that last changed it, if the reader may know.
+    package var modifiedAt: LogIndex?
 
     package init(fields: [[UInt8]?]) { self.fields = fields }
 
@@ -112,6 +120,9 @@ package struct SeenRecord: Sendable {
 
 extension Target {
     package var filesInMemory: [String] { [] }
+    package func nodeReadings() -> [NodeReading] { [] }
+    package var indexBeforeSharedWrites: LogIndex? { nil }
+    package func warnings(usage: ProcessUsage?) -> [String] { [] }
     package var tellsScans: Bool { false }
     package var hasIndexes: Bool { false }
     package func rows(of answer: CapturedAnswer, to question: Question) -> [[String]] { [] }

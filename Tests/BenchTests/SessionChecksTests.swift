@@ -99,6 +99,19 @@ extension SessionChecksTests {
         let unknown = try await checks(text, .losesWrite(of: 211), outcome: outcome)
         #expect(unknown.first == CheckResult(name: name, passed: true, detail: "299 records read of 300 written, 0 lost"))
     }
+
+    /// Where other generators write too, a stamp says nothing: the record must have changed since the run began.
+    @Test(arguments: [(11, true), (10, false)]) @Conductor func aSharedRecordIsLostIfUnchanged(changedAt: UInt64, passes: Bool) async throws {
+        let target = MemoryTarget()
+        let session = TargetSession(target, records: Self.records, valueBytes: 400)
+        try await session.start()
+        var outcome = LoadOutcome(seconds: 1, generatorSeconds: 0, wallSeconds: 1)
+        outcome.ledger.acknowledged(7, sentAt: 1_000_000, now: 1_000_400)
+        target.write(7, stamp: passes ? 5 : 9_000_000)
+        (target.indexBeforeSharedWrites, target.modifiedAt) = (LogIndex(10), LogIndex(changedAt))
+        let check = try await session.check(try workload("[operations]\nput = 100\n"), outcome, imported: [])[0]
+        #expect(check.passed == passes && check.detail.contains(passes ? "0 lost, 1 show another write" : "1 lost"))
+    }
 }
 
 /// Keeps records in memory and shows them as the workload's reader may see them, but for one fault.
@@ -111,6 +124,7 @@ extension SessionChecksTests {
         case losesWrite(of: UInt64)
     }
     var fault: Fault?
+    var indexBeforeSharedWrites: LogIndex?, modifiedAt: LogIndex?
     nonisolated let name = "kho"
     let processes: [ProcessMeter.Subject] = []
     let loading = Loading(connections: 1, depth: 1, batch: 256)
@@ -190,7 +204,11 @@ extension SessionChecksTests {
         })
     }
 
-    func seen(_ answer: CapturedAnswer, _ workload: Workload) -> SeenRecord? { rows(answer)?.first?.seen }
+    func seen(_ answer: CapturedAnswer, _ workload: Workload) -> SeenRecord? {
+        var seen = rows(answer)?.first?.seen
+        seen?.modifiedAt = modifiedAt
+        return seen
+    }
     var tellsScans: Bool { true }
     func scanned(_ answer: CapturedAnswer) -> [(number: UInt64, seen: SeenRecord)]? { rows(answer) }
 

@@ -113,9 +113,17 @@ struct LongCommand {
     private static let seeds = "each seed takes a second"
     private static let states = "the states of a debug build take minutes"
 
+    private static let cluster = "--endpoints q1:7400,q2:7400 --certificates bench"
+    private static let running = "needs a running cluster; RunningClusterTests has one"
+
     private static let measuring: [LongCommand] = [
         .read("Bench/compare --quick", since: peers),
         .read("Bench/compare", since: peers),
+        .read("sh bench/administrator.sh certificates", since: running),
+        .read("kho-bench load \(cluster) --records 10000000", since: running),
+        .read("kho-bench run \(cluster) --workload lgsp-lookup --shape 64x16", since: running),
+        .read("kho-bench search \(cluster) --workload mixed-95-5 --slo p99=5ms", since: running),
+        .read("kho-bench clean \(cluster)", since: running),
         .shortened(
             "kho-bench run --target kho --workload lgsp-lookup --shape 64x16",
             to: "kho-bench run --target kho --workload lgsp-lookup --shape 4x4 \(few)", since: records),

@@ -1,0 +1,87 @@
+import ArgumentParser
+import BenchLoad
+import BenchTargets
+import Core
+
+/// How a running cluster is reached.
+struct ClusterOptions: ParsableArguments {
+    @Option(help: "Query nodes of a running cluster, as q1:7400,q2:7400.") var endpoints: String?
+    @Option(help: "The folder that prepare made and an administrator filled. (default: \(ClusterOptions.folder))")
+    var certificates: String?
+
+    /// The tester's folder unless another is named.
+    static let folder = "bench"
+
+    func access() throws -> ClusterAccess {
+        guard let endpoints else {
+            throw ValidationError("name the cluster's query nodes: --endpoints q1:7400,q2:7400")
+        }
+        return try ClusterAccess(endpoints: endpoints, folder: certificates ?? Self.folder)
+    }
+}
+
+/// Whether `run` and `search` measure a running cluster, or start a target of their own.
+struct TargetChoice: ParsableArguments {
+    @OptionGroup var cluster: ClusterOptions
+    @Option(
+        parsing: .upToNextOption,
+        help: "Metrics pages of that cluster's nodes, as http://q1:7403/metrics, for their processor time.")
+    var metrics: [String] = []
+
+    var isRunningCluster: Bool { cluster.endpoints != nil }
+
+    /// Refuses options that are for the other kind of target.
+    func validate(target: String, _ options: MeasureOptions) throws {
+        guard isRunningCluster else {
+            guard cluster.certificates != nil || !metrics.isEmpty else { return }
+            throw ValidationError("--certificates and --metrics are for a running cluster: add --endpoints q1:7400")
+        }
+        guard target == "kho", options.queryNodes == 1 else {
+            throw ValidationError("--endpoints names what is measured: leave out --target and --query-nodes")
+        }
+    }
+
+    /// A target that holds the workload's records.
+    @Conductor func session(
+        _ name: String, _ workload: Workload, connections: Int, _ options: MeasureOptions
+    ) async throws -> TargetSession {
+        guard isRunningCluster else {
+            return try await Stage.session(
+                name, records: options.records ?? workload.records, [workload], queryNodes: options.queryNodes)
+        }
+        try Self.checkOnRunningCluster(workload, connections: connections)
+        let addresses = metrics.flatMap { $0.split(separator: ",").map(String.init) }
+        let target = try await ClusterTarget(try cluster.access(), metrics: addresses)
+        let load = try await target.data.finishedLoad()
+        var wanted = load
+        (wanted.records, wanted.valueBytes) = (options.records ?? load.records, workload.valueBytes)
+        guard wanted == load else {
+            throw BenchError(
+                "the cluster has \(load.records) records of \(load.valueBytes) bytes, "
+                    + "and this run asks for \(wanted.records) of \(wanted.valueBytes)",
+                remedy: target.data.loadCommand(wanted))
+        }
+        let session = TargetSession(target, records: load.records, valueBytes: load.valueBytes)
+        target.start(session.shape)
+        if workload.imports || workload.backgroundImports > 0 {
+            session.importNext = try await target.data.takeImportRange()
+        }
+        for line in target.findings { Output.say(line) }
+        Output.say("\(Output.grouped(Double(load.records))) records of \(load.valueBytes) bytes are loaded")
+        return session
+    }
+
+    private static func checkOnRunningCluster(_ workload: Workload, connections: Int) throws {
+        if let refusal = ClusterTarget.refusal(of: workload) {
+            throw BenchError(
+                "\(workload.name) cannot be run on a running cluster: \(refusal)",
+                remedy: "use --workload lgsp-lookup, or leave out --endpoints for a cluster on this machine")
+        }
+        let writers = (workload.writes ? connections : 0) + workload.backgroundImports
+        guard writers <= Limits.sessionsPerPrincipal else {
+            throw BenchError(
+                "\(writers) connections would write, and a principal has \(Limits.sessionsPerPrincipal) sessions",
+                remedy: "use fewer and deeper ones: --shape 32x32")
+        }
+    }
+}

@@ -1,0 +1,28 @@
+/// What the metrics of a node on another machine say of its process at one moment.
+package struct NodeReading: Sendable, Equatable {
+    /// Role and name: `query q1`.
+    package var name: String
+    package var version: String
+    /// Since the process began.
+    package var processorSeconds: Double
+    package var residentBytes: UInt64
+
+    package init(name: String, version: String, processorSeconds: Double, residentBytes: UInt64) {
+        self.name = name
+        self.version = version
+        self.processorSeconds = processorSeconds
+        self.residentBytes = residentBytes
+    }
+}
+
+extension ProcessUsage {
+    /// What nodes used between two readings. Nil without readings, or if a node is missing or has restarted.
+    package init?(from before: [NodeReading], to after: [NodeReading]) {
+        guard !before.isEmpty, before.map(\.name) == after.map(\.name) else { return nil }
+        let seconds = zip(before, after).map { $1.processorSeconds - $0.processorSeconds }
+        guard seconds.allSatisfy({ $0 >= 0 }) else { return nil }
+        self.init(
+            processorSeconds: seconds.reduce(0, +), residentBytes: after.reduce(0) { $0 + $1.residentBytes },
+            byProcess: zip(after, seconds).map { "\($0.name): \(($1 * 100).rounded() / 100) s" })
+    }
+}

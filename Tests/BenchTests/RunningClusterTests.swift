@@ -1,0 +1,193 @@
+import BenchMeasure
+import BenchTargets
+import Core
+import Foundation
+import Harness
+import Testing
+
+@testable import kho_bench
+
+/// `kho-bench` as a tester uses it on a cluster that an administrator runs and that holds other data.
+@Suite(.timeLimit(.minutes(4))) struct RunningClusterTests {
+    /// A cluster with the example's dataset, and the tester's folder.
+    private final class Site {
+        let scratch: TemporaryFolder
+        let cluster: LocalCluster
+        let metricsPort = HeldPort.forGood(1)[0]
+        var folder: String { scratch.path + "/tester" }
+        /// By the name that its certificate has.
+        var endpoint: String { "localhost:\(cluster.queryNodes[0].clientPort)" }
+
+        init() throws {
+            scratch = try TemporaryFolder(prefix: "kho-bench-site")
+            cluster = LocalCluster(name: "site", folder: scratch.path, programs: Places.programs)
+            cluster.placement = { [metricsPort] in .init(metricsPort: $0 == "n2" ? metricsPort : nil) }
+            try cluster.makeAuthority()
+            try cluster.makeNodes(storage: 1, query: 1)
+            let hosts = ["--host", "localhost", "--host", "127.0.0.1"]
+            try cluster.command(["cert", "node", "--name", "n2", "--force", "--dir", cluster.certificates] + hosts)
+            try cluster.makeConsumer(agency: "so-tai-chinh", system: "cong-bo", name: "finance")
+            try cluster.startAll()
+            let (storage, query) = (cluster.storageNodes[0].adminAddress, cluster.queryNodes[0].adminAddress)
+            try cluster.commandWhenReady(["init", "--nodes", storage, "--query", query])
+            let example = try #require(Places.checkout) + "/Cluster/Example"
+            try cluster.commandWhenReady(["apply", "-f", example + "/agencies.yaml", example + "/dataset.yaml"])
+            try cluster.commandWhenReady(
+                ["import", "ho-kinh-doanh", "--file", example + "/records.csv"], as: "finance")
+        }
+
+        /// What `kho-bench` says; its status must be as expected.
+        @discardableResult func program(_ words: [String], succeeds: Bool = true) throws -> String {
+            let result = try ChildProcess.run(Places.programs + "/kho-bench", words)
+            #expect((result.status == 0) == succeeds, "\(words): \(result.output)\(result.errors)")
+            return result.output + result.errors
+        }
+
+        /// The same with the options that name this cluster.
+        @discardableResult func bench(_ words: String..., succeeds: Bool = true) throws -> String {
+            try program(words + ["--endpoints", endpoint, "--certificates", folder], succeeds: succeeds)
+        }
+
+        /// Runs the script of `prepare` as the administrator.
+        func administer(_ folder: String) throws -> CommandResult {
+            var environment = cluster.environment(as: "admin")
+            environment["PATH"] = Places.programs + ":/usr/bin:/bin"
+            return try ChildProcess.run(
+                "/bin/sh", [folder + "/administrator.sh", cluster.certificates], environment: environment)
+        }
+
+        /// The settings, the catalogue, and the example's dataset with its digests.
+        func state() throws -> String {
+            struct Verified: Decodable {
+                struct Dataset: Decodable { let dataset: String, records: Int, digest: String, content: String }
+                let datasets: [Dataset]
+            }
+            let status = try cluster.command(["cluster", "status", "-o", "json"])
+            let settings = status.split(separator: "\n").filter {
+                $0.contains("\"readMode\"") || $0.contains("\"level\"")
+            }
+            let figures = try cluster.commandWhenReady(["cluster", "verify", "-o", "json"])
+            let filled = try JSONDecoder().decode(Verified.self, from: Data(figures.utf8)).datasets.filter {
+                $0.records > 0
+            }
+            #expect(settings.count >= 2 && filled.map(\.dataset) == ["ho-kinh-doanh"])
+            let lists = try ["agency", "principal", "dataset", "agreement"].map {
+                try cluster.command([$0, "list", "-o", "csv"])
+            }
+            // A principal is listed with its certificate's expiry once it has connected.
+            return "\(settings)\n\(filled)\n" + lists.joined().replacing(/\d{4}-[\d-]+T[\d:]+Z/, with: "")
+        }
+
+        /// A session as `run` makes it.
+        @Conductor static func session(
+            _ workload: String, _ endpoint: String, _ folder: String
+        ) async throws -> TargetSession {
+            let command = try RunCommand.parse(["--endpoints", endpoint, "--certificates", folder])
+            return try await command.choice.session("kho", Places.workload(workload), connections: 1, command.options)
+        }
+    }
+
+    @Test @Conductor func aMeasurementLeavesOtherDatasetsAndTheSettingsAsTheyWere() async throws {
+        let site = try Site()
+        defer {
+            site.cluster.killAll()
+            site.scratch.remove()
+        }
+        let untouched = try site.state()
+        try prepare(site)
+        #expect(try site.administer(site.folder).status == 0, "the script can be run again")
+        let prepared = try site.state()
+        try await load(site)
+        try await measure(site)
+
+        let cleaned = try site.bench("clean")
+        let afterwards = try site.state()
+        #expect(afterwards == prepared)
+        let removal = cleaned.split(separator: "\n").filter { $0.hasPrefix("  kho ") }
+        for line in removal {
+            let words = line.split(separator: " ").dropFirst().map(String.init)
+            try site.cluster.command(words + (words[1] == "delete" ? ["--yes"] : []))
+        }
+        let removed = try site.state()
+        #expect(removed == untouched)
+        #expect(try site.bench("load", succeeds: false).contains("does not accept bench/owner"))
+    }
+
+    private func prepare(_ site: Site) throws {
+        let taken = site.scratch.path + "/taken"
+        try site.program(["prepare", "--out", taken, "--agency", "so-tai-chinh"])
+        let refused = try site.administer(taken)
+        #expect(refused.status == 1 && refused.errors.contains("already has the agency"), "\(refused.errors)")
+
+        #expect(try site.bench("load", succeeds: false).contains("kho-bench prepare --out"))
+        try site.program(["prepare", "--out", site.folder])
+        #expect(try site.bench("load", succeeds: false).contains("administrator.sh"))
+        let done = try site.administer(site.folder)
+        try #require(done.status == 0, "\(done.errors)")
+        #expect(!Files.exists(site.folder + "/ca.key"))
+        let storagePort = site.cluster.storageNodes[0].adminAddress
+        for endpoint in ["127.0.0.1:\(HeldPort.forGood(1)[0])", storagePort] {
+            let words = ["load", "--endpoints", "\(site.endpoint),\(endpoint)", "--certificates", site.folder]
+            #expect(try site.program(words, succeeds: false).contains("kho member list"))
+        }
+    }
+
+    /// A load that was interrupted is refused by runs, and continued by the same command.
+    @Conductor private func load(_ site: Site) async throws {
+        func refusal() async -> String {
+            do { _ = try await Site.session("put", site.endpoint, site.folder) } catch { return "\(error)" }
+            return ""
+        }
+        #expect(await refusal().contains("nothing is loaded"))
+        let target = try await ClusterTarget(ClusterAccess(endpoints: site.endpoint, folder: site.folder))
+        let session = TargetSession(target, records: 1_001, valueBytes: 400)
+        target.start(session.shape)
+        let begun = try await target.data.beginLoad(records: 1_001, valueBytes: 400)
+        try await session.write(0..<300)
+        try await target.data.note(loaded: 300, of: begun)
+        #expect(await refusal().contains("has not finished: 300 of 1001 records"))
+        #expect(try site.bench("load", "--records", "1001").contains("continuing after 300 records"))
+        #expect(try site.bench("load", "--records", "1000", succeeds: false).contains("a larger load"))
+    }
+
+    @Conductor private func measure(_ site: Site) async throws {
+        let out = site.scratch.path + "/result"
+        try site.bench(
+            "run", "--workload", "ycsb-a", "--shape", "2x2", "--seconds", "0.3", "--warm-up", "0", "--out", out,
+            "--metrics", "http://127.0.0.1:\(site.metricsPort)/metrics")
+        let result = try JSONDecoder().decode(RunResult.self, from: Data(Files.bytes(out + "/summary.json")))
+        #expect(result.target.version == Version.current && result.workload.records == 1_001)
+        #expect(result.usage?.byProcess.map { $0.prefix(8) } == ["query n2"])
+        #expect(result.checks.contains { $0.name == "no acknowledged write is lost" && $0.passed })
+        #expect(try Files.text(out + "/report.html").contains("\(site.endpoint): node n2"))
+
+        let reader = try await Site.session("lookup-under-import", site.endpoint, site.folder)
+        let importer = try await Site.session("bulk-import", site.endpoint, site.folder)
+        #expect([reader.importNext, importer.importNext] == [1_000_000_000, 2_000_000_000])
+        for workload in ["lookup-under-import", "denied-10pct", "filtered-read-both"] {
+            let checks = try await reader.measure(Places.workload(workload), .brief).result.checks
+            #expect(checks.count >= 2 && checks.allSatisfy(\.passed), "\(checks)")
+        }
+    }
+
+    @Test(arguments: [
+        ("failover", "1x1", "disturbs nodes"), ("logged-lookup", "1x1", "disclosure logs"),
+        ("by-day", "1x1", "indexes"),
+        ("lgsp-lookup-read-index", "1x1", "read mode"), ("put", "65x1", "64 sessions"),
+    ]) func whatAConsumerCannotDoIsRefusedBeforeConnecting(workload: String, shape: String, cause: String) async throws
+    {
+        let command = try RunCommand.parse(["--endpoints", "127.0.0.1:\(HeldPort.forGood(1)[0])"])
+        let error = await #expect(throws: BenchError.self) {
+            _ = try await command.choice.session(
+                "kho", Places.workload(workload), connections: LoadShape(shape).connections, command.options)
+        }
+        #expect(error?.description.contains(cause) == true)
+    }
+
+    @Test(arguments: [
+        "--metrics q1:7403", "--certificates bench", "--endpoints q1 --target etcd", "--endpoints q1 --profile",
+        "--endpoints q1 --query-nodes 2",
+    ]) func optionsOfBothKindsOfTargetDoNotMix(words: String) {
+        #expect(throws: (any Error).self) { try RunCommand.parse(words.split(separator: " ").map(String.init)) }
+    }
+}
