@@ -19,6 +19,13 @@ import Testing
         #expect(Places.resultFolder("engine-1000").hasSuffix("-engine-1000"))
     }
 
+    @Test func thePackagePutsTheWorkloadsWhereTheyAreLookedFor() throws {
+        let file = checkout.appendingPathComponent("Cluster/Packages/debian/kho-bench.install")
+        let lines = try String(contentsOf: file, encoding: .utf8).split(separator: "\n")
+        #expect(lines == ["programs/kho-bench usr/lib/kho", "workloads usr/share/kho-bench"])
+        #expect(Places.installedWorkloads(beside: "/usr/lib/kho") == "/usr/share/kho-bench/workloads")
+    }
+
     @Test func everyMeasuringCommandTakesAnotherFolder() throws {
         #expect(try RunCommand.parse(["--out", "/tmp/a"]).options.folder("run") == "/tmp/a")
         #expect(try CompareCommand.parse(["--out", "/tmp/a"]).options.folder("comparison") == "/tmp/a")
