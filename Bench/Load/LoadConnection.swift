@@ -267,7 +267,9 @@ final class LoadConnection<P: LoadProtocol> {
     private func handshake() throws(ProtocolFailure) {
         guard let socket else { return }
         switch try socket.handshake() {
-        case .bytes: try greet()
+        case .bytes:
+            try tls?.nodes?.check(socket)
+            try greet()
         case let .later(forWrite): wait(toWrite: forWrite)
         case .closed: throw ProtocolFailure(Self.closedText)
         }

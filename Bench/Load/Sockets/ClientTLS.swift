@@ -3,6 +3,7 @@ import CLoadSockets
 /// Who the generator is in TLS, and whom it believes: for all connections of a load.
 package final class ClientTLS: Sendable {
     private let context: TLSContext
+    let nodes: NodeCheck?
 
     /// The oldest version that is spoken; the newest that both sides know is taken.
     package enum OldestVersion: Sendable {
@@ -12,8 +13,9 @@ package final class ClientTLS: Sendable {
     }
 
     /// Reads the three PEM files: certificate with its chain, key, the authority of the other side. The other side's certificate must chain to it; which host
-    /// it is for is not looked at.
-    package init(certificate: String, key: String, authority: String, protocols: [String], oldest: OldestVersion = .tls13) throws(ProtocolFailure) {
+    /// it is for is looked at only with `nodes`.
+    package init(certificate: String, key: String, authority: String, protocols: [String], oldest: OldestVersion = .tls13, nodes: NodeCheck? = nil) throws(ProtocolFailure) {
+        self.nodes = nodes
         context = try TLSContext(.client, certificate: certificate, key: key, authority: authority, oldest: oldest)
         let names = protocols.flatMap { [UInt8($0.utf8.count)] + Array($0.utf8) }
         guard !names.isEmpty else { return }

@@ -4,7 +4,9 @@ import Glibc
 /// A TCP connection, with TLS or without, that never blocks. One belongs to one thread.
 package final class LoadSocket {
     package let descriptor: Int32
-    private var tls: TLSSession?
+    private(set) var tls: TLSSession?
+    /// Nil for one that was accepted.
+    private(set) var endpoint: Endpoint?
 
     /// What a read or a write came to.
     package enum Progress: Equatable {
@@ -16,6 +18,7 @@ package final class LoadSocket {
 
     /// Begins to connect. Looks the name up, which may block.
     init(to endpoint: Endpoint) throws(ProtocolFailure) {
+        self.endpoint = endpoint
         var hints = addrinfo()
         hints.ai_socktype = Int32(SOCK_STREAM.rawValue)
         hints.ai_flags = AI_NUMERICSERV

@@ -2,7 +2,7 @@ import CLoadSockets
 
 /// TLS on one socket, which it does not own. Used by one thread at a time.
 final class TLSSession {
-    private let session: OpaquePointer
+    let session: OpaquePointer
 
     init(_ session: OpaquePointer) { self.session = session }
     deinit { SSL_free(session) }
