@@ -16,10 +16,11 @@ struct CalibrateCommand: AsyncParsableCommand {
     @Option(help: "Shapes, with commas.") var shapes = "1x1,16x16,64x1,64x16,64x64"
     @Option(help: "Rounds in turns; the medians are kept.") var rounds = 3
     @OptionGroup var options: MeasureOptions
+    @OptionGroup var placement: PlacementOptions
 
     func run() async throws {
         let shapes = try shapes.split(separator: ",").map { try LoadShape(String($0)) }
-        let environment = MeasureOptions.environment()
+        let environment = try placement.apply(to: MeasureOptions.environment())
         try await Stage.whileSet {
             var calibration = options.calibration(environment)
             var runs = ComparedRuns(of: environment, rounds: rounds, folder: options.folder("calibration"))

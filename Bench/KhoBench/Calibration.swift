@@ -4,10 +4,11 @@ import Foundation
 
 /// What the generator gives against the null server: its ceiling on this machine, kept in a file below the results.
 struct Calibration {
-    /// What a ceiling belongs to: another machine, program or number of threads has another one.
+    /// What a ceiling belongs to: another machine, placement, program or number of threads has another one.
     struct Maker: Codable, Equatable {
         var processor: String
         var processors: Int
+        var placement: Placement?
         /// As `MeasuredProgram` describes it.
         var program: String
         var threads: Int
@@ -15,6 +16,7 @@ struct Calibration {
         init(_ environment: RunEnvironment, threads: Int) {
             processor = environment.processor
             processors = environment.processors
+            placement = environment.placement
             program = environment.programs?.first { $0.hasPrefix("kho-bench ") } ?? "unknown"
             self.threads = threads
         }

@@ -17,6 +17,9 @@ struct CompareCommand: AsyncParsableCommand {
             With --before another build of Kho takes part, and it is judged whether this one is faster, as by diff: 20 rounds of a second tell more of it than 5 of four. \
             After half of the rounds both builds are started anew, in the other order. With --table the other build's figures follow the aims, \
             and aims that are near get no more rounds.
+
+            The aims of processor time are judged if --cpus gives the servers one processor, and the rates of GETs against Valkey without --cpus. \
+            Otherwise they are only reported.
             """)
 
     @Flag(help: "The runs and the aims of the documentation's table.") var table = false
@@ -27,6 +30,7 @@ struct CompareCommand: AsyncParsableCommand {
     @Option(help: "Rounds.") var rounds = 5
     @Option(help: "The folder with kho and khod of another build, which takes part beside this one as \(earlier).") var before: String?
     @OptionGroup var options: MeasureOptions
+    @OptionGroup var placement: PlacementOptions
 
     private static let earlier = ComparisonPlan.earlier
 
@@ -65,7 +69,8 @@ struct CompareCommand: AsyncParsableCommand {
         }
         var workloads: [String: Workload] = [:]
         for line in plan.lines where workloads[line.workload] == nil { workloads[line.workload] = try Places.workload(line.workload) }
-        let environment = MeasureOptions.environment()
+        let environment = try placement.apply(to: MeasureOptions.environment())
+        plan.placement = environment.placement
         var earlierEnvironment = environment
         if let before {
             // The checkout says nothing of it.
@@ -144,6 +149,7 @@ struct CompareCommand: AsyncParsableCommand {
     private static func show(_ plan: ComparisonPlan, _ medians: ComparisonPlan.Medians, _ comparison: Comparison) {
         let inAll = plan.roundsInAll(of: comparison.rounds), more = inAll > comparison.rounds ? ", of \(inAll) where an aim is near" : ""
         Output.say("\nmedians of \(comparison.rounds) round\(comparison.rounds > 1 ? "s" : "")\(more) (lowest – highest)")
+        let costs = medians.processorNanoseconds
         for line in plan.lines {
             guard let median = medians.perSecond[line] else { continue }
             let runs = comparison.runs.filter { $0.target == line.target && $0.workload == line.workload && $0.shape == line.shape.description }
@@ -151,8 +157,16 @@ struct CompareCommand: AsyncParsableCommand {
             let range = "(\(Output.grouped(rates.min() ?? 0)) – \(Output.grouped(rates.max() ?? 0)))"
             let name = "\(Output.padded(line.target, 14)) \(Output.padded(line.workload, 23)) \(Output.padded(line.shape.description, 9))"
             let model = line.shape.ratePerSecond == nil ? "closed" : "open  "
-            Output.say("\(name) \(model) \(Output.padded(Output.grouped(median), 9, right: true))/s \(range)")
+            var text = "\(name) \(model) \(Output.padded(Output.grouped(median), 9, right: true))/s "
+            text += costs[line].map { Output.padded(range, 23) + String(format: " %7.2f µs processor", $0 / 1_000) } ?? range
+            var base = line
+            base.target = plan.targets[0]
+            if base != line, let ratio = Statistics.median(medians.ratios(line, base, of: \.processorTimes)) {
+                text += String(format: ", %.2f", ratio) + " × \(base.target)'s"
+            }
+            Output.say(text)
         }
+        if let placement = comparison.environment.placement { Output.say("processors: \(placement)") }
         Output.say("\nwhat each promises (\"/\" parts what differs with the work)")
         for target in plan.targets {
             let promises = (comparison.promises ?? []).filter { $0.target.name == target }

@@ -42,13 +42,14 @@ struct ComparedRuns {
     func medians(of build: String = "kho") -> ComparisonPlan.Medians {
         var rates: [ComparisonPlan.Line: [Double]] = [:]
         var p99s: [ComparisonPlan.Line: [Double]] = [:]
+        var medians = ComparisonPlan.Medians()
         for run in comparison.runs where run.target != "kho" || build == "kho" {
             guard let shape = try? LoadShape(run.shape) else { continue }
             let line = ComparisonPlan.Line(target: run.target == build ? "kho" : run.target, workload: run.workload, shape: shape)
             rates[line, default: []].append(run.perSecond)
             p99s[line, default: []].append(run.p99.map { Double($0) } ?? .nan)
+            medians.processorTimes[line, default: []].append(run.processorNanoseconds ?? .nan)
         }
-        var medians = ComparisonPlan.Medians()
         (medians.rates, medians.p99s, medians.queryNodeBytes) = (rates, p99s, queryNodeBytes[build] ?? [:])
         return medians
     }

@@ -18,14 +18,16 @@ extension ComparisonPlan {
     func aims(_ medians: Medians, promises: [Comparison.Promise]) -> [Aim] {
         goals.compactMap { goal in
             var name = goal.name
-            if let peer = medians.strongest(of: goal.peers)?.target {
+            let strongest = goal.isOfProcessorTime ? medians.cheapest(of: goal.peers) : medians.strongest(of: goal.peers)
+            if let peer = strongest?.target {
                 name += ", against \(peer)"
                 let version = promises.first { $0.target.name == peer }?.target.version ?? ""
                 if let release = RedisRelease(versionLine: version) { name += " (\(release))" }
                 let weaker = goal.peers.filter { $0.target != peer && medians.rates[$0] != nil }.map(\.target)
                 if !weaker.isEmpty { name += ", which beat \(weaker.joined(separator: " and "))" }
             }
-            return Aim(name: name, atLeast: goal.atLeast, rounds: goal.reached(medians), unit: goal.unit)
+            let atLeast = goal.isJudged(placement) ? goal.atLeast : 0
+            return Aim(name: name, atLeast: atLeast, rounds: goal.reached(medians), unit: goal.unit)
         }
     }
 
@@ -44,5 +46,11 @@ extension ComparisonPlan.Medians {
     func strongest(of lines: [ComparisonPlan.Line]) -> ComparisonPlan.Line? {
         let medians = perSecond
         return lines.filter { medians[$0] != nil }.max { medians[$0, default: 0] < medians[$1, default: 0] }
+    }
+
+    /// The measured line with the lowest median of processor time for a request.
+    func cheapest(of lines: [ComparisonPlan.Line]) -> ComparisonPlan.Line? {
+        let medians = processorNanoseconds
+        return lines.filter { medians[$0] != nil }.min { medians[$0, default: 0] < medians[$1, default: 0] }
     }
 }

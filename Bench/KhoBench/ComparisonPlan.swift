@@ -19,6 +19,10 @@ struct ComparisonPlan: Sendable {
         var isNear = false
         /// The peer's runs, one for each of its settings. The aim is held against the strongest.
         var peers: [Line] = []
+        /// Whether the strongest is the one with the least processor time, and not the one with the highest rate.
+        var isOfProcessorTime = false
+        /// Whether it is judged under a placement of processors. If not, it is reported.
+        var isJudged: @Sendable (Placement?) -> Bool = { _ in true }
         /// All runs that it needs.
         var lines: [Line] = []
         /// What each round reached; none if a run that it needs was not made.
@@ -27,6 +31,8 @@ struct ComparisonPlan: Sendable {
 
     var lines: [Line]
     var goals: [Goal] = []
+    /// Nil if generator and servers share the processors.
+    var placement: Placement?
     /// Records of which the access path is measured in one process, before anything else.
     var engines: [Int] = []
 
@@ -106,6 +112,9 @@ struct ComparisonPlan: Sendable {
         var perSecond: [Line: Double] { rates.compactMapValues { Statistics.median($0) } }
         /// The same of p99, in nanoseconds; not a number in a round with too few samples.
         var p99s: [Line: [Double]] = [:]
+        /// The same of the servers' processor time for a request; not a number where it is unknown.
+        var processorTimes: [Line: [Double]] = [:]
+        var processorNanoseconds: [Line: Double] { processorTimes.compactMapValues { Statistics.median($0.filter(\.isFinite)) } }
         /// Anonymous resident bytes of Kho's query node, the most that any run of a workload saw.
         var queryNodeBytes: [String: Double] = [:]
 
@@ -140,10 +149,8 @@ extension ComparisonPlan {
     static let table = ComparisonPlan(
         alone: ["first-import", large], engines: [1_000_000, 10_000_000],
         goals: [
-            near(against(strongestOf: single, "GET by field mask, read lease", "lgsp-lookup", s1x1, 1.0)),
-            near(against(strongestOf: single, "GET by field mask, read lease", "lgsp-lookup", s64x1, 1.0)),
-            against(strongestOf: single, "GET by field mask, read lease", "lgsp-lookup", s16x16, 1.25),
-            against(strongestOf: single, "GET by field mask, read lease", "lgsp-lookup", s64x64, 1.6),
+            near(sharedRate(s1x1, 1.0)), near(sharedRate(s64x1, 1.0)), sharedRate(s16x16, 1.25), sharedRate(s64x64, 1.6),
+            processorTime(s64x1), processorTime(s16x16), processorTime(s64x64),
             reported("redis", "GET by field mask, read lease, in the clear for redis", s1x1), reported("redis", "GET by field mask, read lease, in the clear for redis", s64x1),
             reported("redis", "GET by field mask, read lease, in the clear for redis", s16x16), reported("redis", "GET by field mask, read lease, in the clear for redis", s64x64),
             // How near each is to what this machine can do at all.
@@ -168,7 +175,7 @@ extension ComparisonPlan {
             against("postgres", "logged GET, beside a statement log that is not synced", logged, s64x1, 0),
             against("postgres", "logged GET, beside a statement log that is not synced", logged, s16x16, 0),
             against("etcd", "linearizable GET", "lgsp-lookup", s64x1, 6), against("etcd", "linearizable GET", "lgsp-lookup", s64x16, 12),
-            near(against("etcd", "PUT, three durable nodes", "put", s64x16, 3)),
+            near(against("etcd", "PUT, three durable nodes", "put", s64x1, 3.5)), near(against("etcd", "PUT, three durable nodes", "put", s64x16, 3.5)),
             against(strongestOf: replicated, "PUT, durable on two of three nodes", "put", s64x16, 0.5),
             against("redis-tls", "PUT, beside one server that replicates to nobody", "put", s64x16, 0),
             near(underImport), rate("bulk import in key order into a cluster that knows nothing else", "first-import", s4x16, 100_000),
@@ -196,6 +203,25 @@ extension ComparisonPlan {
         let goal = Goal(name: "\(name), \(shape)", atLeast: atLeast, unit: "×", peers: peers) { medians in
             medians.strongest(of: peers).map { medians.ratios(own, $0) } ?? []
         }
+        return (goal, [own] + peers)
+    }
+
+    /// The rate of GETs against Valkey's, which is judged where generator and servers share the processors.
+    private static func sharedRate(_ shape: LoadShape, _ atLeast: Double) -> (Goal, [Line]) {
+        var (goal, lines) = against(strongestOf: single, "GET by field mask, read lease", "lgsp-lookup", shape, atLeast)
+        goal.isJudged = { $0 == nil }
+        return (goal, lines)
+    }
+
+    /// A GET takes at most Valkey's processor time, with the servers on one processor. The ratio is turned round: more is better, as everywhere.
+    private static func processorTime(_ shape: LoadShape) -> (Goal, [Line]) {
+        let own = Line(target: "kho", workload: "lgsp-lookup", shape: shape)
+        let peers = single.map { Line(target: $0, workload: own.workload, shape: shape) }
+        var goal = Goal(name: "GETs by field mask for a second of processor time, \(shape)", atLeast: 1, unit: "×", peers: peers, reached: { medians in
+            medians.cheapest(of: peers).map { medians.ratios($0, own, of: \.processorTimes) } ?? []
+        })
+        goal.isOfProcessorTime = true
+        goal.isJudged = { $0?.targets.count == 1 }
         return (goal, [own] + peers)
     }
 

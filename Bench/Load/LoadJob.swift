@@ -114,7 +114,15 @@ package struct LoadJob: Sendable {
         _ threads: [LoadThread<P>], on pool: NIOThreadPool, _ body: @escaping @Sendable (LoadThread<P>) throws -> Void
     ) async throws {
         try await withThrowingTaskGroup(of: Void.self) { group in
-            for thread in threads { group.addTask { try await pool.runIfActive { try body(thread) } } }
+            for thread in threads {
+                group.addTask {
+                    try await pool.runIfActive {
+                        // Each time, since any thread of the pool may get the part.
+                        try Affinity.joinGenerator()
+                        try body(thread)
+                    }
+                }
+            }
             try await group.waitForAll()
         }
     }

@@ -61,6 +61,8 @@ package struct RunResult: Codable, Sendable, Equatable {
 package struct RunEnvironment: Codable, Sendable, Equatable {
     package var processor: String
     package var processors: Int
+    /// Absent if generator and servers shared all processors.
+    package var placement: Placement?
     package var memoryBytes: UInt64
     package var kernel: String
     /// Median time of a 4 KiB write and `fdatasync` into the folder of the data, overwriting a written file.

@@ -180,14 +180,16 @@ package enum ComparisonReport {
         var table = Table(
             caption: "In the order in which they ran.\(view.results.isEmpty || isAlone ? "" : " A link leads to the run’s own report.")",
             columns: [
-                .figures("round"), .words("workload"), .words("target"), .words("shape"), .figures("a second"), .figures("p50"), .figures("p99"), .words("folder"),
+                .figures("round"), .words("workload"), .words("target"), .words("shape"), .figures("a second"), .figures("p50"), .figures("p99"),
+                .figures("processor time<br>an operation"), .words("folder"),
             ])
         table.rows = view.comparison.runs.map { run in
             func time(_ value: UInt64?) -> Markup { "\(Numbers.optional(value) { Numbers.duration(nanoseconds: $0) })" }
             let isThere = view.results[run.folder] != nil && !isAlone
             return [
                 "\(run.round)", "\(run.workload)", "\(run.target)", "<span class=\"nowrap\">\(Shape(run.shape).short)</span>", "\(Numbers.figure(run.perSecond))",
-                time(run.p50), time(run.p99), !isThere ? "<code>\(run.folder)</code>" : "<a href=\"\(reference(to: run.folder))\">\(run.folder)</a>",
+                time(run.p50), time(run.p99), "\(Numbers.optional(run.processorNanoseconds) { Numbers.duration(nanoseconds: $0) })",
+                !isThere ? "<code>\(run.folder)</code>" : "<a href=\"\(reference(to: run.folder))\">\(run.folder)</a>",
             ]
         }
         return table.markup

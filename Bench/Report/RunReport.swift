@@ -32,10 +32,11 @@ package enum RunReport {
         func tile(_ name: String, _ figure: Markup) -> Markup { "<div><dt>\(name)</dt><dd>\(figure)</dd></div>" }
         func time(_ value: UInt64?) -> Markup { "\(Numbers.optional(value) { Numbers.duration(nanoseconds: $0) })" }
         let errors = run.operations.reduce(0) { $0 &+ $1.errors }
+        let cost: Markup = run.processorNanoseconds.map { tile("processor time, an operation", "\(Numbers.duration(nanoseconds: $0))") } ?? ""
         return """
             <dl class="tiles">\(tile(main.kind, "\(Numbers.figure(main.perSecond)) <small>a second</small>"))\
             \(tile("\(main.kind), p50", time(main.reported.p50)))\(tile("\(main.kind), p99", time(main.reported.p99)))\
-            \(tile("\(main.kind), p99.9", time(main.reported.p999)))\(tile("errors, all kinds", "\(Numbers.whole(errors))"))</dl>
+            \(tile("\(main.kind), p99.9", time(main.reported.p999)))\(cost)\(tile("errors, all kinds", "\(Numbers.whole(errors))"))</dl>
             """
     }
 
@@ -154,9 +155,8 @@ package enum RunReport {
 
     private static func usage(_ run: RunResult) -> [(String, Markup)] {
         guard let usage = run.usage else { return [] }
-        let count = run.operations.reduce(0) { $0 &+ $1.count }
         var rows: [(String, Markup)] = []
-        let each = count == 0 ? "" : ", \(Numbers.duration(nanoseconds: usage.processorSeconds * 1e9 / Double(count))) for each operation"
+        let each = run.processorNanoseconds.map { ", \(Numbers.duration(nanoseconds: $0)) for each operation" } ?? ""
         rows.append(("processor time of the target", "\(Numbers.seconds(usage.processorSeconds))\(each)"))
         let anonymous = usage.anonymousBytes.map { ", of them \(Numbers.bytes($0)) heap and stacks" } ?? ""
         rows.append(("memory of the target", "\(Numbers.bytes(usage.residentBytes)) resident\(anonymous)"))

@@ -206,8 +206,8 @@ import Testing
         #expect(text.contains("95 % interval is by bootstrap (percentile method, 10,000 resamples, seed 1)"))
         #expect(text.hasSuffix("\nB: 4 faster, 0 slower, 0 equivalent, 0 inconclusive.\n"))
         let table = text.split(separator: "\n").filter { $0.hasPrefix("WORKLOAD") || $0.hasPrefix("mixed-95-5") }
-        #expect(table.count == 5)
+        #expect(table.count == 6)
         // Columns stand below each other.
-        #expect(Set(table.map { $0.distance(from: $0.startIndex, to: $0.range(of: table[0] == $0 ? "VERDICT" : "faster")?.lowerBound ?? $0.endIndex) }).count == 1)
+        #expect(Set(table.map { $0.distance(from: $0.startIndex, to: $0.range(of: table[0] == $0 ? "VERDICT" : table[5] == $0 ? "reported" : "faster")?.lowerBound ?? $0.endIndex) }).count == 1)
     }
 }

@@ -9,9 +9,14 @@ package enum Diff {
             let pair = Pair(a: left[subject] ?? [], b: right[subject] ?? [])
             return pair.figures.map { row(subject, $0, pair, settings) }
         }
+        let costs = both.compactMap { subject -> DiffResult.Cost? in
+            func median(_ runs: [RunResult]?) -> Double? { Statistics.median(runs?.compactMap(\.processorNanoseconds) ?? []) }
+            guard let a = median(left[subject]), let b = median(right[subject]) else { return nil }
+            return DiffResult.Cost(subject: subject, a: a, b: b)
+        }
         return DiffResult(
             settings: settings, rows: rows, onlyInA: Set(left.keys).subtracting(both).sorted(), onlyInB: Set(right.keys).subtracting(both).sorted(),
-            notes: notes(a, b))
+            notes: notes(a, b), costs: costs)
     }
 
     private static func subject(_ run: RunResult) -> DiffResult.Subject {
@@ -111,6 +116,7 @@ package enum Diff {
             if runs.contains(where: { $0.environment.processor != first.environment.processor || $0.environment.processors != first.environment.processors }) {
                 return "the machines differ"
             }
+            if runs.contains(where: { $0.environment.placement != first.environment.placement }) { return "--cpus differs" }
             if !settings.allowsRunsOneAfterAnother, min(a.count, b.count) >= settings.roundsMin, !areInTurns {
                 return "not run in turns"
             }

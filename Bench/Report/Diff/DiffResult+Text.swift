@@ -38,7 +38,13 @@ extension DiffResult {
                 row.verdict.rawValue + (row.reason.map { ": \($0)" } ?? ""),
             ]
         }
-        let all = [head] + cells
+        let times = costs.map { cost -> [String] in
+            [
+                cost.subject.workload, cost.subject.target, cost.subject.shape, "processor", Numbers.duration(nanoseconds: cost.a),
+                Numbers.duration(nanoseconds: cost.b), Numbers.fixed(cost.b / cost.a, decimals: 3), Numbers.absent, "reported",
+            ]
+        }
+        let all = [head] + cells + times
         let widths = head.indices.map { column in all.map { $0[column].count }.max() ?? 0 }
         return all.map { row in
             row.enumerated().map { column, cell in

@@ -71,6 +71,12 @@ package struct DiffResult: Sendable, Equatable {
         package var reason: String?
     }
 
+    /// The medians of the servers' processor time for a request, in nanoseconds. They get no verdict.
+    package struct Cost: Sendable, Equatable {
+        package var subject: Subject
+        package var a, b: Double
+    }
+
     package var settings: Settings
     /// By workload, target and shape; throughput before latency.
     package var rows: [Row]
@@ -79,6 +85,8 @@ package struct DiffResult: Sendable, Equatable {
     package var onlyInB: [Subject]
     /// What the runs are, and what else must be known.
     package var notes: [String]
+    /// Of each subject of which both sides know it.
+    package var costs: [Cost] = []
 
     /// 0: every row was judged and none is slower. 2: a row is slower. 3: none is slower, but a row is inconclusive or there is none at all.
     /// (1 is an error, 64 a wrong command line.)

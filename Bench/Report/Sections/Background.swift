@@ -29,7 +29,7 @@ enum Background {
         var table = Table(columns: [.words("machine and build"), .words("")])
         table.rows = [
             ["processor", "\(environment.processor)"],
-            ["processors", "\(environment.processors)"],
+            ["processors", "\(environment.processors)\(environment.placement.map { ", kept apart: \($0)" } ?? "")"],
             ["memory", "\(Numbers.bytes(environment.memoryBytes))"],
             ["kernel", "\(environment.kernel)"],
             ["write of 4 KiB and sync of the disk, median", "\(Numbers.optional(environment.diskSyncNanoseconds) { Numbers.duration(nanoseconds: $0) })"],

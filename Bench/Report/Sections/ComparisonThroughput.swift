@@ -41,6 +41,7 @@ enum ComparisonThroughput {
         let kind = view.anyRun(of: workload)?.operations.first.map { $0.kind + " " } ?? ""
         columns += [.figures("\(kind)p50, \(unit.rawValue)"), .figures("\(kind)p99, \(unit.rawValue)")]
         if hasProcessor { columns.append(.figures("processor time<br>an operation")) }
+        if hasProcessor, compares, let base { columns.append(.figures("processor time<br>of \(base.name)")) }
         let counts: [(name: String, member: KeyPath<ComparisonView.Cell, UInt64?>)] = [("errors", \.errors), ("late", \.late), ("skipped", \.skipped)]
         // Only what there was any of.
         let troubles = counts.filter { count in cells.joined().contains { ($0[keyPath: count.member] ?? 0) > 0 } }
@@ -58,12 +59,22 @@ enum ComparisonThroughput {
                 if compares { row.append("\(ratio(cell, to: first))") }
                 row += [cell.p50, cell.p99].map { "\(Numbers.optional($0) { unit.figure(Double($0)) })" }
                 if hasProcessor { row.append("\(Numbers.optional(cell.processorNanoseconds) { Numbers.duration(nanoseconds: $0) })") }
+                if hasProcessor, compares { row.append("\(processorRatio(cell, to: first))") }
                 row += troubles.map { trouble in "\(Numbers.optional(cell[keyPath: trouble.member]) { Numbers.whole($0) })" }
                 row.append("\(cell.runs.count)")
                 table.rows.append(row)
             }
         }
         return table
+    }
+
+    /// The median of the ratios in each round, as of an aim.
+    private static func processorRatio(_ cell: ComparisonView.Cell, to base: ComparisonView.Cell?) -> String {
+        let ratios = cell.runs.compactMap { run -> Double? in
+            guard let own = run.processorNanoseconds, let other = base?.runs.first(where: { $0.round == run.round })?.processorNanoseconds else { return nil }
+            return own / other
+        }
+        return Numbers.optional(Statistics.median(ratios)) { "× " + Numbers.figure($0) }
     }
 
     /// Of the throughput; an open load's is given, so that its ratio would say nothing.

@@ -98,7 +98,8 @@ enum Prose {
 
     static func when(_ beganAt: Int64, _ environment: RunEnvironment) -> Markup {
         """
-        <p class="when">\(Numbers.moment(secondsSince1970: beganAt)) · \(environment.processor), \(Numbers.count(environment.processors, "processor")), \
+        <p class="when">\(Numbers.moment(secondsSince1970: beganAt)) · \(environment.processor), \(Numbers.count(environment.processors, "processor"))\
+        \(environment.placement.map { " (\($0))" } ?? ""), \
         \(Numbers.bytes(environment.memoryBytes)) · revision \(environment.revision), \(environment.build) build</p>
         """
     }
