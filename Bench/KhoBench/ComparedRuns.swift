@@ -65,6 +65,7 @@ extension Comparison {
                 round: round, target: line.target, workload: line.workload, shape: line.shape.description, folder: folder,
                 perSecond: result.own.reduce(0) { $0 + $1.perSecond }, p50: latencies?.p50, p99: latencies?.p99,
                 processorNanoseconds: result.processorNanoseconds, errors: total(\.errors), late: total(\.late), skipped: total(\.skipped)))
+        stopped = stopped ?? result.stopped
         promises = promises ?? []
         promises?.add(result.target, under: line.workload)
         for warning in result.warnings + result.checks.filter({ !$0.passed }).map({ "FAILED: \($0.name): \($0.detail)" }) {

@@ -60,6 +60,8 @@ final class LoadConnection<P: LoadProtocol> {
     /// Requests under way.
     var underWay: Int { slots.count { $0.isBusy } }
     var operationsUnderWay: [Operation] { slots.filter(\.isBusy).map(\.operation) }
+    /// Requests under way that were due before this time.
+    func underWay(dueBefore time: UInt64) -> Int { slots.count { $0.isBusy && $0.dueAt < time } }
     var isOpen: Bool { stage == .open }
 
     // MARK: Sending

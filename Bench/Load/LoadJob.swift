@@ -23,6 +23,7 @@ package struct LoadJob: Sendable {
     package var loadedRecords: UInt64 = 0
     /// Failed operations that are sent again after a moment, as a client does, by each thread.
     package var repeats = 0
+    package var control = LoadControl()
 
     package init(
         endpoints: [Endpoint], tls: ClientTLS?, load: LoadDescription, source: OperationSource.Kind, shared: OperationSource.Shared, seed: UInt64 = 1,
@@ -72,9 +73,10 @@ package struct LoadJob: Sendable {
         on pool: NIOThreadPool, _ began: @Sendable (MonotonicTime) -> Void, _ make: @escaping @Sendable () -> P
     ) async throws -> LoadOutcome {
         let threads = try makeThreads(make)
-        try await each(threads, on: pool) { try $0.dial() }
+        let (start, wallStart) = try await control.start { try await each(threads, on: pool) { try $0.dial() } }
         let processor = ProcessMeter.ownSeconds
-        let start = MonotonicTime.now()
+        let judge = control.isJudged ? control.brake : nil
+        judge?.begin(threads: threads.count, at: start.nanoseconds)
         let from = start.nanoseconds + UInt64(warmUpSeconds * 1e9)
         let to = seconds.map { from + UInt64($0 * 1e9) } ?? .max
         began(MonotonicTime(nanoseconds: from))
@@ -84,15 +86,19 @@ package struct LoadJob: Sendable {
                     ratePerSecond: rate / Double(threads.count), arrivals: load.arrivals ?? .poisson, seed: seed &+ UInt64(thread.number), begin: start.nanoseconds,
                     countFrom: from, end: to)
             }
-            thread.give(measureFrom: from, measureTo: to, schedule: schedule)
+            thread.give(measureFrom: from, measureTo: to, schedule: schedule, control: control)
         }
         let stopped = MonotonicTime.now()
+        judge?.finish(at: stopped.nanoseconds)
         // Connections stay for a moment, so that a server that has a process for each can be looked at.
         if seconds != nil { try await Task.sleep(for: .milliseconds(100)) }
         var outcome = LoadOutcome(
             seconds: seconds ?? Double(stopped.nanoseconds - min(from, stopped.nanoseconds)) / 1e9, generatorSeconds: ProcessMeter.ownSeconds - processor,
             wallSeconds: Double(stopped.nanoseconds - start.nanoseconds) / 1e9)
-        for thread in threads { outcome.add(thread.end()) }
+        let verdict = control.brake?.verdict
+        for thread in threads { outcome.add(thread.end(at: verdict?.end)) }
+        outcome.beganAtMilliseconds = wallStart + Int64((warmUpSeconds * 1_000).rounded())
+        if let verdict { outcome.stop(after: Double(verdict.end - min(from, verdict.end)) / 1e9, because: verdict.reason) }
         return outcome
     }
 
@@ -146,6 +152,10 @@ package struct LoadOutcome: Sendable {
     package var unanswered = 0
     package var lostConnections = 0
     package var captured: [CapturedAnswer] = []
+    /// When the measurement began, milliseconds since 1970 UTC; nil of a load that is not made of connections.
+    package var beganAtMilliseconds: Int64?
+    /// Why the brake ended the load.
+    package private(set) var stopped: String?
 
     package init(seconds: Double, generatorSeconds: Double, wallSeconds: Double) {
         self.seconds = seconds
@@ -177,6 +187,15 @@ package struct LoadOutcome: Sendable {
         unanswered += thread.unanswered
         lostConnections += thread.lost
         captured += thread.captured
+    }
+
+    /// The load was stopped after so many seconds of measurement.
+    fileprivate mutating func stop(after measured: Double, because reason: String) {
+        seconds = min(seconds, measured)
+        series?.cut(at: Int(seconds.rounded(.up)))
+        stopped = reason + (unanswered > 0 ? "; \(unanswered) requests in flight were abandoned" : "")
+        // They had no five seconds.
+        unanswered = 0
     }
 
     package subscript(kind: OperationKind) -> KindRecorder? { recorders.isEmpty ? nil : recorders[Int(kind.rawValue)] }

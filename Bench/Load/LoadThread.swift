@@ -66,6 +66,14 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
     @exclusivity(unchecked) private var stopAt: UInt64 = .max
     @exclusivity(unchecked) private var isExhausted = false
     @exclusivity(unchecked) private var underWay = 0
+    private var control = LoadControl()
+    /// What the brake is told next, and when.
+    @exclusivity(unchecked) private var report = Brake.Report()
+    private var reportAt = UInt64.max
+    /// A request that takes longer is slow.
+    @exclusivity(unchecked) private var limit = UInt64.max
+    /// When a stopped load waits for answers no longer.
+    private var abandonAt = UInt64.max
     private var isGiving = false
     private var lostConnections = 0
     /// Why a connection was lost before the load began.
@@ -111,7 +119,7 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
     }
 
     /// Gives the load, and is back when the time is over, or no operations are left, and every answer has come; at most five seconds after the time.
-    func give(measureFrom: UInt64, measureTo: UInt64, schedule: OpenSchedule?) {
+    func give(measureFrom: UInt64, measureTo: UInt64, schedule: OpenSchedule?, control: LoadControl) {
         self.measureFrom = measureFrom
         self.measureTo = measureTo
         stopAt = measureTo
@@ -123,12 +131,21 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
         // Over a copy: one that fails is taken out.
         for connection in Array(connections) { start(connection, now) }
         if isOpenLoad { pumpAt = now }
+        self.control = control
+        if let brake = control.brake { (limit, reportAt) = (brake.limit, now + Brake.interval) }
         serve(until: measureTo == .max ? .max : measureTo + 5_000_000_000) { isExhausted && underWay == 0 }
+        if let brake = control.brake, control.isJudged {
+            let now = MonotonicTime.now().nanoseconds
+            // The load ends before its time then, and the answers up to here may hide the failures.
+            if connections.isEmpty, lostConnections > 0 { brake.pull(because: "a thread of the load lost all its connections", at: now) }
+            consult(brake, now)
+        }
         isGiving = false
     }
 
-    /// Closes the connections and gives what was found.
-    func end() -> Outcome {
+    /// Closes the connections and gives what was found. What was due after the end of a stopped load is not skipped.
+    func end(at stop: UInt64?) -> Outcome {
+        if let stop { schedule?.cut(at: stop) }
         schedule?.finish()
         for connection in connections { for write in connection.operationsUnderWay where write.kind.writes && write.kind != .importBatch { ledger.failed(write.record) } }
         let outcome = Outcome(
@@ -144,21 +161,34 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
     private func serve(until end: UInt64, _ isOver: () -> Bool) {
         while !isOver() {
             let now = MonotonicTime.now().nanoseconds
-            guard now < end else { return }
+            guard now < end, now < abandonAt else { return }
             ring(now)
             if isOver() { return }
-            let next = min(end, pumpAt, isExhausted ? .max : stopAt, pauses.first ?? .max, redials.first ?? .max)
+            let next = min(end, reportAt, pumpAt, isExhausted ? .max : stopAt, pauses.first ?? .max, redials.first ?? .max)
             poller.wait(atMost: next - min(now, next)) { event in byToken[Int(event.token)]?.handle(event) }
         }
     }
 
     /// Does what is due by now.
     private func ring(_ now: UInt64) {
+        if now >= reportAt, let brake = control.brake { consult(brake, now) }
         while let pause = pauses.take(now) { pause.connection.goOn(pause.slot, pause.operation, now) }
         while redials.take(now) != nil { redial(now) }
         // The time is over: what was due before is sent, and nothing more. An answer that does not come must not hold up the end.
         if isGiving, now >= stopAt { return stop(now) }
         if now >= pumpAt { pump(now) }
+    }
+
+    /// Reports to the brake, and moves the end of the load if it says so.
+    private func consult(_ brake: Brake, _ now: UInt64) {
+        reportAt = now + Brake.interval
+        if control.isJudged {
+            report.overdue = UInt64(connections.reduce(0) { $0 + $1.underWay(dueBefore: now - min(now, limit)) })
+            brake.take(report, of: number, at: now)
+            report = Brake.Report()
+        }
+        guard let end = brake.verdict?.end else { return }
+        (measureTo, stopAt, abandonAt) = (min(measureTo, end), min(stopAt, end), end + Brake.patience)
     }
 
     private func stop(_ now: UInt64) {
@@ -282,6 +312,8 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
         _ answer: Answer, _ operation: Operation, sentAt: UInt64, dueAt: UInt64, _ now: UInt64, _ bytes: UnsafeRawBufferPointer, failure: () -> String
     ) {
         underWay -= 1
+        report.answered += 1
+        if answer.outcome == .failed || now - min(dueAt, now) > limit { report.slow += 1 }
         if operation.kind.writes { note(operation, answer, now) }
         if operation.kind == .deniedGet, answer.outcome == .found || answer.outcome == .absent { recorders[Int(operation.kind.rawValue)].leaked += 1 }
         if operation.kind == .get, answer.outcome == .found { recorders[Int(operation.kind.rawValue)].shown += 1 }

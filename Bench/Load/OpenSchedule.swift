@@ -11,7 +11,7 @@ package struct OpenSchedule: Sendable {
 
     private let arrivals: LoadDescription.Arrivals
     private let interval: Double
-    private let end: UInt64
+    private var end: UInt64
     private var random: SeededRandom
     /// With its fraction, so that rounding does not change the rate.
     private var exact: Double
@@ -49,6 +49,9 @@ package struct OpenSchedule: Sendable {
         }
         return due
     }
+
+    /// Nothing is due from this time on.
+    mutating func cut(at time: UInt64) { end = min(end, time) }
 
     /// The load is over: what is still due before the end is skipped.
     package mutating func finish() {

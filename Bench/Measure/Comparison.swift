@@ -14,6 +14,8 @@ package struct Comparison: Codable, Sendable, Equatable {
     package var promises: [Promise]?
     /// The access path in one process, if it was measured in the same session.
     package var engines: [EngineResult]?
+    /// Why `--stop-at` ended a search early.
+    package var stopped: String?
 
     package init(beganAt: Int64, environment: RunEnvironment, rounds: Int, runs: [Run], warnings: [String], aims: [Aim], promises: [Promise]? = nil) {
         self.beganAt = beganAt

@@ -17,6 +17,8 @@ package struct LatencyHistogram: Sendable {
 
     package mutating func add(_ other: LatencyHistogram) { histogram.add(other.histogram) }
 
+    package mutating func add(_ buckets: Buckets) { buckets.record(into: &histogram) }
+
     package var samples: UInt64 { histogram.totalCount }
     package var mean: Double { samples == 0 ? 0 : histogram.mean }
     package var max: UInt64 { samples == 0 ? 0 : histogram.maxRecorded }
@@ -32,7 +34,7 @@ package struct LatencyHistogram: Sendable {
     package var summary: Latencies {
         Latencies(
             samples: samples, mean: mean, p50: percentile(0.5), p90: percentile(0.9), p95: percentile(0.95), p99: percentile(0.99),
-            p999: percentile(0.999), p9999: percentile(0.9999), max: max, curve: curve)
+            p999: percentile(0.999), p9999: percentile(0.9999), max: max, curve: curve, buckets: Buckets(histogram))
     }
 
     /// The text form of HdrHistogram, in microseconds.

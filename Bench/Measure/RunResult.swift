@@ -32,6 +32,10 @@ package struct RunResult: Codable, Sendable, Equatable {
     package var checks: [CheckResult]
     /// Why this run must not be quoted without a word: a debug build, a busy machine, too few samples, bound by the generator.
     package var warnings: [String]
+    /// Why `--stop-at` ended the run early; absent if it ran to its end.
+    package var stopped: String?
+    /// Who gave the load: one, or several in a merged result. Absent in results of before, and of a target without connections.
+    package var generators: [GeneratorRun]?
 
     package init(
         beganAt: Int64, environment: RunEnvironment, target: TargetDescription, workload: WorkloadDescription, load: LoadDescription,
@@ -54,6 +58,26 @@ package struct RunResult: Codable, Sendable, Equatable {
         self.profile = profile
         self.checks = checks
         self.warnings = warnings
+    }
+}
+
+/// One generator's part in a result.
+package struct GeneratorRun: Codable, Sendable, Equatable {
+    /// Random: the same in every copy of a run, and in no other run.
+    package var id: String
+    package var host: String
+    package var seed: UInt64
+    /// When its measurement began by its own clock, milliseconds since 1970 UTC.
+    package var beganAtMilliseconds: Int64
+    /// Of all kinds of operations together.
+    package var perSecond: Double
+
+    package init(id: String, host: String, seed: UInt64, beganAtMilliseconds: Int64, perSecond: Double) {
+        self.id = id
+        self.host = host
+        self.seed = seed
+        self.beganAtMilliseconds = beganAtMilliseconds
+        self.perSecond = perSecond
     }
 }
 
@@ -244,6 +268,8 @@ package struct Latencies: Codable, Sendable, Equatable {
     package var max: UInt64
     /// For the plot by percentile: (share, nanoseconds), ascending, at most some 200 points.
     package var curve: [CurvePoint]
+    /// What a merge needs; absent in results of before.
+    package var buckets: Buckets?
 
     package struct CurvePoint: Codable, Sendable, Equatable {
         package var share: Double
@@ -260,6 +286,8 @@ package struct SeriesPoint: Codable, Sendable, Equatable {
     package var max: UInt64
     /// What was done to the target in this second, of workloads with faults: "n1 killed".
     package var event: String?
+    /// What a merge needs; absent in results of before.
+    package var buckets: Buckets?
 }
 
 package struct ProcessUsage: Codable, Sendable, Equatable {

@@ -33,6 +33,17 @@ package struct SecondSeries: Sendable {
         }
     }
 
+    /// Adds another generator's point to a second, if there is such a second.
+    package mutating func add(_ point: SeriesPoint, at second: Int) {
+        guard seconds.indices.contains(second) else { return }
+        seconds[second].operations &+= point.operations
+        seconds[second].errors &+= point.errors
+        point.buckets?.record(into: &seconds[second].latencies)
+    }
+
+    /// Drops the seconds from this one on, which a stopped load did not reach.
+    package mutating func cut(at second: Int) { seconds = Array(seconds.prefix(second)) }
+
     /// The points, with what was done to the target in a second.
     package func points(events: [Int: String] = [:]) -> [SeriesPoint] {
         seconds.enumerated().map { place, second in
@@ -42,7 +53,7 @@ package struct SecondSeries: Sendable {
             }
             return SeriesPoint(
                 second: place, operations: second.operations, errors: second.errors, p50: percentile(0.5), p99: percentile(0.99),
-                max: second.latencies.totalCount == 0 ? 0 : second.latencies.maxRecorded, event: events[place])
+                max: second.latencies.totalCount == 0 ? 0 : second.latencies.maxRecorded, event: events[place], buckets: Buckets(second.latencies))
         }
     }
 }

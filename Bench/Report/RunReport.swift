@@ -9,6 +9,7 @@ package enum RunReport {
         page.section("Over time", time(run, &page))
         page.section("Rate against p99", rates(run, &page))
         page.section("Figures", figures(run))
+        page.section("Generators", generators(run))
         if let profile = run.profile { page.section("Where the processors’ time went", ProfileView.tables(profile)) }
         page.section(
             "What \(run.target.name) promises",
@@ -133,6 +134,16 @@ package enum RunReport {
         run.operations.filter { !$0.errorSamples.isEmpty }.map { operation -> Markup in
             "<h3>First errors of \(operation.kind)</h3>\n<ul>\(operation.errorSamples.map { "<li>\($0)</li>" as Markup })</ul>\n"
         }.joined("")
+    }
+
+    /// Empty unless the result is merged.
+    private static func generators(_ run: RunResult) -> Markup {
+        guard let generators = run.generators, generators.count > 1 else { return "" }
+        var table = Table(
+            caption: "Connections, rates and samples are those of all generators together. The machine that is described below is the first one’s.",
+            columns: [.words("host"), .figures("seed"), .figures("a second")])
+        table.rows = generators.map { ["\($0.host)", "\(String($0.seed))", "\(Numbers.figure($0.perSecond))"] }
+        return table.markup
     }
 
     private static func stages(_ run: RunResult) -> [(String, Markup)] {

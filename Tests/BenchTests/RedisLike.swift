@@ -13,6 +13,8 @@ final class RedisLike: Sendable {
         var pieceBytes = Int.max
         /// A connection is closed after so many commands.
         var commandsUntilClosed = Int.max
+        /// A connection answers no more after so many commands.
+        var commandsUntilSilent = Int.max
         /// Nothing is read from a new connection's commands for so long.
         var startsReadingAfter = TimeAmount.zero
         /// Of a GET.
@@ -97,6 +99,7 @@ private final class RedisLikeConnection: ChannelInboundHandler {
                 context.writeAndFlush(wrapOutboundOut(out)).assumeIsolated().whenComplete { _ in context.close(promise: nil) }
                 return
             }
+            if commands > behaviour.commandsUntilSilent { continue }
             if words[0] == Array("WAITAOF".utf8) {
                 out.writeString("*2\r\n:1\r\n:\(behaviour.syncedReplicas)\r\n")
             } else if words[0] != Array("GET".utf8) {

@@ -109,6 +109,7 @@ package enum Diff {
             guard let first = runs.first else { return nil }
             if runs.contains(where: { $0.environment.build == "debug" }) { return "a debug build" }
             if runs.contains(where: { $0.checks.contains { !$0.passed } }) { return "a check did not hold" }
+            if runs.contains(where: { $0.stopped != nil }) { return "a run was stopped" }
             // The seed may differ: it draws the keys, not the work.
             let work = { (run: RunResult) in [run.workload.file, String(run.workload.records), String(run.workload.valueBytes)] }
             if runs.contains(where: { work($0) != work(first) }) { return "the work differs" }

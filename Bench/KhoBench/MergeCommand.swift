@@ -1,0 +1,42 @@
+import ArgumentParser
+import BenchMeasure
+import BenchReport
+import BenchTargets
+import Foundation
+
+/// `kho-bench merge`
+struct MergeCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "merge", abstract: "Makes one result of the runs of several generators.",
+        discussion: """
+            The runs must have the same target, workload and shape, and must have been measured at the same time: see \
+            run --start-at. Rates add up, and percentiles are those of all requests together. The processor time of a \
+            cluster's nodes counts once.
+
+            Exit status: 1 if the runs cannot be merged or a check failed in one, 2 if one was stopped.
+            """)
+
+    @Argument(help: "The folders of the runs, each with its summary.json.") var folders: [String]
+    @Option(help: "The folder of the result; a new one below \(Places.resultsBelowCheckout) if not given.")
+    var out: String?
+
+    func run() throws {
+        let parts = try folders.map { Merge.Part(name: $0, run: try ResultFolder.run(at: $0)) }
+        let (result, histograms) = try Merge(parts).merged()
+        let folder = out ?? Places.resultFolder("merged")
+        // An earlier merge can be made again; a measurement cannot.
+        let files = [ResultFolder.runFile, ResultFolder.comparisonFile, ResultFolder.engineFile]
+        let isMerge = ((try? ResultFolder.run(at: folder))?.generators?.count ?? 0) > 1
+        if !isMerge, files.contains(where: { FileManager.default.fileExists(atPath: "\(folder)/\($0)") }) {
+            throw BenchError("\(folder) holds a measurement, which would be lost", remedy: "give --out a new folder")
+        }
+        try RunFolder.write(result, histograms: histograms, to: folder)
+        try ReportWriter.write(for: folder)
+        Output.say(
+            Output.line(result, shape: Shape(result.load).name) + "  \(result.generators?.count ?? 0) generators")
+        Output.remarks(result)
+        Output.say("written to \(folder); read \(folder)/report.html")
+        if result.checks.contains(where: { !$0.passed }) { throw ExitCode.failure }
+        if result.stopped != nil { throw StopOptions.exitCode }
+    }
+}
