@@ -9,6 +9,7 @@ package enum RunReport {
         page.section("Over time", time(run, &page))
         page.section("Rate against p99", rates(run, &page))
         page.section("Figures", figures(run))
+        page.section("Generators", generators(run))
         if let profile = run.profile { page.section("Where the processors’ time went", ProfileView.tables(profile)) }
         page.section(
             "What \(run.target.name) promises",
@@ -32,10 +33,11 @@ package enum RunReport {
         func tile(_ name: String, _ figure: Markup) -> Markup { "<div><dt>\(name)</dt><dd>\(figure)</dd></div>" }
         func time(_ value: UInt64?) -> Markup { "\(Numbers.optional(value) { Numbers.duration(nanoseconds: $0) })" }
         let errors = run.operations.reduce(0) { $0 &+ $1.errors }
+        let cost: Markup = run.processorNanoseconds.map { tile("processor time, an operation", "\(Numbers.duration(nanoseconds: $0))") } ?? ""
         return """
             <dl class="tiles">\(tile(main.kind, "\(Numbers.figure(main.perSecond)) <small>a second</small>"))\
             \(tile("\(main.kind), p50", time(main.reported.p50)))\(tile("\(main.kind), p99", time(main.reported.p99)))\
-            \(tile("\(main.kind), p99.9", time(main.reported.p999)))\(tile("errors, all kinds", "\(Numbers.whole(errors))"))</dl>
+            \(tile("\(main.kind), p99.9", time(main.reported.p999)))\(cost)\(tile("errors, all kinds", "\(Numbers.whole(errors))"))</dl>
             """
     }
 
@@ -134,6 +136,16 @@ package enum RunReport {
         }.joined("")
     }
 
+    /// Empty unless the result is merged.
+    private static func generators(_ run: RunResult) -> Markup {
+        guard let generators = run.generators, generators.count > 1 else { return "" }
+        var table = Table(
+            caption: "Connections, rates and samples are those of all generators together. The machine that is described below is the first one’s.",
+            columns: [.words("host"), .figures("seed"), .figures("a second")])
+        table.rows = generators.map { ["\($0.host)", "\(String($0.seed))", "\(Numbers.figure($0.perSecond))"] }
+        return table.markup
+    }
+
     private static func stages(_ run: RunResult) -> [(String, Markup)] {
         let seconds = run.seconds
         let ceiling = run.ceilingPerSecond.map { "\(Numbers.figure($0)) a second against a server that knows nothing" } ?? Numbers.absent
@@ -154,9 +166,8 @@ package enum RunReport {
 
     private static func usage(_ run: RunResult) -> [(String, Markup)] {
         guard let usage = run.usage else { return [] }
-        let count = run.operations.reduce(0) { $0 &+ $1.count }
         var rows: [(String, Markup)] = []
-        let each = count == 0 ? "" : ", \(Numbers.duration(nanoseconds: usage.processorSeconds * 1e9 / Double(count))) for each operation"
+        let each = run.processorNanoseconds.map { ", \(Numbers.duration(nanoseconds: $0)) for each operation" } ?? ""
         rows.append(("processor time of the target", "\(Numbers.seconds(usage.processorSeconds))\(each)"))
         let anonymous = usage.anonymousBytes.map { ", of them \(Numbers.bytes($0)) heap and stacks" } ?? ""
         rows.append(("memory of the target", "\(Numbers.bytes(usage.residentBytes)) resident\(anonymous)"))

@@ -9,9 +9,14 @@ package enum Diff {
             let pair = Pair(a: left[subject] ?? [], b: right[subject] ?? [])
             return pair.figures.map { row(subject, $0, pair, settings) }
         }
+        let costs = both.compactMap { subject -> DiffResult.Cost? in
+            func median(_ runs: [RunResult]?) -> Double? { Statistics.median(runs?.compactMap(\.processorNanoseconds) ?? []) }
+            guard let a = median(left[subject]), let b = median(right[subject]) else { return nil }
+            return DiffResult.Cost(subject: subject, a: a, b: b)
+        }
         return DiffResult(
             settings: settings, rows: rows, onlyInA: Set(left.keys).subtracting(both).sorted(), onlyInB: Set(right.keys).subtracting(both).sorted(),
-            notes: notes(a, b))
+            notes: notes(a, b), costs: costs)
     }
 
     private static func subject(_ run: RunResult) -> DiffResult.Subject {
@@ -104,6 +109,7 @@ package enum Diff {
             guard let first = runs.first else { return nil }
             if runs.contains(where: { $0.environment.build == "debug" }) { return "a debug build" }
             if runs.contains(where: { $0.checks.contains { !$0.passed } }) { return "a check did not hold" }
+            if runs.contains(where: { $0.stopped != nil }) { return "a run was stopped" }
             // The seed may differ: it draws the keys, not the work.
             let work = { (run: RunResult) in [run.workload.file, String(run.workload.records), String(run.workload.valueBytes)] }
             if runs.contains(where: { work($0) != work(first) }) { return "the work differs" }
@@ -111,6 +117,7 @@ package enum Diff {
             if runs.contains(where: { $0.environment.processor != first.environment.processor || $0.environment.processors != first.environment.processors }) {
                 return "the machines differ"
             }
+            if runs.contains(where: { $0.environment.placement != first.environment.placement }) { return "--cpus differs" }
             if !settings.allowsRunsOneAfterAnother, min(a.count, b.count) >= settings.roundsMin, !areInTurns {
                 return "not run in turns"
             }
