@@ -8,6 +8,6 @@ struct KhoBench: AsyncParsableCommand {
         subcommands: [
             PrepareCommand.self, LoadCommand.self, CleanCommand.self,
             RunCommand.self, CompareCommand.self, SearchCommand.self, CalibrateCommand.self, EngineCommand.self, ReportCommand.self, DiffCommand.self,
-            ChangesCommand.self, IndexesCommand.self, NullServerCommand.self,
+            ChangesCommand.self, IndexesCommand.self, MergeCommand.self, NullServerCommand.self,
         ])
 }

@@ -10,7 +10,7 @@ struct MeasureOptions: ParsableArguments {
     @Option(help: "Records to load, instead of the workload's number.") var records: Int?
     @Option(help: "Seconds that are measured.") var seconds = 5.0
     @Option(help: "Seconds before that, thrown away. With 0, a run does not wait for a quiet machine either.") var warmUp = 1.0
-    @Option(help: "Threads of the load; half of the processors if not given.") var threads: Int?
+    @Option(help: "Threads of the load; half of the processors if not given, or the generator's of --cpus.") var threads: Int?
     @Option(help: "Query nodes of kho, over which the connections are spread.") var queryNodes = 1
     @Option(help: "Seed of keys and arrivals; each round of a comparison has the next one.") var seed: UInt64 = 1
     @Option(help: "Of open loads: poisson or constant.") var arrivals = "poisson"
@@ -37,7 +37,7 @@ struct MeasureOptions: ParsableArguments {
             arrivals: LoadDescription.Arrivals(rawValue: arrivals) ?? .poisson, environment: environment, ceilings: ceilings)
     }
 
-    private func threads(on environment: RunEnvironment) -> Int { threads ?? max(1, environment.processors / 2) }
+    private func threads(on environment: RunEnvironment) -> Int { threads ?? environment.placement?.generator.count ?? max(1, environment.processors / 2) }
 
     /// The ceilings that are known of this program on this machine.
     func calibration(_ environment: RunEnvironment) -> Calibration { Calibration(of: .init(environment, threads: threads(on: environment))) }
@@ -50,21 +50,6 @@ struct MeasureOptions: ParsableArguments {
         environment.programsAreOlderThanSources = Places.checkout.map { checkout in programs.contains { $0.isOlder(thanSourcesIn: checkout) } }
         for warning in Warnings.of(environment) { Output.say("warning: \(warning)") }
         return environment
-    }
-}
-
-extension RunResult {
-    /// The operations of the measured load: without what an import beside it wrote.
-    var own: ArraySlice<OperationResult> {
-        operations.count == 2 && operations[0].kind != OperationKind.importBatch.name && operations[1].kind == OperationKind.importBatch.name
-            ? operations.prefix(1) : operations[...]
-    }
-
-    /// Processor time of the target for each operation. Of an import beside the load nobody knows what share of it was.
-    var processorNanoseconds: Double? {
-        guard let usage, own.count == operations.count else { return nil }
-        let count = operations.reduce(0.0) { $0 + Double($1.count) }
-        return count > 0 && usage.processorSeconds > 0 ? usage.processorSeconds * 1e9 / count : nil
     }
 }
 

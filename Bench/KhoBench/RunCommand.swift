@@ -20,6 +20,9 @@ struct RunCommand: AsyncParsableCommand {
     @Option(help: "64x16, open-5000. (default: 64x16; 4x4 for a workload that imports)") var shape: String?
     @Flag(help: "Looks where the processors' time goes, with perf and as root.") var profile = false
     @OptionGroup var options: MeasureOptions
+    @OptionGroup var placement: PlacementOptions
+    @OptionGroup var start: StartOptions
+    @OptionGroup var stop: StopOptions
     @OptionGroup(title: "A running cluster") var choice: TargetChoice
 
     func validate() throws {
@@ -35,12 +38,14 @@ struct RunCommand: AsyncParsableCommand {
         if profile, workload.backgroundImports > 0 {
             throw BenchError("\(workload.name) imports beside its load, and a profile cannot tell whose time is whose", remedy: "leave --profile out, or take lgsp-lookup or bulk-import")
         }
-        let environment = MeasureOptions.environment()
+        let control = try stop.control(of: workload, on: target, start: start, isProfiled: profile)
+        let environment = try placement.apply(to: MeasureOptions.environment())
         let folder = options.folder("\(target)-\(workload.name)-\(shape)")
         try await Stage.whileSet {
             let session = try await choice.session(target, workload, connections: shape.connections, options)
             var request = options.request(shape, environment, ceilings: options.calibration(environment).ceilings)
             request.isProfiled = profile
+            request.control = control
             let (result, histograms) = try await session.measure(workload, request)
             try RunFolder.write(result, histograms: histograms, to: folder)
             try ReportWriter.write(for: folder)
@@ -50,6 +55,7 @@ struct RunCommand: AsyncParsableCommand {
             if let profile = result.profile { Output.profile(profile) }
             Output.say("written to \(folder); read \(folder)/report.html")
             if result.checks.contains(where: { !$0.passed }) { throw ExitCode(1) }
+            if result.stopped != nil { throw StopOptions.exitCode }
         }
     }
 }

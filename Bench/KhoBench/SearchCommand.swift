@@ -52,13 +52,16 @@ struct SearchCommand: AsyncParsableCommand {
     @Option(help: "As p99=5ms.") var slo = "p99=5ms"
     @Option(help: "The rate to begin with.") var from = 2_000.0
     @OptionGroup var options: MeasureOptions
+    @OptionGroup var placement: PlacementOptions
+    @OptionGroup var stop: StopOptions
     @OptionGroup(title: "A running cluster") var choice: TargetChoice
 
     func validate() throws { try choice.validate(target: target, options) }
 
     func run() async throws {
         let workload = try Places.workload(workload), objective = try Objective(slo)
-        let environment = MeasureOptions.environment()
+        let control = try stop.control(of: workload, on: target)
+        let environment = try placement.apply(to: MeasureOptions.environment())
         let folder = options.folder("search-\(target)-\(workload.name)")
         // A comparison of one target: its report has the picture of the rate against p99.
         var comparison = Comparison(beganAt: WallClock.now() / 1_000, environment: environment, rounds: 1, runs: [], warnings: [], aims: [])
@@ -69,11 +72,17 @@ struct SearchCommand: AsyncParsableCommand {
             var rate = from
             while failed == nil || failed! / (held ?? 1) > 1.05 {
                 let shape = LoadShape(connections: LoadShape.openConnections, depth: LoadShape.openDepth, ratePerSecond: rate.rounded())
-                let (result, histograms) = try await session.measure(workload, options.request(shape, environment, ceilings: [:]))
+                var request = options.request(shape, environment, ceilings: [:])
+                request.control = control
+                let (result, histograms) = try await session.measure(workload, request)
                 try RunFolder.write(result, histograms: histograms, to: "\(folder)/runs/\(shape)")
                 let line = ComparisonPlan.Line(target: result.target.name, workload: workload.name, shape: shape)
                 comparison.add(result, line, round: 1, folder: "runs/\(shape)")
                 try RunFolder.write(comparison, to: folder)
+                if let reason = result.stopped, result.checks.allSatisfy(\.passed) {
+                    Output.say(Output.line(result, shape: shape.description) + "\n    STOPPED: \(reason)")
+                    break
+                }
                 let holds = try holds(result, objective)
                 Output.say(Output.line(result, shape: shape.description) + (holds ? "  holds" : "  does not hold"))
                 if holds { held = rate } else { failed = rate }
@@ -86,6 +95,7 @@ struct SearchCommand: AsyncParsableCommand {
             try ReportWriter.write(for: folder)
             if let held { Output.say("\(slo) holds at \(Output.grouped(held)) requests a second") }
             Output.say("written to \(folder); read \(folder)/report.html")
+            if comparison.stopped != nil { throw StopOptions.exitCode }
             if held == nil {
                 throw BenchError("\(slo) does not hold at \(Int(failed ?? from)) requests a second", remedy: "begin lower with --from, or allow more time")
             }

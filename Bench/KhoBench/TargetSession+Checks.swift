@@ -19,6 +19,8 @@ extension TargetSession {
             let missing = asking.reduce(0) { $0 + (outcome[$1]?.missing ?? 0) }
             checks.append(CheckResult(name: "no record was missing", passed: missing == 0, detail: "\(missing) of those that were loaded were not found during the load"))
         }
+        // The other checks read from a target that is to be left in peace, and may not answer.
+        guard outcome.stopped == nil else { return checks }
         if !outcome.ledger.records.isEmpty, !isEmpty { checks.append(try await checkWrites(outcome.ledger)) }
         if !imported.isEmpty, !isEmpty { checks.append(try await checkImports(imported)) }
         if !workload.imports, ["kho", "kho-cluster", "postgres", "postgres-batch"].contains(target.name) {

@@ -128,6 +128,7 @@ import Glibc
         var ceilings: [String: Double] = [:]
         /// Looks where the processors' time goes, which costs some of it.
         var isProfiled = false
+        var control = LoadControl()
         /// Called when the first request goes out, with the time from which answers are counted.
         var began: @Sendable (MonotonicTime) -> Void = { _ in }
     }
@@ -151,12 +152,13 @@ import Glibc
         // What the runs before have left to write is not this one's: without it, the first import behind writes of others had a fifth less.
         sync()
         // A run without warm-up is a trial, and starts at once.
-        let patience = request.warmUpSeconds == 0 ? 0 : Self.settleSecondsMax
+        let patience = request.warmUpSeconds == 0 || request.control.startAt != nil ? 0 : Self.settleSecondsMax
         let busy = await EnvironmentProbe.settle(below: Warnings.busyShareMax, atMostSeconds: patience)
         var job = LoadJob(
             endpoints: [], tls: nil, load: request.shape.load(threads: request.threads, arrivals: request.arrivals),
             source: workload.source(importFrom: importNext), shared: workload.imports ? .init(records: UInt64(records)) : shared, seed: request.seed,
             warmUpSeconds: request.warmUpSeconds, seconds: request.seconds)
+        job.control = request.control
         job.survivesFaults = workload.fault != nil
         job.loadedRecords = UInt64(records)
         let began = Int64(WallClock.now() / 1_000)
@@ -174,7 +176,8 @@ import Glibc
             _ = try? await background
             throw error
         }
-        let events = try await disturbance.value
+        if outcome.stopped != nil { disturbance.cancel() }
+        let events = outcome.stopped == nil ? try await disturbance.value : [:]
         let beside = try await background
         let usage = course.usage
         let others = Warnings.othersShare(busySeconds: course.busySeconds, targetSeconds: course.localSeconds, outcome, processors: request.environment.processors)
@@ -182,7 +185,7 @@ import Glibc
         importNext += (workload.imports ? Self.imported(outcome, job) : 0) + (beside.map { Self.imported($0.outcome, $0.job) } ?? 0)
         let checkBegin = MonotonicTime.now()
         // Before the other checks read too.
-        let logChecks = try loggedBefore.map { [try checkLog(outcome, keysBefore: $0)] } ?? []
+        let logChecks = try loggedBefore.map { outcome.stopped == nil ? [try checkLog(outcome, keysBefore: $0)] : [] } ?? []
         let checks = try await logChecks + check(workload, outcome, imported: outcome.ledger.batches + (beside?.outcome.ledger.batches ?? []))
         let checkSeconds = MonotonicTime.now().milliseconds(since: checkBegin) / 1_000
         var kinds = workload.shares.map(\.kind)
@@ -206,7 +209,7 @@ import Glibc
             leasedShare: workload.reads == .lease ? course.leasedShare : nil, stolenShare: stolen, restoredBytes: restored, profile: profile, checks: checks,
             warnings: Warnings.of(outcome, operations, request, busyShare: busy, othersShare: others, isFaulty: workload.fault != nil, protocolName: target.name)
                 + Warnings.ofReads(workload, leasedShare: course.leasedShare) + Warnings.ofHost(stolenShare: stolen) + target.warnings(usage: usage))
-        return (result, histograms)
+        return (result.completed(by: outcome, under: request.control), histograms)
     }
 
     /// New records go behind those of this run, at a whole window.
@@ -220,9 +223,10 @@ import Glibc
         var importing = try Self.plain("import")
         importing.importBatch = workload.importBatch
         let load = LoadDescription(model: .closed, connections: workload.backgroundImports, depth: 2, threads: 1, ratePerSecond: nil, arrivals: nil)
-        let job = LoadJob(
+        var job = LoadJob(
             endpoints: [], tls: nil, load: load, source: workload.imports(from: importNext), shared: .init(records: UInt64(records)), seed: request.seed,
             warmUpSeconds: request.warmUpSeconds, seconds: request.seconds)
+        job.control = request.control.beside
         return (try await target.run(job, importing) { _ in }, job)
     }
 

@@ -1,3 +1,4 @@
+import BenchLoad
 import Core
 import NIOCore
 import NIOPosix
@@ -11,7 +12,7 @@ package enum NIONullServer {
         let identity = try TLSIdentity(files: TLSFiles(certificate: certificate, key: key, authority: authority))
         let tls = try TLSServerContext(identity, protocol: "kho/1")
         let answers = NullAnswers()
-        let group = MultiThreadedEventLoopGroup(numberOfThreads: System.coreCount)
+        let group = MultiThreadedEventLoopGroup(numberOfThreads: min(System.coreCount, Affinity.allowed.count))
         let buffers = try await EventLoopFuture.whenAllSucceed(
             group.makeIterator().map { loop in loop.submit { NIOLoopBound(LoopBuffers(), eventLoop: loop) } }, on: group.next()
         ).get()

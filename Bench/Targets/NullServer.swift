@@ -16,7 +16,7 @@ package final class NullServer: Sendable {
         let tls = try ServerTLS(certificate: certificate, key: key, authority: authority)
         let listener = try ListeningSocket(port: port)
         self.listener = listener
-        loops = try (0..<System.coreCount).map { _ in try NullLoop(tls, listener) }
+        loops = try (0..<min(System.coreCount, Affinity.allowed.count)).map { _ in try NullLoop(tls, listener) }
     }
 
     /// Serves until `stop` is called. Once.

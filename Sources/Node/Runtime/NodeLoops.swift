@@ -1,4 +1,5 @@
 import CKhoPlatform
+import Core
 import NIOCore
 import NIOPosix
 
@@ -15,10 +16,18 @@ package struct NodeLoops: Sendable {
         self.peers = peers
     }
 
+    /// `System.coreCount` knows the limits of a cgroup, but not the affinity that `taskset` or systemd sets.
+    private static var usableProcessors: Int {
+        let lines = ((try? FileAccess.text("/proc/self/status")) ?? "").split(separator: "\n")
+        let mask = lines.first { $0.hasPrefix("Cpus_allowed:") }?.drop { $0 != ":" } ?? ""
+        let allowed = mask.compactMap { $0.hexDigitValue?.nonzeroBitCount }.reduce(0, +)
+        return allowed > 0 ? min(allowed, System.coreCount) : System.coreCount
+    }
+
     /// A loop on each processor for clients, and one for peers.
     static func system() -> NodeLoops {
         let peers = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-        let clients = MultiThreadedEventLoopGroup(numberOfThreads: System.coreCount)
+        let clients = MultiThreadedEventLoopGroup(numberOfThreads: usableProcessors)
         for (name, loop) in [("kho-peers", peers.next())] + clients.makeIterator().enumerated().map({ ("kho-clients-\($0.offset)", $0.element) }) {
             loop.execute {
                 kho_name_thread(name)

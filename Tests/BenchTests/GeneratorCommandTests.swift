@@ -1,0 +1,73 @@
+import BenchLoad
+import BenchMeasure
+import BenchReport
+import Core
+import Harness
+import TestSupport
+import Testing
+
+@testable import kho_bench
+
+/// The program itself, against the null server.
+@Suite(.timeLimit(.minutes(2))) struct GeneratorCommandTests {
+    private static let small = ["--target", "null", "--records", "1000", "--warm-up", "0"]
+    private let program = Places.programs + "/kho-bench"
+
+    /// The lists of processors that the threads of a process have.
+    private func affinities(of process: String) -> Set<String> {
+        let statuses = Files.names(in: "/proc/\(process)/task").compactMap {
+            try? FileAccess.text("/proc/\(process)/task/\($0)/status")
+        }
+        return Set(statuses.compactMap { $0.firstMatch(of: /Cpus_allowed_list:\s*(\S+)/).map { String($0.1) } })
+    }
+
+    @Test(.enabled(if: Affinity.allowed.count > 1)) func aRunOnItsOwnProcessorStopsWhenTheServerHangs() async throws {
+        let folder = try TemporaryFolder(prefix: "kho-bench-test")
+        let (targets, generator) = (Affinity.allowed[0], Affinity.allowed[1])
+        let options = [
+            "--shape", "4x1", "--seconds", "600", "--stop-at", "p50=1s", "--out", folder.path, "--cpus",
+            "generator=\(generator),targets=\(targets)",
+        ]
+        let log = folder.path + "/log"
+        let run = try ChildProcess(program, ["run"] + Self.small + options, output: log, errors: log)
+        defer {
+            // It ends its server then.
+            run.signal(15)
+            _ = run.wait(atMostMilliseconds: 10_000)
+        }
+        func children() -> [String] {
+            Files.names(in: "/proc").filter {
+                (try? FileAccess.text("/proc/\($0)/status"))?.contains("PPid:\t\(run.pid)\n") == true
+            }
+        }
+        try await until("the records are loaded") { (try? FileAccess.text(log))?.contains("loaded") == true }
+        try await until("the load has begun") { affinities(of: "\(run.pid)") == ["\(targets)", "\(generator)"] }
+        let server = try #require(children().first)
+        #expect(affinities(of: server) == ["\(targets)"])
+        // Connections that are not made yet would fail the run, and not stop it.
+        try await until("requests are answered") {
+            let counters = (try? FileAccess.text("/proc/\(server)/io")) ?? ""
+            return (counters.firstMatch(of: /syscw: (\d+)/).flatMap { Int($0.1) } ?? 0) > 5_000
+        }
+        _ = try ChildProcess.run("/bin/sh", ["-c", "kill -STOP \(server)"])
+        try await until("the run has ended") { !run.isRunning }
+        #expect(run.wait() == 2)
+        let result = try ResultFolder.run(at: folder.path)
+        #expect(result.stopped?.contains("(4 of them still unanswered)") == true)
+        #expect(result.environment.placement == Placement(generator: [generator], targets: [targets]))
+        #expect(try FileAccess.text(folder.path + "/report.html").contains("STOPPED: --stop-at p50=1s"))
+    }
+
+    @Test func aStoppedSearchSaysSo() throws {
+        let folder = try TemporaryFolder(prefix: "kho-bench-test")
+        let options = ["--seconds", "0.2", "--stop-at", "p99=1us", "--out", folder.path]
+        let search = try ChildProcess.run(program, ["search"] + Self.small + options)
+        #expect(search.status == 2 && search.output.contains("STOPPED: --stop-at p99=1us"), "\(search.errors)")
+        let (comparison, runs) = try ResultFolder.comparison(at: folder.path)
+        #expect(comparison.stopped != nil && runs.count == 1)
+
+        let run = folder.path + "/runs/open-2000"
+        let merge = try ChildProcess.run(program, ["merge", run, run, "--out", folder.path + "/merged"])
+        #expect(merge.status == 1 && merge.errors.contains("hold the same run"))
+    }
+}
