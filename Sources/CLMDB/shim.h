@@ -7,7 +7,9 @@
 static inline void kho_prefetch(const void *bytes, size_t length) {
     const char *p = (const char *)bytes;
     if (length > 1024) length = 1024;
-    for (size_t at = 0; at < length; at += 64) __builtin_prefetch(p + at);
+    // Into the second cache: the first has room for some twenty requests, and drops those that follow.
+    for (size_t at = 0; at < length; at += 64) __builtin_prefetch(p + at, 0, 2);
+    if (length > 1) __builtin_prefetch(p + length - 1, 0, 2);
 }
 
 /// An address in LMDB's code.

@@ -19,6 +19,8 @@ import Synchronization
     private static let depthMax = 32
     /// Of a branch: the list of some hundred and fifty entries, which is what a page of short keys has.
     private static let listBytes = 320
+    /// Of an entry: its head and the first sixteen bytes of its key, which may lie in two cache lines.
+    private static let comparedBytes = 24
 
     private let map: UnsafeRawPointer
     let pages: UInt
@@ -111,7 +113,7 @@ import Synchronization
         }
         (walk.list, walk.left) = (walk.page &+ Self.listAt, count)
         walk.node = node(walk.page, count &>> 1)
-        prefetch(walk.node, 1)
+        prefetch(walk.node, Self.comparedBytes)
         return count
     }
 
@@ -140,7 +142,7 @@ import Synchronization
                 unsafe (walk.pointee.list, walk.pointee.left) = (list, rest)
                 let next = unsafe at & ~inPage &+ min(Int((map + list).loadUnaligned(fromByteOffset: rest & ~1, as: UInt16.self)), inPage &+ 1 &- Self.keyAt)
                 unsafe walk.pointee.node = next
-                unsafe kho_prefetch(map + next, 1)
+                unsafe kho_prefetch(map + next, Self.comparedBytes)
             }
             unsafe walk += 1
         }
