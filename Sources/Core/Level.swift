@@ -34,6 +34,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - Reads are logged and counted; datasets name their person, and agreements have a daily limit (`logsDisclosures`).
     /// - Datasets can keep their changes for WATCH (`keepsChanges`).
     /// - Datasets can have indexes, and agreements the action `probe` (`knowsIndexes`).
+    /// - Commands travel to the leader in groups (`groupsProposals`).
     package static let withdrawals = Level(rawValue: 3)
 
     /// The newest level that this build knows.
@@ -93,6 +94,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether a dataset can have secondary indexes, and an agreement the action `probe`.
     package var knowsIndexes: Bool { self >= .withdrawals }
+
+    /// Whether every member reads a message that forwards several commands. It changes nothing that an entry makes.
+    package var groupsProposals: Bool { self >= .withdrawals }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }

@@ -151,6 +151,9 @@ public enum Limits {
     public static let entryOverheadBytes = 64
     /// Bytes of one entry's payload: a BATCH of a full frame.
     public static let entryPayloadBytes = 8 << 20
+    /// Commands that travel to the leader as one, and their bytes. A larger command travels alone.
+    public static let groupedCommands = 1_024
+    public static let groupedCommandBytes = 64 << 10
     /// Bytes of entries that the leader has taken and not yet committed; more proposals are refused for a while.
     public static let uncommittedBytes = 64 << 20
     /// Bytes of committed entries that a replica has in its log and has not applied; with as many it takes no more, until it has applied some.

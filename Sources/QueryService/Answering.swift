@@ -161,8 +161,9 @@ struct Answering {
         // Nobody in particular has nothing to write.
         guard writer.mayWrite else { return deny(DatasetID(0)) }
         worker.propose(
-            Command.openSession(principal).by(writer.bearer).encoded(), stream: stream, operation: request.operation, dataset: DatasetID(0),
-            by: writer, from: connection)
+            ProposedWrite(
+                command: Command.openSession(principal).by(writer.bearer).encoded(), connection: connection, stream: stream,
+                writer: writer, opcode: .openSession, dataset: DatasetID(0)))
     }
 
     private func write(_ waiting: WaitingWrite, _ view: borrowing ReadView, _ plans: inout PlanCache) {

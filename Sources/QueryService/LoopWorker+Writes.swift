@@ -1,7 +1,6 @@
 import Access
 import Catalogue
 import Core
-import NIOCore
 import Reads
 import Records
 import Replica
@@ -66,7 +65,10 @@ extension LoopWorker {
         let command = WriteCommand.encoded(
             by: writer.bearer, principal: writer.principal, session: write.session, sequence: write.sequence, policyIndex: store.applied.policyIndex,
             operations: write.bytes, describedAt: describedAt)
-        propose(command, stream: stream, operation: "\(write.opcode)", dataset: write.operations[0].dataset, by: writer, from: connection)
+        propose(
+            ProposedWrite(
+                command: command, connection: connection, stream: stream, writer: writer, opcode: write.opcode,
+                dataset: write.operations[0].dataset))
     }
 
     /// Answers `CATALOGUE_CHANGED` below level 3. That error is final, but an earlier attempt may have taken effect or
@@ -82,72 +84,8 @@ extension LoopWorker {
             policyIndex: store.applied.policyIndex,
             operations: [WriteOperation(kind: .delete, dataset: DatasetID(0), key: Array("0".utf8))])
         propose(
-            Command.write(denied).by(writer.bearer).encoded(), stream: stream, operation: "\(write.opcode)",
-            dataset: write.operations[0].dataset, by: writer, from: connection, isOutdated: true)
-    }
-
-    /// - Parameters:
-    ///   - command: its bytes.
-    ///   - isOutdated: a denial is answered with `CATALOGUE_CHANGED`.
-    func propose(
-        _ command: [UInt8], stream: UInt32, operation: String, dataset: DatasetID, by writer: Writer,
-        from connection: ClientConnection, isOutdated: Bool = false
-    ) {
-        let finished = Finished(connection: connection, writer: writer, stream: stream, operation: operation, dataset: dataset, command: command)
-        replica.propose(command) { [self] result in
-            eventLoop.execute { [self] in finish(finished, result, isOutdated: isOutdated) }
-        }
-    }
-
-    /// `@unchecked Sendable` because it goes to another thread and back without being looked at there.
-    private final class Finished: @unchecked Sendable {
-        let connection: ClientConnection
-        let writer: Writer
-        let stream: UInt32
-        let operation: String
-        let dataset: DatasetID
-        let command: [UInt8]
-
-        init(connection: ClientConnection, writer: Writer, stream: UInt32, operation: String, dataset: DatasetID, command: [UInt8]) {
-            self.command = command
-            self.connection = connection
-            self.writer = writer
-            self.stream = stream
-            self.operation = operation
-            self.dataset = dataset
-        }
-    }
-
-    private func finish(_ finished: Finished, _ result: ProposalResult, isOutdated: Bool) {
-        let connection = finished.connection
-        // Also for a client that has gone: it can see later that its record was not written.
-        if case let .applied(.rejected(rejection)?, _) = result, rejection.reason == .duplicate {
-            let write = RefusedWrite(
-                command: finished.command, name: finished.operation, writer: finished.writer, rejection: rejection)
-            do throws(StoreError) {
-                try store.withReadView { view throws(StoreError) in refuse(write, on: finished.stream, of: connection, view) }
-            } catch { connection.fail(finished.stream, WireError(.outcomeUnknown, retryAfterMilliseconds: 200)) }
-            _ = writeLines()
-            return connection.flushSoon()
-        }
-        guard connection.isOpen else { return }
-        switch ProposalAnswer(result) {
-        case let .written(index):
-            let applied = store.applied
-            // Applied here, and perhaps not yet where readers look.
-            let info = ReplyInfo(appliedIndex: max(applied.position.index, index), policyIndex: applied.policyIndex)
-            connection.reply(Written(info: info, index: index), on: finished.stream)
-        case let .session(session): connection.reply(SessionOpened(session: session), on: finished.stream)
-        case let .failed(error) where isOutdated && error.code == .denied:
-            connection.fail(finished.stream, .catalogueChanged)
-        case let .failed(error):
-            let writer = finished.writer
-            if error.code == .denied {
-                audit(connection.denial(of: writer.party, by: writer.handle, on: finished.stream, finished.operation, finished.dataset))
-            }
-            if error.code == .unauthenticated { audit(connection.refusal(of: writer.party)) }
-            connection.fail(finished.stream, error)
-        }
-        connection.flushSoon()
+            ProposedWrite(
+                command: Command.write(denied).by(writer.bearer).encoded(), connection: connection, stream: stream,
+                writer: writer, opcode: write.opcode, dataset: write.operations[0].dataset, isOutdated: true))
     }
 }

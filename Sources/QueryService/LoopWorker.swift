@@ -70,6 +70,8 @@ final class LoopWorker: @unchecked Sendable {
     var questions = QuestionFigures()
     var keptViews = KeptViews()
     var largeWrites: LargeWrites
+    /// Commands that this turn of the loop has read.
+    var proposing: [ProposedWrite] = []
     let polling: BusyPolling
     let buffers = LoopBuffers()
     /// The newest revocation that the open connections were judged by.

@@ -79,9 +79,17 @@ package final class Replica: Sendable {
 
     /// Replicates a command, wherever the leader is, and answers once it is applied here.
     package func propose(_ payload: [UInt8], _ completion: @escaping @Sendable (ProposalResult) -> Void) {
-        // What becomes of it could not be said here; elsewhere it can.
-        guard !standing.isDamaged else { return completion(.refused(.notLeader)) }
-        context.report(.propose(payload, completion))
+        propose(together: [payload]) { completion($0[0]) }
+    }
+
+    /// The same for several commands, which travel as one and are answered at once. Each is an entry of its own, in their order.
+    ///
+    /// - Parameter payloads: one, or from `Level.groupsProposals` on up to `Limits.groupedCommands` with `Limits.groupedCommandBytes` in all.
+    package func propose(together payloads: [[UInt8]], _ completion: @escaping ProposalCompletion) {
+        invariant((1...Limits.groupedCommands).contains(payloads.count), "a group of \(payloads.count) commands")
+        let event = ReplicaEvent.propose(payloads, completion)
+        // What becomes of them could not be said here; elsewhere it can.
+        if standing.isDamaged { event.refuse() } else { context.report(event) }
     }
 
     /// Changes the membership. Only the leader can; others refuse.

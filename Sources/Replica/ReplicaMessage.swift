@@ -5,11 +5,11 @@ import Raft
 /// What one node's replica says to another's. The first byte on the wire is the kind.
 enum ReplicaMessage: Equatable, Sendable {
     case raft(RaftMessage)
-    /// A command for the leader. `id`: the sender's number for it.
-    case forward(id: UInt64, payload: [UInt8])
-    /// It stands in the leader's log here, where the sender will see it applied.
-    case forwardAccepted(id: UInt64, LogPosition)
-    case forwardRefused(id: UInt64, ProposalRefusal)
+    /// Commands for the leader, one at the least. `id`: the sender's number for them. Several have a kind of their own,
+    /// which only members of `Level.groupsProposals` know; so has their answer.
+    case forward(id: UInt64, payloads: [[UInt8]])
+    /// Where each of them stands in the leader's log, and so where the sender will see it applied.
+    case placed(id: UInt64, [Placement])
     /// A snapshot begins. `transfer`: the sender's number for it.
     case snapshotBegin(transfer: UInt64, header: [UInt8])
     case snapshotChunk(transfer: UInt64, chunk: [UInt8])
@@ -39,7 +39,9 @@ enum ReplicaMessage: Equatable, Sendable {
     private var bytesMax: Int {
         switch self {
         case let .raft(message): 1 + message.bytesMax
-        case let .forward(_, bytes), let .snapshotBegin(_, bytes), let .snapshotChunk(_, bytes): 16 + bytes.count
+        case let .forward(_, payloads): payloads.reduce(16) { $0 + 4 + $1.count }
+        case let .placed(_, placements): 16 + 17 * placements.count
+        case let .snapshotBegin(_, bytes), let .snapshotChunk(_, bytes): 16 + bytes.count
         default: 64
         }
     }
@@ -50,19 +52,20 @@ enum ReplicaMessage: Equatable, Sendable {
         case let .raft(message):
             out.write(UInt8(1))
             message.encode(into: &out)
-        case let .forward(id, payload):
-            out.write(UInt8(2))
+        case let .forward(id, payloads):
+            out.write(UInt8(payloads.count == 1 ? 2 : 14))
             out.write(id)
-            out.write(raw: payload)
-        case let .forwardAccepted(id, position):
-            out.write(UInt8(3))
+            for payload in payloads {
+                if payloads.count > 1 { out.write(UInt32(payload.count)) }
+                out.write(raw: payload)
+            }
+        case let .placed(id, placements):
+            out.write(placements.count == 1 ? placements[0].kind : 15)
             out.write(id)
-            out.write(position.index.rawValue)
-            out.write(position.term.rawValue)
-        case let .forwardRefused(id, refusal):
-            out.write(UInt8(4))
-            out.write(id)
-            out.write(refusal.rawValue)
+            for placement in placements {
+                if placements.count > 1 { out.write(placement.kind) }
+                placement.encode(into: &out)
+            }
         case let .snapshotBegin(transfer, header):
             out.write(UInt8(5))
             out.write(transfer)
@@ -106,16 +109,8 @@ enum ReplicaMessage: Equatable, Sendable {
         self = try bytes.reading { reader throws(DecodingError) in
             switch try reader.readUInt8() {
             case 1: return .raft(try RaftMessage(decoding: try reader.readSpan(reader.remaining)))
-            case 2: return .forward(id: try reader.readUInt64(), payload: try reader.copiedRest())
-            case 3:
-                let id = try reader.readUInt64()
-                let index = LogIndex(try reader.readUInt64())
-                return .forwardAccepted(id: id, LogPosition(index: index, term: Term(try reader.readUInt64())))
-            case 4:
-                let id = try reader.readUInt64()
-                let start = reader.position
-                guard let refusal = ProposalRefusal(rawValue: try reader.readUInt8()) else { throw .invalid(at: start, "unknown refusal") }
-                return .forwardRefused(id: id, refusal)
+            case 2: return .forward(id: try reader.readUInt64(), payloads: [try reader.copiedRest()])
+            case let kind where kind == 3 || kind == 4: return .placed(id: try reader.readUInt64(), [try Placement(kind: kind, from: &reader)])
             case 5: return .snapshotBegin(transfer: try reader.readUInt64(), header: try reader.copiedRest())
             case 6: return .snapshotChunk(transfer: try reader.readUInt64(), chunk: try reader.copiedRest())
             case 7: return .snapshotEnd(transfer: try reader.readUInt64(), chunks: try reader.readUInt32())
@@ -131,8 +126,56 @@ enum ReplicaMessage: Equatable, Sendable {
                 let index = LogIndex(try reader.readUInt64())
                 return .stepQuestion(LogPosition(index: index, term: Term(try reader.readUInt64())))
             case 13: return .stepReport(LogIndex(try reader.readUInt64()))
+            case 14:
+                let id = try reader.readUInt64()
+                return .forward(id: id, payloads: try Self.group(&reader) { reader throws(DecodingError) in
+                    let count = Int(try reader.readUInt32())
+                    return try reader.readSpan(count).withUnsafeBytes { [UInt8]($0) }
+                })
+            case 15:
+                let id = try reader.readUInt64()
+                return .placed(id: id, try Self.group(&reader) { reader throws(DecodingError) in
+                    try Placement(kind: try reader.readUInt8(), from: &reader)
+                })
             default: throw .invalid(at: 0, "unknown kind of message between replicas")
             }
+        }
+    }
+
+    /// The rest of a message: from two members to `Limits.groupedCommands`.
+    private static func group<Member>(
+        _ reader: inout ByteReader, _ member: (inout ByteReader) throws(DecodingError) -> Member
+    ) throws(DecodingError) -> [Member] {
+        var members: [Member] = []
+        while reader.remaining > 0 || members.count < 2 {
+            guard members.count < Limits.groupedCommands else { throw .invalid(at: reader.position, "too many commands") }
+            members.append(try member(&reader))
+        }
+        return members
+    }
+}
+
+extension Placement {
+    /// That of a message with this one alone.
+    fileprivate var kind: UInt8 { if case .success = self { 3 } else { 4 } }
+
+    fileprivate func encode(into out: inout ByteWriter) {
+        switch self {
+        case let .success(position):
+            out.write(position.index.rawValue)
+            out.write(position.term.rawValue)
+        case let .failure(refusal): out.write(refusal.rawValue)
+        }
+    }
+
+    fileprivate init(kind: UInt8, from reader: inout ByteReader) throws(DecodingError) {
+        let start = reader.position
+        if kind == 3 {
+            let index = LogIndex(try reader.readUInt64())
+            self = .success(LogPosition(index: index, term: Term(try reader.readUInt64())))
+        } else {
+            guard kind == 4, let refusal = ProposalRefusal(rawValue: try reader.readUInt8()) else { throw .invalid(at: start, "unknown refusal") }
+            self = .failure(refusal)
         }
     }
 }

@@ -69,7 +69,7 @@ import Testing
     }
 
     private func waitsFor(_ index: UInt64, _ heard: Mailbox<ProposalResult>) -> ApplyLane.Item {
-        .expect(LogPosition(index: LogIndex(index), term: Term(1)), deadline: MonotonicTime(nanoseconds: .max)) { heard.post($0) }
+        .expect([.success(LogPosition(index: LogIndex(index), term: Term(1)))], deadline: MonotonicTime(nanoseconds: .max)) { heard.post($0[0]) }
     }
 
     /// An entry that does nothing and has so many bytes.

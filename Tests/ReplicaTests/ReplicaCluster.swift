@@ -81,7 +81,7 @@ final class MemoryNetwork: Sendable {
     private static func isAnswer(_ bytes: [UInt8]) -> Bool {
         do throws(DecodingError) {
             switch try ReplicaMessage(decoding: bytes) {
-            case .forwardAccepted, .forwardRefused: return true
+            case .placed: return true
             default: return false
             }
         } catch { return false }

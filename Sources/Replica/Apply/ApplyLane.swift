@@ -8,8 +8,8 @@ import Synchronization
 final class ApplyLane: LaneWork {
     enum Item: Sendable {
         case apply([LogEntry])
-        /// Somebody waits for what becomes of the entry at this position.
-        case expect(LogPosition, deadline: MonotonicTime, @Sendable (ProposalResult) -> Void)
+        /// Somebody waits for what becomes of the entries at these positions.
+        case expect([Placement], deadline: MonotonicTime, ProposalCompletion)
         /// Somebody waits until readers see this index; false if this replica ends before.
         case whenApplied(LogIndex, @Sendable (Bool) -> Void)
         /// A snapshot has come whole and takes the state's place.
@@ -158,7 +158,7 @@ final class ApplyLane: LaneWork {
     private func refuse(_ item: Item) {
         switch item {
         case .apply, .damaged: break
-        case let .expect(_, _, completion): completion(.unknown)
+        case let .expect(placements, _, completion): completion(placements.results())
         case let .whenApplied(_, completion): completion(false)
         case .install: context.report(.snapshotInstalled(nil))
         }
@@ -173,7 +173,7 @@ final class ApplyLane: LaneWork {
                 case let .apply(entries):
                     noteImport(entries)
                     try hold(entries)
-                case let .expect(position, deadline, completion): waiters.value.expect(position, deadline, completion)
+                case let .expect(placements, deadline, completion): waiters.value.expect(placements, deadline, completion)
                 case let .whenApplied(index, completion): waiters.value.when(index, completion)
                 case let .install(snapshot):
                     try commit()

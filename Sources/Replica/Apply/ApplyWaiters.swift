@@ -5,9 +5,11 @@ import Store
 /// log.
 struct ApplyWaiters {
     private struct Expected {
-        let term: Term
+        let placements: [Placement]
         let deadline: MonotonicTime
-        let completion: @Sendable (ProposalResult) -> Void
+        let completion: ProposalCompletion
+
+        func giveUp() { completion(placements.results()) }
     }
 
     /// Not a tuple: one with a closure in it is wrapped anew each time that it goes from one array to another, and many wrappings in each other are more than a stack holds.
@@ -21,10 +23,10 @@ struct ApplyWaiters {
         let outcome: CommandOutcome?
     }
 
-    /// By the index.
+    /// By the index of their last entry.
     private var expected: [LogIndex: [Expected]] = [:]
     private var waiting: [Waiter] = []
-    /// The last outcomes, each at its index modulo the size: on a node that forwarded a command, the entry may be applied before the
+    /// The last outcomes, each at its index modulo the size. A group finds its own here when its last entry is applied; and on a node that forwarded a command, the entry may be applied before the
     /// leader's word about its place has come.
     private var recent: [Outcome?]
     private var lastApplied = LogIndex(0)
@@ -32,16 +34,17 @@ struct ApplyWaiters {
     /// - Parameter remembered: the entries whose outcomes are kept, the last ones.
     init(remembered: Int = 8_192) { recent = [Outcome?](repeating: nil, count: remembered) }
 
-    mutating func expect(_ position: LogPosition, _ deadline: MonotonicTime, _ completion: @escaping @Sendable (ProposalResult) -> Void) {
-        guard position.index <= lastApplied else {
-            expectedCount += 1
-            expected[position.index, default: []].append(Expected(term: position.term, deadline: deadline, completion: completion))
-            return
-        }
-        guard let known = recent[Int(position.index.rawValue % UInt64(recent.count))], known.position.index == position.index else {
-            return completion(.unknown)
-        }
-        completion(known.position.term == position.term ? .applied(known.outcome, position) : .refused(.notLeader))
+    mutating func expect(_ placements: [Placement], _ deadline: MonotonicTime, _ completion: @escaping ProposalCompletion) {
+        guard let last = placements.lastIndex, last > lastApplied else { return completion(placements.results(result)) }
+        expectedCount += 1
+        expected[last, default: []].append(Expected(placements: placements, deadline: deadline, completion: completion))
+    }
+
+    /// Of a position that is applied.
+    private func result(at position: LogPosition) -> ProposalResult {
+        guard let known = recent[Int(position.index.rawValue % UInt64(recent.count))], known.position.index == position.index else { return .unknown }
+        // Another leader's entry stands there: the command never takes effect.
+        return known.position.term == position.term ? .applied(known.outcome, position) : .refused(.notLeader)
     }
 
     /// Whether somebody waits for what becomes of an entry.
@@ -60,8 +63,7 @@ struct ApplyWaiters {
         recent[Int(entry.index.rawValue % UInt64(recent.count))] = Outcome(position: position, outcome: outcome)
         guard let those = expected.removeValue(forKey: entry.index) else { return }
         expectedCount -= those.count
-        // Another leader's entry stands there: the command never takes effect.
-        for one in those { one.completion(one.term == entry.term ? .applied(outcome, position) : .refused(.notLeader)) }
+        for one in those { one.completion(one.placements.results(result)) }
     }
 
     mutating func passed(_ index: LogIndex) {
@@ -77,7 +79,7 @@ struct ApplyWaiters {
         for at in expected.keys.filter({ $0 <= index }).sorted() {
             let those = expected.removeValue(forKey: at) ?? []
             expectedCount -= those.count
-            for one in those { one.completion(.unknown) }
+            for one in those { one.giveUp() }
         }
     }
 
@@ -88,12 +90,12 @@ struct ApplyWaiters {
             let rest = those.filter { $0.deadline >= now }
             expected[at] = rest.isEmpty ? nil : rest
             expectedCount -= those.count - rest.count
-            for one in those where one.deadline < now { one.completion(.unknown) }
+            for one in those where one.deadline < now { one.giveUp() }
         }
     }
 
     mutating func giveUp() {
-        for at in expected.keys.sorted() { for one in expected[at] ?? [] { one.completion(.unknown) } }
+        for at in expected.keys.sorted() { for one in expected[at] ?? [] { one.giveUp() } }
         (expected, expectedCount) = ([:], 0)
         for one in waiting { one.completion(false) }
         waiting = []

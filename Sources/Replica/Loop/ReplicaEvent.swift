@@ -6,7 +6,7 @@ import Store
 enum ReplicaEvent: Sendable {
     // MARK: From callers
 
-    case propose([UInt8], @Sendable (ProposalResult) -> Void)
+    case propose([[UInt8]], ProposalCompletion)
     case proposeMembership(Membership, @Sendable (ProposalResult) -> Void)
     case proposeStep([UInt8], @Sendable (ProposalResult) -> Void)
     case transferLeadership(NodeID?, @Sendable (TransferResult) -> Void)
@@ -54,8 +54,8 @@ enum ReplicaEvent: Sendable {
     /// Answers who waits for an event that the loop will never take.
     func refuse() {
         switch self {
-        case let .propose(_, completion), let .proposeMembership(_, completion), let .proposeStep(_, completion):
-            completion(.refused(.notLeader))
+        case let .propose(payloads, completion): completion(payloads.map { _ in .refused(.notLeader) })
+        case let .proposeMembership(_, completion), let .proposeStep(_, completion): completion(.refused(.notLeader))
         case let .transferLeadership(_, completion): completion(.refused(.notLeader))
         case let .read(_, completion): completion(.noQuorum)
         case let .snapshotReceived(_, completion): completion(false)

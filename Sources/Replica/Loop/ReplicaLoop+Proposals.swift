@@ -1,49 +1,71 @@
 import Core
 import Raft
 
-/// A proposal's way to its place in the log. From there on the apply lane has who waits for it.
+/// The way of proposals to their places in the log. From there on the apply lane has who waits for them.
+///
+/// Commands that were proposed together share their messages and their waiter. Each is an entry of its own, and is
+/// taken or refused alone.
 extension ReplicaLoop {
     /// Who asked for what the core is about to answer.
     enum Asker {
-        case local(@Sendable (ProposalResult) -> Void)
+        /// The group's command of this number.
+        case member(Group, Int)
         case transfer(@Sendable (TransferResult) -> Void)
-        case remote(NodeID, id: UInt64)
+    }
+
+    /// Commands at the leader, until each has its placement.
+    final class Group {
+        enum Origin {
+            case local(ProposalCompletion)
+            case remote(NodeID, id: UInt64)
+        }
+
+        let origin: Origin
+        var placements: [Placement]
+        var unplaced: Int
+
+        init(of count: Int, from origin: Origin) {
+            (self.origin, unplaced) = (origin, count)
+            placements = Array(repeating: .failure(.notLeader), count: count)
+        }
     }
 
     struct Forwarded {
         let leader: NodeID
+        let count: Int
         let deadline: MonotonicTime
-        let completion: @Sendable (ProposalResult) -> Void
+        let completion: ProposalCompletion
+
+        func end(_ result: ProposalResult) { completion(Array(repeating: result, count: count)) }
     }
 
-    func propose(_ payload: [UInt8], _ completion: @escaping @Sendable (ProposalResult) -> Void) {
-        guard payload.count <= Limits.entryPayloadBytes else { return completion(.refused(.tooLarge)) }
+    func propose(_ payloads: [[UInt8]], _ completion: @escaping ProposalCompletion) {
         let status = core.status
-        if status.role == .leader {
-            guard !isRefusedForSpace(payload) else { return completion(.refused(.diskFull)) }
-            return queue(payload, .local(completion))
-        }
-        guard status.leader != .none else { return completion(.refused(.notLeader)) }
+        let group = Forwarded(
+            leader: status.leader, count: payloads.count,
+            deadline: host.now().adding(milliseconds: options.forwardMilliseconds), completion: completion)
+        guard payloads.allSatisfy({ $0.count <= Limits.entryPayloadBytes }) else { return group.end(.refused(.tooLarge)) }
+        if status.role == .leader { return queue(payloads, from: .local(completion)) }
+        guard status.leader != .none else { return group.end(.refused(.notLeader)) }
         let id = number()
-        forwarded[id] = Forwarded(
-            leader: status.leader, deadline: host.now().adding(milliseconds: options.forwardMilliseconds),
-            completion: completion)
+        forwarded[id] = group
         // The leader that this node still believes in may be gone: nobody would ever answer, and nothing was done.
-        guard context.trySend(.forward(id: id, payload: payload), to: status.leader) else {
-            forwarded.removeValue(forKey: id)?.completion(.refused(.notLeader))
-            return
+        if !context.trySend(.forward(id: id, payloads: payloads), to: status.leader) {
+            forwarded.removeValue(forKey: id)?.end(.refused(.notLeader))
         }
     }
 
-    func propose(_ payload: [UInt8], forwardedBy node: NodeID, as id: UInt64) {
-        guard !isRefusedForSpace(payload) else { return context.send(.forwardRefused(id: id, .diskFull), to: node) }
-        queue(payload, .remote(node, id: id))
+    /// The leader's word about forwarded commands.
+    func hear(_ placements: [Placement], of id: UInt64) {
+        guard let group = forwarded.removeValue(forKey: id) else { return }
+        if placements.count == group.count { expect(placements, group.completion) } else { group.end(.unknown) }
     }
 
     func propose(_ membership: Membership, _ completion: @escaping @Sendable (ProposalResult) -> Void) {
         flushProposals(always: true)
         if let refusal = refusal(of: membership) { return completion(.refused(refusal)) }
-        step(.proposeMembership(register(.local(completion)), membership))
+        let group = Group(of: 1, from: .local { completion($0[0]) })
+        step(.proposeMembership(register(.member(group, 0)), membership))
     }
 
     func transferLeadership(to node: NodeID?, _ completion: @escaping @Sendable (TransferResult) -> Void) {
@@ -51,8 +73,15 @@ extension ReplicaLoop {
         step(.transferLeadership(register(.transfer(completion)), to: node))
     }
 
-    private func queue(_ payload: [UInt8], _ asker: Asker) {
-        proposals.append(Proposal(id: register(asker), payload: payload))
+    func queue(_ payloads: [[UInt8]], from origin: Group.Origin) {
+        let group = Group(of: payloads.count, from: origin)
+        for (number, payload) in payloads.enumerated() {
+            if isRefusedForSpace(payload) {
+                place(number, of: group, .failure(.diskFull))
+            } else {
+                proposals.append(Proposal(id: register(.member(group, number)), payload: payload))
+            }
+        }
     }
 
     private func register(_ asker: Asker) -> ProposalID {
@@ -73,33 +102,37 @@ extension ReplicaLoop {
         if !batch.isEmpty { step(.propose(batch)) }
     }
 
-    func expect(_ position: LogPosition, _ completion: @escaping @Sendable (ProposalResult) -> Void) {
+    func expect(_ placements: [Placement], _ completion: @escaping ProposalCompletion) {
+        guard placements.lastIndex != nil else { return completion(placements.results()) }
         let deadline = host.now().adding(milliseconds: options.proposalMilliseconds)
-        applyLane.post(.expect(position, deadline: deadline, completion))
+        applyLane.post(.expect(placements, deadline: deadline, completion))
     }
 
     func answer(_ id: ProposalID, _ position: LogPosition) {
-        switch askers.removeValue(forKey: id) {
-        case let .local(completion): expect(position, completion)
-        case let .remote(node, id): context.send(.forwardAccepted(id: id, position), to: node)
-        case .transfer, nil: break
-        }
+        if case let .member(group, number)? = askers.removeValue(forKey: id) { place(number, of: group, .success(position)) }
     }
 
     func refuse(_ id: ProposalID, _ refusal: Refusal) {
         switch askers.removeValue(forKey: id) {
-        case let .local(completion): completion(.refused(ProposalRefusal(refusal)))
-        case let .remote(node, id): context.send(.forwardRefused(id: id, ProposalRefusal(refusal)), to: node)
+        case let .member(group, number): place(number, of: group, .failure(ProposalRefusal(refusal)))
         case let .transfer(completion): completion(.refused(ProposalRefusal(refusal)))
         case nil: break
+        }
+    }
+
+    private func place(_ number: Int, of group: Group, _ placement: Placement) {
+        group.placements[number] = placement
+        group.unplaced -= 1
+        guard group.unplaced == 0 else { return }
+        switch group.origin {
+        case let .local(completion): expect(group.placements, completion)
+        case let .remote(node, id): context.send(.placed(id: id, group.placements), to: node)
         }
     }
 
     /// What became of these commands nobody will say.
     func giveUpForwarded(where isGiven: (Forwarded) -> Bool) {
         guard !forwarded.isEmpty else { return }
-        for id in forwarded.filter({ isGiven($0.value) }).keys.sorted() {
-            forwarded.removeValue(forKey: id)?.completion(.unknown)
-        }
+        for id in forwarded.filter({ isGiven($0.value) }).keys.sorted() { forwarded.removeValue(forKey: id)?.end(.unknown) }
     }
 }

@@ -152,7 +152,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
 
     private func take(_ event: ReplicaEvent) {
         switch event {
-        case let .propose(payload, completion): propose(payload, completion)
+        case let .propose(payloads, completion): propose(payloads, completion)
         case let .proposeMembership(membership, completion): propose(membership, completion)
         case let .proposeStep(payload, completion): propose(step: payload, completion)
         case let .stepApplied(position): applied(step: position)
@@ -186,10 +186,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     private func take(_ message: ReplicaMessage, from node: NodeID) {
         switch message {
         case let .raft(raft): if !isTooMuch(raft) { step(.message(raft)) }
-        case let .forward(id, payload): propose(payload, forwardedBy: node, as: id)
-        case let .forwardAccepted(id, position):
-            if let one = forwarded.removeValue(forKey: id) { expect(position, one.completion) }
-        case let .forwardRefused(id, refusal): forwarded.removeValue(forKey: id)?.completion(.refused(refusal))
+        case let .forward(id, payloads): queue(payloads, from: .remote(node, id: id))
+        case let .placed(id, placements): hear(placements, of: id)
         case let .snapshotAck(transfer, next): sender(of: transfer, to: node)?.hear(.ack(next: next))
         case let .snapshotDone(transfer, installed): sender(of: transfer, to: node)?.hear(.done(installed: installed))
         case let .snapshotWanted(index): sendWantedSnapshot(to: node, atLeast: index)

@@ -55,7 +55,8 @@ extension ReplicaLoop {
         if leads, applyLane.outrunsCheckpoints || !steps.pace.laggards(among: core.followers).isEmpty { return }
         steps.next = nil
         guard leads else { return completion(.refused(.notLeader)) }
-        propose(payload) { [context] result in
+        propose([payload]) { [context] results in
+            let result = results[0]
             // Before the caller can bring the next one.
             if case .applied(_, let position) = result { context.report(.stepApplied(position)) }
             completion(result)
@@ -68,8 +69,8 @@ extension ReplicaLoop {
         // A damaged state applies nothing, and gets the steps with another node's state.
         if repair.isUnderWay || applyLane.appliedIndex >= step.index { return reached(step: step.index) }
         // Applied is enough: the lane may keep many steps in one transaction.
-        expect(step) { [context] result in
-            if case .applied = result { context.report(.stepReached(step.index)) }
+        expect([.success(step)]) { [context] results in
+            if case .applied = results[0] { context.report(.stepReached(step.index)) }
         }
     }
 

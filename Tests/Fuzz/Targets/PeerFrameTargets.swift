@@ -101,7 +101,10 @@ private let seeds: [[UInt8]] = {
         ).encoded()
     }
     func messages(_ all: [ReplicaMessage]) -> [UInt8] { all.flatMap { frame(.message, $0.encoded()) } }
-    let consensus: [ReplicaMessage] = [.forward(id: 1, payload: [9, 9]), .forwardAccepted(id: 1, LogPosition(index: LogIndex(5), term: Term(2)))]
+    let consensus: [ReplicaMessage] = [
+        .forward(id: 1, payloads: [[9, 9]]), .forward(id: 2, payloads: [[9], [9, 9]]),
+        .placed(id: 2, [.success(LogPosition(index: LogIndex(5), term: Term(2))), .failure(.busy)]),
+    ]
     let bulk: [ReplicaMessage] = [
         .snapshotBegin(transfer: 1, header: [1]), .snapshotChunk(transfer: 1, chunk: [UInt8](repeating: 3, count: 60)), .snapshotEnd(transfer: 1, chunks: 1),
     ]
