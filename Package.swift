@@ -266,7 +266,7 @@ let package = Package(
         .testTarget(
             name: "QueryServiceTests",
             dependencies: [
-                "TestSupport", "QueryService", "Tokens", "KhoClient", "Reads", "Disclosures", "Wire", "Transport", "Replica", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Core",
+                "TestSupport", "QueryService", "Tokens", "KhoClient", "Reads", "Disclosures", "Wire", "TLSServer", "Transport", "Replica", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Core",
             ] + nio, path: "Tests/QueryServiceTests", swiftSettings: common),
         .testTarget(
             name: "SimulatorTests", dependencies: ["Simulation", "kho-sim", "Replica", "Store", "Core"], path: "Tests/SimulatorTests", swiftSettings: common),

@@ -181,6 +181,21 @@ void kho_tls_close(kho_tls_session *session, kho_tls_buffer *outgoing) {
 
 bool kho_tls_is_established(const kho_tls_session *session) { return SSL_is_init_finished(session->ssl); }
 
+bool kho_tls_has_outlived_chain(const kho_tls_session *session, int64_t now) {
+    if (!SSL_session_reused(session->ssl)) return false;
+    X509_STORE *authorities = SSL_CTX_get_cert_store(SSL_get_SSL_CTX(session->ssl));
+    STACK_OF(X509) *chain = SSL_get_peer_full_cert_chain(session->ssl);
+    X509_STORE_CTX *check = X509_STORE_CTX_new();
+    bool is_valid = check != NULL && sk_X509_num(chain) > 0 &&
+                    X509_STORE_CTX_init(check, authorities, sk_X509_value(chain, 0), chain);
+    if (is_valid) {
+        X509_STORE_CTX_set_time_posix(check, 0, now);
+        is_valid = X509_verify_cert(check) == 1;
+    }
+    X509_STORE_CTX_free(check);
+    return !outcome(is_valid);
+}
+
 bool kho_tls_has_protocol(const kho_tls_session *session) {
     const uint8_t *name = NULL;
     unsigned length = 0;

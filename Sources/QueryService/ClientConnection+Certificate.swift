@@ -22,6 +22,13 @@ extension ClientConnection {
         if isOpen, isRevoked(in: catalogue) { refuseCertificate(revocation) }
     }
 
+    /// TLS checks no certificate when it resumes a session.
+    func checkCertificateAtStart(_ wallMilliseconds: Int64) {
+        endIfExpiredOrUntrusted(wallMilliseconds)
+        guard isOpen, socket.hasOutlivedItsChain(atSeconds: wallMilliseconds / 1_000) else { return }
+        refuseCertificate(WireError(.unauthenticated, detail: PeerTrust.endedText))
+    }
+
     func endIfExpiredOrUntrusted(_ wallMilliseconds: Int64) {
         guard isOpen, certificate != nil else { return }
         if certificateEndsAt <= wallMilliseconds / 1_000 {

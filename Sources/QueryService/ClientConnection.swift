@@ -120,8 +120,7 @@ final class ClientConnection: TLSSocketDelegate {
         hasPlace = true
         outgoingBytesMax = worker.settings.outgoingBytesMax(ofConnection: number)
         socket.limitBacklog(toBytes: outgoingBytesMax)
-        // A session that is resumed does not show its certificate again.
-        endIfExpiredOrUntrusted(worker.settings.wallClock())
+        checkCertificateAtStart(worker.settings.wallClock())
     }
 
     func writabilityChanged() {
@@ -325,13 +324,13 @@ final class ClientConnection: TLSSocketDelegate {
         dropEndedHandles(now: wallMilliseconds)
         // The client goes on with another connection, and so with other keys.
         if isOpen, state.phase == .open, socket.encryptedBytes > worker.settings.tlsKeyBytesMax { drain(.goingAway) }
-        if isOpen, traffic.hasFallenIdle(atBytes: socket.encryptedBytes) { shrink() }
+        if isOpen, outgoingBytes == 0, traffic.hasFallenIdle(atBytes: socket.encryptedBytes) { shrink() }
     }
 
     // MARK: Figures
 
     /// Bytes of answers that wait, here and in the channel.
-    private var outgoingBytes: Int { out.count + (socket.backlogBytes ?? 0) }
+    private var outgoingBytes: Int { out.count + socket.backlogBytes }
 
     var load: QueryLoad {
         QueryLoad(

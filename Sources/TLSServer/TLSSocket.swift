@@ -34,11 +34,13 @@ package final class TLSSocket: ChannelInboundHandler {
     private let context: TLSServerContext
     private let session: OpaquePointer
     // These call nothing while they change, so that is not checked for each request.
-    /// Nil once the connection is closing. `descriptor` is not used then: it may be another file's.
+    /// Nil once the connection is closing. Nothing is sent after that: `descriptor` may be another file's.
     @exclusivity(unchecked) private var delegate: (any TLSSocketDelegate)?
     @exclusivity(unchecked) private var isEstablished = false
     /// Bytes may wait in the channel, and later ones must not pass them.
     @exclusivity(unchecked) private var hasBacklog = false
+    /// True within `writing`.
+    @exclusivity(unchecked) private var isWriting = false
     /// False while the backlog is above the channel's high water mark. The socket is not read then.
     @exclusivity(unchecked) package private(set) var isWritable = true
     /// Bytes that have used the keys, in both directions.
@@ -52,7 +54,9 @@ package final class TLSSocket: ChannelInboundHandler {
         else { throw ChannelError.operationUnsupported }
         try options.setOption(.recvAllocator, value: FixedSizeRecvByteBufferAllocator(capacity: Self.firstReadBytes))
         try options.setOption(.maxMessagesPerRead, value: 1)
-        guard let session = kho_tls_session_new(context.pointer) else { throw IOError(errnoCode: ENOMEM, reason: "TLS") }
+        guard let session = kho_tls_session_new(context.pointer) else {
+            throw IOError(errnoCode: ENOMEM, reason: "TLS")
+        }
         (self.channel, self.descriptor, self.buffers) = (channel, descriptor, buffers)
         (self.context, self.session) = (context, session)
     }
@@ -75,12 +79,17 @@ package final class TLSSocket: ChannelInboundHandler {
         return Array(UnsafeBufferPointer(start: der, count: count))
     }
 
+    /// Whether the session is resumed, and its chain of certificates is not valid any more. TLS does not check that.
+    package func hasOutlivedItsChain(atSeconds now: Int64) -> Bool { kho_tls_has_outlived_chain(session, now) }
+
     // MARK: Reading
 
     package func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        // swift-nio reads what is left when a write fails, and then closes. The buffers may be another connection's.
+        guard !isWriting else { return }
         let first = Self.unwrapInboundIn(data)
         first.withUnsafeReadableBytes { bytes in
-            guard bytes.count == Self.firstReadBytes, delegate != nil else { return decrypt(bytes) }
+            guard bytes.count == Self.firstReadBytes else { return decrypt(bytes) }
             let all = buffers.received, rest = UnsafeMutableRawBufferPointer(rebasing: all[bytes.count...])
             all.copyMemory(from: bytes)
             // An error or the end is found again by the channel's next read.
@@ -94,7 +103,7 @@ package final class TLSSocket: ChannelInboundHandler {
         var (plain, outgoing) = (buffers.emptyPlain, buffers.emptyOutgoing)
         let goesOn = kho_tls_decrypt(session, start, bytes.count, &plain, &outgoing)
         encryptedBytes += bytes.count + Limits.tlsPieceBytes
-        transmit(outgoing.content)
+        if outgoing.count > 0 { writing { transmit(outgoing.content) } }
         if !isEstablished, self.delegate != nil, kho_tls_is_established(session) {
             isEstablished = true
             delegate.handshakeCompleted()
@@ -109,19 +118,33 @@ package final class TLSSocket: ChannelInboundHandler {
     package func send(_ bytes: UnsafeRawBufferPointer) {
         guard isEstablished, let start = bytes.baseAddress else { return }
         var done = 0
-        while done < bytes.count, delegate != nil {
-            let count = min(bytes.count - done, LoopBuffers.pieceBytes)
-            var outgoing = buffers.emptyOutgoing
-            guard kho_tls_encrypt(session, start + done, count, &outgoing) else { return close() }
-            done += count
-            encryptedBytes += outgoing.count + Limits.tlsPieceBytes
-            transmit(outgoing.content)
+        writing {
+            while done < bytes.count, delegate != nil {
+                let count = min(bytes.count - done, LoopBuffers.pieceBytes)
+                var outgoing = buffers.emptyOutgoing
+                guard kho_tls_encrypt(session, start + done, count, &outgoing) else { return }
+                done += count
+                encryptedBytes += outgoing.count + Limits.tlsPieceBytes
+                transmit(outgoing.content)
+            }
         }
+        if done < bytes.count { close() }
+    }
+
+    /// Encloses every write to the channel, which calls back from within it. Reads are dropped meanwhile, and the
+    /// delegate learns of writability afterwards, so that it cannot send between the pieces of one `send`.
+    @inline(__always) private func writing(_ body: () -> Void) {
+        let wasWriting = isWriting
+        isWriting = true
+        body()
+        isWriting = wasWriting
+        if hasBacklog { followWritability() }
     }
 
     private func transmit(_ bytes: UnsafeRawBufferPointer) {
         guard !bytes.isEmpty else { return }
-        if hasBacklog { hasBacklog = backlogBytes != 0 }
+        // A channel that closes fails its writes before it says so. It counts as a backlog: `descriptor` is closed.
+        if hasBacklog { hasBacklog = queuedBytes != 0 }
         // An error is found again by the channel, which closes then.
         let sent = hasBacklog ? 0 : max(0, Glibc.send(descriptor, bytes.baseAddress, bytes.count, Int32(MSG_NOSIGNAL)))
         guard sent < bytes.count else { return }
@@ -129,8 +152,11 @@ package final class TLSSocket: ChannelInboundHandler {
         channel.writeAndFlush(ByteBuffer(bytes: UnsafeRawBufferPointer(rebasing: bytes[sent...])), promise: nil)
     }
 
-    /// Bytes that the system has not taken yet. Nil once the channel is closed.
-    package var backlogBytes: Int? { try? channel.syncOptions?.getOption(.bufferedWritableBytes) }
+    /// Bytes that the system has not taken yet.
+    package var backlogBytes: Int { hasBacklog ? queuedBytes ?? 0 : 0 }
+
+    /// Nil once the channel is closed.
+    private var queuedBytes: Int? { try? channel.syncOptions?.getOption(.bufferedWritableBytes) }
 
     /// The backlog from which on the connection is not writable, until a quarter of it is left.
     package func limitBacklog(toBytes bytes: Int) {
@@ -140,15 +166,19 @@ package final class TLSSocket: ChannelInboundHandler {
     /// Calls when the system has taken all that was sent, or never will. That may be at once.
     package func whenSent(_ body: @escaping () -> Void) {
         guard hasBacklog else { return body() }
-        channel.writeAndFlush(ByteBuffer()).assumeIsolated().whenComplete { _ in body() }
+        let sent = channel.eventLoop.makePromise(of: Void.self)
+        writing { channel.writeAndFlush(ByteBuffer(), promise: sent) }
+        sent.futureResult.assumeIsolated().whenComplete { _ in body() }
     }
 
-    package func channelWritabilityChanged(context: ChannelHandlerContext) {
-        guard isWritable != channel.isWritable else { return }
+    package func channelWritabilityChanged(context: ChannelHandlerContext) { followWritability() }
+
+    private func followWritability() {
+        guard !isWriting, let delegate, isWritable != channel.isWritable else { return }
         isWritable.toggle()
-        // Who does not take its answers gives no new work.
+        // A client that does not read its answers gives no new work.
         try? channel.syncOptions?.setOption(.autoRead, value: isWritable)
-        delegate?.writabilityChanged()
+        delegate.writabilityChanged()
     }
 
     // MARK: Ends
@@ -156,13 +186,15 @@ package final class TLSSocket: ChannelInboundHandler {
     /// Ends TLS and the socket's output, and closes when the client does, or after half a second. To close at once
     /// with unread input would reset the connection, and the client might lose the last bytes: the reason, often.
     package func close() {
-        guard delegate != nil else { return }
+        guard let delegate = delegate.take() else { return }
+        defer { delegate.closed() }
+        guard encryptedBytes > 0 else { return channel.close(promise: nil) }
         var outgoing = buffers.emptyOutgoing
         if isEstablished { kho_tls_close(session, &outgoing) }
-        transmit(outgoing.content)
-        end()
-        guard encryptedBytes > 0 else { return channel.close(promise: nil) }
+        writing { transmit(outgoing.content) }
         let channel = channel
+        // A client may read only after it has sent everything.
+        try? channel.syncOptions?.setOption(.autoRead, value: true)
         whenSent { channel.close(mode: .output, promise: nil) }
         let timer = channel.eventLoop.scheduleTask(in: Self.linger) { channel.close(promise: nil) }
         channel.closeFuture.whenComplete { _ in timer.cancel() }

@@ -60,6 +60,10 @@ void kho_tls_close(kho_tls_session *_Nonnull session, kho_tls_buffer *_Nonnull o
 /// Whether the handshake is complete, and so the client's certificate verified.
 bool kho_tls_is_established(const kho_tls_session *_Nonnull session);
 
+/// Whether the session is resumed, and the chain that its first handshake verified does not pass at this time (seconds
+/// since 1970).
+bool kho_tls_has_outlived_chain(const kho_tls_session *_Nonnull session, int64_t now);
+
 /// Whether the client has offered the context's protocol.
 bool kho_tls_has_protocol(const kho_tls_session *_Nonnull session);
 
