@@ -49,6 +49,8 @@ package struct NodeConfiguration: Equatable, Sendable {
         package var connections = Limits.connections
         /// Microseconds that an event loop of a query node goes on looking at its sockets after it has answered, before it sleeps; 0 for never.
         package var busyPollMicroseconds = Limits.busyPollMicroseconds
+        /// Event loops for clients and administrators.
+        package var clientLoops = NodeLoops.usableProcessors
     }
 
     package var role: Role
@@ -90,7 +92,8 @@ extension NodeConfiguration {
         "role", "name", "data", "audit", "listen.peer", "listen.admin", "listen.client", "listen.metrics", "advertise.peer", "advertise.admin",
         "advertise.client", "tls.certificate", "tls.key", "tls.ca", "backup.key", "log.level", "storage.map_size", "storage.segment_size",
         "storage.log_retention", "storage.low_space", "storage.checkpoint_bytes", "storage.checkpoint_milliseconds", "storage.snapshot_rate", "storage.page_reader", "limits.connections",
-        "loops.busy_poll_microseconds", "consensus.tick_milliseconds", "consensus.election_ticks", "consensus.heartbeat_ticks",
+        "loops.clients", "loops.busy_poll_microseconds",
+        "consensus.tick_milliseconds", "consensus.election_ticks", "consensus.heartbeat_ticks",
         "disclosures.folder", "disclosures.keep_days",
     ]
 
@@ -112,7 +115,7 @@ extension NodeConfiguration {
         let admin = try reader.address("listen.admin", port: 7402) ?? "127.0.0.1:7402"
         var client = try reader.address("listen.client", port: 7400)
         if role == .storage {
-            for key in ["listen.client", "advertise.client", "limits.connections", "loops.busy_poll_microseconds"] {
+            for key in ["listen.client", "advertise.client", "limits.connections", "loops.clients", "loops.busy_poll_microseconds"] {
                 if let entry = file[key] { throw reader.error(entry, "a storage node serves no clients; only role \"query\" has \(key)") }
             }
         } else {
@@ -139,6 +142,7 @@ extension NodeConfiguration {
         bounds.checkpointMilliseconds = try reader.integer("storage.checkpoint_milliseconds", in: 10...3_600_000) ?? bounds.checkpointMilliseconds
         bounds.readsPages = try reader.boolean("storage.page_reader") ?? bounds.readsPages
         bounds.connections = try reader.integer("limits.connections", in: 1...Limits.connections) ?? bounds.connections
+        bounds.clientLoops = try reader.integer("loops.clients", in: 1...NodeLoops.clientsMax) ?? bounds.clientLoops
         bounds.busyPollMicroseconds =
             try reader.integer("loops.busy_poll_microseconds", in: 0...Limits.busyPollMicrosecondsMax) ?? bounds.busyPollMicroseconds
         tickMilliseconds = try reader.integer("consensus.tick_milliseconds", in: 1...1_000) ?? tickMilliseconds

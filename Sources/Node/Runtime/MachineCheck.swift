@@ -74,7 +74,7 @@ package struct MachineCheck {
 
     private mutating func lookAtDescriptors(_ configuration: NodeConfiguration) {
         let limit = DescriptorLimit.raised(), wanted = configuration.bounds.connections
-        let most = DescriptorLimit.clientConnections(within: limit, eventLoops: System.coreCount + 2)
+        let most = DescriptorLimit.clientConnections(within: limit, eventLoops: configuration.bounds.clientLoops + 2)
         guard configuration.role == .query, most < wanted else { return }
         warnings.append(
             "\(limit) open files are enough for \(most) clients, not for \(wanted): raise ulimit -n, or LimitNOFILE")

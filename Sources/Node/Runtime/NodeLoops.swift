@@ -16,18 +16,21 @@ package struct NodeLoops: Sendable {
         self.peers = peers
     }
 
+    /// Loops for clients that can be configured. Each has some 1 MB of buffers and a snapshot of the state.
+    static let clientsMax = 256
+
     /// `System.coreCount` knows the limits of a cgroup, but not the affinity that `taskset` or systemd sets.
-    private static var usableProcessors: Int {
+    package static var usableProcessors: Int {
         let lines = ((try? FileAccess.text("/proc/self/status")) ?? "").split(separator: "\n")
         let mask = lines.first { $0.hasPrefix("Cpus_allowed:") }?.drop { $0 != ":" } ?? ""
         let allowed = mask.compactMap { $0.hexDigitValue?.nonzeroBitCount }.reduce(0, +)
         return allowed > 0 ? min(allowed, System.coreCount) : System.coreCount
     }
 
-    /// A loop on each processor for clients, and one for peers.
-    static func system() -> NodeLoops {
+    /// So many loops for clients, and one for peers.
+    static func system(clients count: Int) -> NodeLoops {
         let peers = MultiThreadedEventLoopGroup(numberOfThreads: 1)
-        let clients = MultiThreadedEventLoopGroup(numberOfThreads: usableProcessors)
+        let clients = MultiThreadedEventLoopGroup(numberOfThreads: count)
         for (name, loop) in [("kho-peers", peers.next())] + clients.makeIterator().enumerated().map({ ("kho-clients-\($0.offset)", $0.element) }) {
             loop.execute {
                 kho_name_thread(name)

@@ -40,7 +40,7 @@ package enum NodeProcess {
         for warning in configuration.warnings { logger.warning("\(warning)") }
         boundConnections(&configuration, logger)
         let end = End()
-        let loops = NodeLoops.system()
+        let loops = NodeLoops.system(clients: configuration.bounds.clientLoops)
         let runtime: NodeRuntime
         do throws(NodeError) {
             runtime = try NodeRuntime(configuration, mayBegin: mayBegin, loops: loops, logger: logger) { end.fail($0) }
@@ -76,7 +76,7 @@ package enum NodeProcess {
     /// Takes as many descriptors as the process may have, and lowers the number of client connections to what they are enough for.
     private static func boundConnections(_ configuration: inout NodeConfiguration, _ logger: Logger) {
         let limit = DescriptorLimit.raised()
-        let most = DescriptorLimit.clientConnections(within: limit, eventLoops: System.coreCount + 2)
+        let most = DescriptorLimit.clientConnections(within: limit, eventLoops: configuration.bounds.clientLoops + 2)
         guard configuration.role == .query, most < configuration.bounds.connections else { return }
         logger.warning(
             "fewer client connections than [limits] connections: raise the limit of open files (LimitNOFILE, ulimit -n)",

@@ -44,7 +44,7 @@ extension NodeCommand {
                             Message(error),
                             remedy: """
                                 in \(config) set role = "storage" and remove listen.client, advertise.client, \
-                                limits.connections and loops.busy_poll_microseconds, then repeat the command
+                                limits.connections and the table [loops], then repeat the command
                                 """)
                     }
                     throw NodeCommand.failure(error, file: configuration.data, check: false)
