@@ -3,7 +3,7 @@ enum RequestSteps {
     /// Of who is called, the innermost that any of these names decides: `Type`, `Type.function`, or a module with a dot behind it.
     static let own: [(step: String, functions: [String])] = [
         ("frames found and checked, requests gathered", [
-            "ClientConnection.takeFrames", "ClientConnection.take", "ClientConnection.gather", "ClientConnection.channelRead", "FrameSplitter", "ServerConnectionState",
+            "ClientConnection.takeFrames", "ClientConnection.take", "ClientConnection.gather", "ClientConnection.received", "FrameSplitter", "ServerConnectionState",
         ]),
         ("keys put together for the way down", ["LoopWorker.takeUpcoming", "RecordsAhead", "Lookahead.append"]),
         ("the way down LMDB's tree, waiting for its pages", ["PageTree", "Lookahead.fetch"]),
@@ -15,8 +15,10 @@ enum RequestSteps {
         ("frame of the answer", ["ByteWriter"]),
         ("one request after the other", ["LoopWorker.answer", "LoopWorker.serve", "Answering", "GetBatch"]),
     ]
+    /// What calls BoringSSL, whose own frames may be missing from a call chain.
+    static let tls = [(step: opening, function: "TLSSocket.decrypt"), (step: sealing, function: "TLSSocket.send")]
     static let turn = "turn of the loop"
-    static let waiting = "waiting for sockets", reading = "requests read: kernel", opening = "TLS opened", nio = "swift-nio, NIOSSL"
+    static let waiting = "waiting for sockets", reading = "requests read: kernel", opening = "TLS opened", nio = "swift-nio"
     static let sealing = "TLS sealed", writing = "answers written: kernel", unknown = "what no call chain shows"
 
     static let all = [waiting, reading, opening] + own.map(\.step) + [turn, sealing, writing, nio, unknown]
@@ -25,22 +27,19 @@ enum RequestSteps {
     static func step(of calls: some Sequence<PerfSamples.Function>) -> String {
         var isTLS = false, isOwn = false
         for call in calls {
-            if isTLS {
-                if call.symbol.hasPrefix("CNIOBoringSSL_SSL_write") { return sealing }
-                if call.symbol.hasPrefix("CNIOBoringSSL_SSL_read") { return opening }
-            }
+            if call.symbol == "kho_tls_encrypt" { return sealing }
+            if call.symbol == "kho_tls_decrypt" { return opening }
             switch CodeOwner(call) {
             case .kernel:
                 // What the C library calls it says what the kernel is at.
-                if call.symbol.hasSuffix("write") || call.symbol.hasSuffix("writev") { return writing }
-                if call.symbol.hasSuffix("read") { return reading }
+                if ["send", "write", "writev"].contains(where: call.symbol.hasSuffix) { return writing }
+                if call.symbol.hasSuffix("read") || call.symbol.hasSuffix("recv") { return reading }
                 if call.symbol.contains("epoll_wait") || call.symbol.hasSuffix("sched_yield") { return waiting }
             case .tls: isTLS = true
             case .nio where isOwn: return turn
-            // BoringSSL's assembler hides who called it at times.
-            case .nio where isTLS: return call.symbol.contains("doUnbufferActions") ? sealing : opening
             case .nio: return call.symbol.contains("whenReady") || call.symbol.contains("blockingWait") ? waiting : nio
             case .kho:
+                if isTLS, let caller = tls.first(where: { names(call.symbol, $0.function) }) { return caller.step }
                 if let step = own.first(where: { $0.functions.contains { names(call.symbol, $0) } }) { return step.step }
                 isOwn = true
             default: continue

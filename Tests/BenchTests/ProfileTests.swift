@@ -63,13 +63,24 @@ import Testing
         #expect(!RequestSteps.names("mdb_get", "ReadView") && !RequestSteps.names("$s", "Access."))
     }
 
+    @Test(arguments: [
+        (["__libc_send", "$s9TLSServer9TLSSocketC4sendyySWF"], RequestSteps.writing),
+        (["__libc_recv"], RequestSteps.reading),
+        (["CNIOBoringSSL_SSL_read", "kho_tls_decrypt"], RequestSteps.opening),
+        (["CNIOBoringSSL_aes_gcm_enc_update", "$s9TLSServer9TLSSocketC4sendyySWF"], RequestSteps.sealing),
+    ])
+    func theSocketsWorkHasItsSteps(symbols: [String], step: String) {
+        let calls = symbols.map { PerfSamples.Function(symbol: $0, file: $0.hasPrefix("__") ? "/libc.so.6" : "/khod") }
+        #expect(RequestSteps.step(of: calls) == step)
+    }
+
     /// Who renames one of them has to say so here too, or its time is counted as another step's.
     @Test func everyFunctionOfAStepIsInTheSources() throws {
         let sources = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("../../Sources").standardizedFileURL
         let files = try #require(FileManager.default.enumerator(at: sources, includingPropertiesForKeys: nil))
         var text = ""
         for case let file as URL in files where file.pathExtension == "swift" { text += try String(contentsOf: file, encoding: .utf8) }
-        for function in RequestSteps.own.flatMap(\.functions) where !function.hasSuffix(".") {
+        for function in RequestSteps.own.flatMap(\.functions) + RequestSteps.tls.map(\.function) where !function.hasSuffix(".") {
             let words = function.split(separator: ".")
             #expect(["class", "struct", "enum"].contains { text.contains("\($0) \(words[0])") }, "there is no type \(words[0])")
             if words.count > 1 { #expect(text.contains("func \(words[1])("), "there is no function \(function)") }
