@@ -81,7 +81,7 @@ extension ProcessTests {
             clients.append(client)
             _ = try await client.greet()
         }
-        let bound = 40 * Self.idleConnections + Self.idleSlack
+        let bound = 25 * Self.idleConnections + Self.idleSlack
         try await waitForGain(ofAtMost: bound, "with new connections")
         try await exchangeLargeFrames(clients, dataset, stream: 1)
         try await waitForGain(ofAtMost: bound, "after large frames")

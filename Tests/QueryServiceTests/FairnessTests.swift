@@ -130,7 +130,12 @@ import Wire
         // A whole request that is large has no room either, and the connection goes on.
         let own = try await RawClient(world, as: "own")
         let preamble = RequestPreamble(handle: try await own.greet(), dataset: houses)
-        try own.send(MultiGet(preamble: preamble, keys: (0..<700).map { World.key($0) + [UInt8](repeating: 0x61, count: 60) }), 1)
+        let keys = (0..<700).map { World.key($0) + [UInt8](repeating: 0x61, count: 60) }
+        let frame = try RawClient.frame(MultiGet(preamble: preamble, keys: keys), 1)
+        // Only a frame that comes in parts is held, and takes the last room.
+        own.send(frame.dropLast())
+        try await held(2 * (150_000 - free) + frame.count - 1 - free)
+        own.send(frame.suffix(1))
         #expect(try await own.answer(1).error?.code == .throttled)
         try own.send(Scan(preamble: preamble, selection: large, credit: 1), 2)
         #expect(try await own.answer(2).error?.code == .invalidCondition)

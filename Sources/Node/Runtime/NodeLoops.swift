@@ -16,7 +16,8 @@ package struct NodeLoops: Sendable {
         self.peers = peers
     }
 
-    /// Loops for clients that can be configured. Each has some 1 MB of buffers and a snapshot of the state.
+    /// Loops for clients that can be configured. Those beyond `PeerLane.readsMax` have no lane of their own, and ask
+    /// for read barriers through the replica's loop.
     static let clientsMax = 256
 
     /// `System.coreCount` knows the limits of a cgroup, but not the affinity that `taskset` or systemd sets.
