@@ -208,7 +208,8 @@ import Glibc
             ceilingPerSecond: Warnings.ceiling(of: operations, request, protocolName: target.name),
             leasedShare: workload.reads == .lease ? course.leasedShare : nil, stolenShare: stolen, restoredBytes: restored, profile: profile, checks: checks,
             warnings: Warnings.of(outcome, operations, request, busyShare: busy, othersShare: others, isFaulty: workload.fault != nil, protocolName: target.name)
-                + Warnings.ofReads(workload, leasedShare: course.leasedShare) + Warnings.ofHost(stolenShare: stolen) + target.warnings(usage: usage))
+                + Warnings.ofReads(workload, leasedShare: course.leasedShare) + Warnings.ofHost(stolenShare: stolen)
+                + target.warnings(lacksUsage: usage == nil && outcome.stopped == nil))
         return (result.completed(by: outcome, under: request.control), histograms)
     }
 

@@ -55,8 +55,9 @@ package struct BenchError: Error, Sendable, CustomStringConvertible {
     func nodeReadings() -> [NodeReading]
     /// Where other generators may write the same records: the log's index when the last writing workload was prepared.
     var indexBeforeSharedWrites: LogIndex? { get }
-    /// What spoils a run with this usage, as far as only the target knows it.
-    func warnings(usage: ProcessUsage?) -> [String]
+    /// What spoils a run, as far as only the target knows it.
+    /// - Parameter lacksUsage: the run went to its end and has no processor time. A stopped run never has any.
+    func warnings(lacksUsage: Bool) -> [String]
     /// Begins a fault and gives what was done, then ends it.
     func begin(_ fault: Workload.Fault.Kind) async throws -> String
     func end(_ fault: Workload.Fault.Kind) async throws -> String
@@ -122,7 +123,7 @@ extension Target {
     package var filesInMemory: [String] { [] }
     package func nodeReadings() -> [NodeReading] { [] }
     package var indexBeforeSharedWrites: LogIndex? { nil }
-    package func warnings(usage: ProcessUsage?) -> [String] { [] }
+    package func warnings(lacksUsage: Bool) -> [String] { [] }
     package var tellsScans: Bool { false }
     package var hasIndexes: Bool { false }
     package func rows(of answer: CapturedAnswer, to question: Question) -> [[String]] { [] }

@@ -160,6 +160,10 @@ import Testing
         #expect(result.usage?.byProcess.map { $0.prefix(8) } == ["query n2"])
         #expect(result.checks.contains { $0.name == "no acknowledged write is lost" && $0.passed })
         #expect(try Files.text(out + "/report.html").contains("\(site.endpoint): node n2"))
+        let stopped = try site.bench(
+            "run", "--shape", "2x2", "--seconds", "60", "--warm-up", "0", "--stop-at", "p50=1us", "--out", out + "-2",
+            "--metrics", "http://127.0.0.1:\(site.metricsPort)/metrics", succeeds: false)
+        #expect(stopped.contains("STOPPED") && !stopped.contains("metrics did not answer"), "\(stopped)")
 
         let reader = try await Site.session("lookup-under-import", site.endpoint, site.folder)
         let importer = try await Site.session("bulk-import", site.endpoint, site.folder)

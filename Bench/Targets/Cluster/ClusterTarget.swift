@@ -92,9 +92,9 @@ package final class ClusterTarget: Target {
     /// None if a page fails during a run: that must not cost the run its other figures.
     package func nodeReadings() -> [NodeReading] { (try? metrics.read()) ?? [] }
 
-    package func warnings(usage: ProcessUsage?) -> [String] {
+    package func warnings(lacksUsage: Bool) -> [String] {
         var warnings: [String] = []
-        if !metered.isEmpty, usage == nil {
+        if !metered.isEmpty, lacksUsage {
             warnings.append("no processor time: a node's metrics did not answer, or it restarted")
         }
         if insertsReplace == true {
