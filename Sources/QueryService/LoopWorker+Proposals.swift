@@ -76,7 +76,9 @@ extension LoopWorker {
             connection.fail(stream, .catalogueChanged)
         case .failed(let error):
             if error.code == .denied {
-                audit(connection.denial(of: writer.party, by: writer.handle, on: stream, "\(write.opcode)", write.dataset))
+                audit(
+                    connection.denial(of: writer.party, by: writer.handle, on: stream, "\(write.opcode)", write.dataset)
+                )
             }
             if error.code == .unauthenticated { audit(connection.refusal(of: writer.party)) }
             connection.fail(stream, error)

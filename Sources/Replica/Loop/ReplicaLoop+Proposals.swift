@@ -44,7 +44,9 @@ extension ReplicaLoop {
         let group = Forwarded(
             leader: status.leader, count: payloads.count,
             deadline: host.now().adding(milliseconds: options.forwardMilliseconds), completion: completion)
-        guard payloads.allSatisfy({ $0.count <= Limits.entryPayloadBytes }) else { return group.end(.refused(.tooLarge)) }
+        guard payloads.allSatisfy({ $0.count <= Limits.entryPayloadBytes }) else {
+            return group.end(.refused(.tooLarge))
+        }
         if status.role == .leader { return queue(payloads, from: .local(completion)) }
         guard status.leader != .none else { return group.end(.refused(.notLeader)) }
         let id = number()
@@ -109,7 +111,9 @@ extension ReplicaLoop {
     }
 
     func answer(_ id: ProposalID, _ position: LogPosition) {
-        if case let .member(group, number)? = askers.removeValue(forKey: id) { place(number, of: group, .success(position)) }
+        if case let .member(group, number)? = askers.removeValue(forKey: id) {
+            place(number, of: group, .success(position))
+        }
     }
 
     func refuse(_ id: ProposalID, _ refusal: Refusal) {
@@ -133,6 +137,8 @@ extension ReplicaLoop {
     /// What became of these commands nobody will say.
     func giveUpForwarded(where isGiven: (Forwarded) -> Bool) {
         guard !forwarded.isEmpty else { return }
-        for id in forwarded.filter({ isGiven($0.value) }).keys.sorted() { forwarded.removeValue(forKey: id)?.end(.unknown) }
+        for id in forwarded.filter({ isGiven($0.value) }).keys.sorted() {
+            forwarded.removeValue(forKey: id)?.end(.unknown)
+        }
     }
 }
