@@ -12,6 +12,7 @@ final class Partners: Sendable {
         var stores: [NodeID: StateStore] = [:]
         var isCut = false
         var served: HeldMachine?
+        var sent: [[UInt8]]?
     }
 
     private let state = Mutex(State())
@@ -36,6 +37,13 @@ final class Partners: Sendable {
     func cut(_ isCut: Bool) { state.withLock { $0.isCut = isCut } }
     /// Whether the first voter applies nothing from the next entries on.
     func hold(_ isHeld: Bool) { state.withLock { $0.served }?.hold(isHeld) }
+    /// The messages that the first voter sends while `body` runs.
+    func messages(during body: () async throws -> Void) async rethrows -> [[UInt8]] {
+        state.withLock { $0.sent = [] }
+        try await body()
+        return state.withLock { $0.sent.take() } ?? []
+    }
+
     func add(_ replica: Replica, as node: NodeID) { state.withLock { $0.replicas[node] = replica } }
     func store(_ node: NodeID) -> StateStore? { state.withLock { $0.stores[node] } }
     func replica(_ node: NodeID) -> Replica? { state.withLock { $0.replicas[node] } }
@@ -79,6 +87,7 @@ final class Partners: Sendable {
 
         func send(_ bytes: [UInt8], to other: NodeID, bulk: Bool) -> Bool {
             let first = partners.voters.first
+            if node == first { partners.state.withLock { $0.sent?.append(bytes) } }
             let replica = partners.state.withLock { $0.isCut && (node == first || other == first) ? nil : $0.replicas[other] }
             return replica?.receive(bytes, from: node) ?? false
         }

@@ -120,6 +120,7 @@ final class ReplicaCluster {
     var applyOperationsMax = 65_536
     var freshnessMilliseconds: UInt64 = 200
     var unappliedBytesMax = Limits.unappliedBytes
+    var uncommittedBytesMax = Limits.uncommittedBytes
     var comparisonMilliseconds: Int64 = 200
     var repairMilliseconds: UInt64 = 100
     /// What stands between a replica and its store.
@@ -165,6 +166,7 @@ final class ReplicaCluster {
         options.checkpointBytes = min(options.checkpointBytes, Fullness.checkpointBytesMax(ofMap: mapBytes))
         options.retainedLogBytes = retainedLogBytes
         options.unappliedBytesMax = unappliedBytesMax
+        options.adjustCore = { [uncommittedBytesMax] in $0.uncommittedBytesMax = uncommittedBytesMax }
         options.proposalMilliseconds = proposalMilliseconds
         options.wantsLease = !voters.contains(node)
         options.repairMilliseconds = repairMilliseconds
