@@ -113,6 +113,8 @@ extension World {
                 return begin(LeasedRead(client: number, step: step, place: node.place, life: node.life, floor: floor, key: dice.permille(800) ? dice.pick(Workload.keys) : nil, read: read))
             }
             askBarrier(number, step, node, floor)
+        } else if settings.usesGroups {
+            gather(Gathering.Member(client: number, step: step, payload: clients[number].payload), at: node)
         } else {
             let payload = clients[number].payload
             replica.propose(payload) { [unowned self, unowned node] result in answered(number, step, node, payload, result) }
@@ -162,7 +164,7 @@ extension World {
         record.showed(index)
     }
 
-    private func answered(_ number: Int, _ step: UInt64, _ node: SimulatedNode, _ payload: [UInt8], _ result: ProposalResult) {
+    func answered(_ number: Int, _ step: UInt64, _ node: SimulatedNode, _ payload: [UInt8], _ result: ProposalResult) {
         trace.mix(UInt64(number) << 8 | 0xC3)
         trace.line("\(moment) client \(number) hears from \(node.id): \(result)")
         if case let .applied(outcome, position) = result {

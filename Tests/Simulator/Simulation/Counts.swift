@@ -27,6 +27,8 @@ extension World {
         package var looks = 0, shown = 0, withheld = 0
         /// Of consumers: copies that were whole, changed records and keys alone that were told, and positions that ended although the rights were the same again.
         package var wholeCopies = 0, changedRecords = 0, removedKeys = 0, gaps = 0
+        /// Groups of several commands; those of which a leader took only some, and those that a change of leader cut in two.
+        package var groups = 0, splitGroups = 0, cutGroups = 0
 
         package init() {}
 
@@ -44,11 +46,14 @@ extension World {
             ("untouchedReads", \.untouchedReads), ("leaseRefusals", \.leaseRefusals), ("looks", \.looks), ("shown", \.shown), ("withheld", \.withheld),
             ("drains", \.drains), ("truncations", \.truncations), ("jointChanges", \.jointChanges), ("removedLeaders", \.removedLeaders), ("fences", \.fences),
             ("wholeCopies", \.wholeCopies), ("changedRecords", \.changedRecords), ("removedKeys", \.removedKeys), ("gaps", \.gaps),
+            ("groups", \.groups), ("splitGroups", \.splitGroups), ("cutGroups", \.cutGroups),
         ]
         /// Only real stores are looked at.
         private static let ofStores = ["looks", "shown", "withheld"]
         /// Few worlds have consumers, unless all are asked to.
         private static let ofConsumers = ["wholeCopies", "changedRecords", "removedKeys", "gaps"]
+        /// No world has groups, unless all are asked to.
+        private static let ofGroups = ["groups", "splitGroups", "cutGroups"]
         /// A real store is never put back or copied.
         private static let ofModels = ["putBacks", "twins", "twinRefusals"]
         /// It takes a flipped bit just in what was synced last before a power cut.
@@ -67,8 +72,9 @@ extension World {
         }
 
         /// What never happened, and should have in many worlds with all faults.
-        package func missing(withStores: Bool, withConsumers: Bool = false) -> [String] {
-            let excused = Self.rare + (withStores ? [] : Self.ofStores) + (withConsumers ? Self.ofModels : Self.ofConsumers)
+        package func missing(withStores: Bool, withConsumers: Bool = false, withGroups: Bool = false) -> [String] {
+            let excused: [String] = Self.rare + (withStores ? [] : Self.ofStores) + (withConsumers ? Self.ofModels : Self.ofConsumers)
+                + (withGroups ? [] : Self.ofGroups)
             return Self.named.filter { self[keyPath: $0.path] == 0 && !excused.contains($0.name) }.map(\.name)
         }
 

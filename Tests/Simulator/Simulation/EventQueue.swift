@@ -66,6 +66,8 @@ enum Event {
     case deliver(Packet)
     case client(Int, step: UInt64)
     case consumer(Int)
+    /// A node proposes the commands that it has gathered.
+    case gathered(Gathering)
     case administrator
     case fault(Fault)
     case restart(place: Int, life: Int)

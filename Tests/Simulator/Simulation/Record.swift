@@ -145,6 +145,7 @@ struct Record {
             if case let .rejected(rejection) = expected, rejection.reason == .sessionEnded { world.counts.endedSessions += 1 }
             applied.append(Applied(entry: entry, outcome: expected, digest: model.digest))
             tookEffect(entry, expected, world)
+            world.countEntry(of: entry.payload)
             if entry.kind == .membership { appliedMemberships.append(entry.index) }
             if keepsRights { rights.note(entry, expected, model) }
         }

@@ -18,6 +18,7 @@ package final class World: @unchecked Sendable {
     var clients: [Client] = []
     var consumers: [Consumer] = []
     var consumerDice: Dice
+    var groups: Groups
     var record: Record
     /// The commands that the world begins with.
     let foundation: [Command]
@@ -43,6 +44,7 @@ package final class World: @unchecked Sendable {
         self.settings = settings
         dice = Dice(seed: settings.seed)
         consumerDice = Dice(seed: settings.seed ^ 0xFEED)
+        groups = Groups(seed: settings.seed)
         record = Record(keepsRights: settings.hasPartner)
         if settings.hasConsumers {
             foundation = ChangesWorkload.foundation(isOpen: consumerDice.permille(150))
@@ -122,6 +124,7 @@ package final class World: @unchecked Sendable {
         case let .deliver(packet): deliver(packet)
         case let .client(number, step): act(number, step)
         case let .consumer(number): consume(number)
+        case let .gathered(gathering): propose(gathering)
         case .administrator: administrate()
         case let .fault(fault): strike(fault)
         case let .restart(place, life): restart(place, life)

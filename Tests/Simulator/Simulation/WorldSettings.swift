@@ -54,6 +54,8 @@ package struct WorldSettings: Sendable {
     package var usesLeases: Bool
     /// Whether clients' reads at query nodes go past the replica's loop (`DirectReads`).
     let readsDirectly: Bool
+    /// Whether nodes gather their clients' commands and propose them together. No seed chooses that.
+    package var usesGroups = false
     /// How many times as often as usual something goes wrong.
     package var haste: UInt64 = 1
     /// For tests of the simulator itself: what is broken.
@@ -156,6 +158,6 @@ package struct WorldSettings: Sendable {
     var leaseMilliseconds: UInt64 { promiseMilliseconds * 4 / 5 }
 
     package var summary: String {
-        "\(voters) voters\(votersLeast == 1 ? ", one of them at first" : ""), \(learners) query nodes\(spares > 0 ? ", \(spares) to come" : ""), \(clients) clients, \(usesStore ? "LMDB" : "model")\(usesRights ? " with rights" : hasConsumers ? " with consumers" : ""), \(usesSegmentLog ? "segment log" : "model log"), \(usesLeases ? "leases" : "no leases")\(readsDirectly ? ", direct reads" : ""), promises of \(promiseMilliseconds) ms\(queueMessages.map { ", queues of \($0)" } ?? ""), faults: \(faults.names.isEmpty ? "none" : faults.names)"
+        "\(voters) voters\(votersLeast == 1 ? ", one of them at first" : ""), \(learners) query nodes\(spares > 0 ? ", \(spares) to come" : ""), \(clients) clients, \(usesStore ? "LMDB" : "model")\(usesRights ? " with rights" : hasConsumers ? " with consumers" : ""), \(usesSegmentLog ? "segment log" : "model log"), \(usesLeases ? "leases" : "no leases")\(readsDirectly ? ", direct reads" : "")\(usesGroups ? ", groups" : ""), promises of \(promiseMilliseconds) ms\(queueMessages.map { ", queues of \($0)" } ?? ""), faults: \(faults.names.isEmpty ? "none" : faults.names)"
     }
 }

@@ -22,6 +22,8 @@ struct Arguments {
     var usesLeases = false
     /// Every world has real stores and consumers.
     var hasConsumers = false
+    /// Nodes propose the commands of their clients in groups.
+    var usesGroups = false
     var isTraced = false
     var isHelp = false
     /// It is a failure if something never happened that should have.
@@ -44,6 +46,7 @@ struct Arguments {
           --store             real stores on LMDB instead of the model in memory
           --store-permille P  of a thousand seeds, so many with real stores (default 0)
           --consumers         real stores, and consumers that keep copies; without it a fifth of the worlds with real stores
+          --groups            nodes gather their clients' commands and propose them together; without it one by one
           --jobs J            processes at a time (default 1)
           --demand-all        fails if something that is counted never happened; by itself from 1,000 seeds of 10,000 events or more
                               on, if nothing was said of faults and haste
@@ -80,6 +83,7 @@ struct Arguments {
             case "--store": storePermille = 1_000
             case "--store-permille": storePermille = try small(word, 1_000)
             case "--consumers": hasConsumers = true
+            case "--groups": usesGroups = true
             case "--trace": isTraced = true
             case "--demand-all": demandsAll = true
             case "--cut-map": cutsMapOf = try number(word)
@@ -120,6 +124,7 @@ struct Arguments {
         if haste != 1 { words += ["--haste", "\(haste)"] }
         if usesLeases { words.append("--leases") }
         if hasConsumers { words.append("--consumers") }
+        if usesGroups { words.append("--groups") }
         if let cutsMapOf { words += ["--cut-map", "\(cutsMapOf)"] }
         return words
     }
@@ -129,6 +134,7 @@ struct Arguments {
         settings.haste = UInt64(haste)
         if usesLeases { settings.usesLeases = true }
         if hasConsumers { settings.usesRights = false }
+        settings.usesGroups = usesGroups
         if seed == cutsMapOf { settings.defect = .mapIsCut }
         return settings
     }

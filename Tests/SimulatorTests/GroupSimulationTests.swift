@@ -1,0 +1,31 @@
+import Core
+import Testing
+
+@testable import Simulation
+
+/// Commands that are proposed together. `kho-sim --seed S --events N --groups` replays a world.
+@Suite struct GroupSimulationTests {
+    private func run(_ seed: UInt64, faults: FaultSet? = nil, haste: UInt64 = 1) -> Run.Result {
+        var settings = WorldSettings(seed: seed, faults: faults)
+        (settings.usesGroups, settings.haste) = (true, haste)
+        return Run.world(settings, events: 5_000, sink: nil)
+    }
+
+    @Test func groupsAreSplitByRefusalsAndCutByChangesOfLeader() {
+        var counts = World.Counts()
+        for seed in UInt64(1)...300 where seed <= 4 || counts.splitGroups == 0 || counts.cutGroups == 0 {
+            let result = run(seed, faults: .all, haste: 4)
+            #expect(result.violation == nil, "kho-sim --seed \(seed) --events 5000 --faults all --haste 4 --groups")
+            counts += result.counts
+        }
+        #expect(counts.groups > 0 && counts.splitGroups > 0 && counts.cutGroups > 0, "\(counts)")
+    }
+
+    @Test func aWorldWithGroupsReplaysInAnotherProcess() throws {
+        let here = run(2, faults: [])
+        let command = "\(KhoSim.folder)/kho-sim --seed 2 --faults none --events 5000 --groups --trace"
+        let there = try KhoSim.output(of: command)
+        #expect(here.counts.groups > 0 && there.contains("trace \(Hex.encode(here.traceHash))"))
+        #expect(there.contains(" forwardGroup of ") && there.contains(" groupPlaced of "))
+    }
+}
