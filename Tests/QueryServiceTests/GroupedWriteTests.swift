@@ -42,6 +42,7 @@ import Wire
         _ world: World, connections: Int, each count: Int, of operation: WriteOperation
     ) async throws -> [[[UInt8]]] {
         let identity = try Certificates.shared.get().identity("own")
+        let streams = 2..<UInt32(count + 2)
         var senders: [(client: RawClient, frames: [UInt8])] = []
         for _ in 0..<connections {
             let client = try await RawClient(port: world.port, identity: identity)
@@ -50,7 +51,7 @@ import Wire
             // A connection's first write may wait for a barrier.
             try client.send(write, 1)
             #expect(try await client.answer(1).error == nil)
-            senders.append((client, try (0..<count).flatMap { try RawClient.frame(write, UInt32($0 + 2)) }))
+            senders.append((client, try streams.flatMap { try RawClient.frame(write, $0) }))
         }
         let messages = try await world.partners.messages {
             let gate = Gate(), loops = Array(world.group.makeIterator())
@@ -64,8 +65,8 @@ import Wire
             }
             gate.isOpen.store(true, ordering: .relaxed)
             for (client, _) in senders {
-                try await until("all are answered") { client.frames.count { $0.stream >= 2 } == count }
-                let answers = client.frames.filter { $0.stream >= 2 }.sorted { $0.stream < $1.stream }
+                try await until("all are answered") { client.frames.count { streams ~= $0.stream } == count }
+                let answers = client.frames.filter { streams ~= $0.stream }.sorted { $0.stream < $1.stream }
                 try #require(answers.compactMap(\.error) == [])
                 let indexes = try answers.map { try Written(decoding: $0.body).index }
                 #expect(indexes == Set(indexes).sorted())

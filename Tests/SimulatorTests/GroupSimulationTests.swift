@@ -5,17 +5,17 @@ import Testing
 
 /// Commands that are proposed together. `kho-sim --seed S --events N --groups` replays a world.
 @Suite struct GroupSimulationTests {
-    private func run(_ seed: UInt64, faults: FaultSet? = nil, haste: UInt64 = 1) -> Run.Result {
+    private func run(_ seed: UInt64, faults: FaultSet? = nil) -> Run.Result {
         var settings = WorldSettings(seed: seed, faults: faults)
-        (settings.usesGroups, settings.haste) = (true, haste)
+        settings.usesGroups = true
         return Run.world(settings, events: 5_000, sink: nil)
     }
 
     @Test func groupsAreSplitByRefusalsAndCutByChangesOfLeader() {
         var counts = World.Counts()
-        for seed in UInt64(1)...300 where seed <= 4 || counts.splitGroups == 0 || counts.cutGroups == 0 {
-            let result = run(seed, faults: .all, haste: 4)
-            #expect(result.violation == nil, "kho-sim --seed \(seed) --events 5000 --faults all --haste 4 --groups")
+        for seed in UInt64(1)...100 where seed <= 4 || counts.splitGroups == 0 || counts.cutGroups == 0 {
+            let result = run(seed, faults: [.partition, .diskFull])
+            #expect(result.violation == nil, "kho-sim --seed \(seed) --events 5000 --faults partition,diskFull --groups")
             counts += result.counts
         }
         #expect(counts.groups > 0 && counts.splitGroups > 0 && counts.cutGroups > 0, "\(counts)")

@@ -134,6 +134,7 @@ extension World {
         trace.mix(UInt64(CRC32C.of(packet.bytes)))
         if trace.wantsText { trace.line("\(self.moment) \(sender.id)→\(receiver.id) \(Self.text(packet.bytes))") }
         replica.receive(packet.bytes, from: sender.id)
+        cutGroup(in: packet.bytes, from: sender, to: receiver)
     }
 
     /// What `PeerAdmission` says of the connection, on both sides, as in their handshake; open connections are judged again whenever something new is met. What comes late

@@ -1,4 +1,5 @@
 import Core
+import Raft
 import Replica
 
 /// Commands that a node is about to propose together, as a client loop does with the writes of one turn.
@@ -27,6 +28,8 @@ struct Groups {
     var open: [Gathering] = []
     /// For each command, the attempts that were neither refused nor applied.
     var attempts: [[UInt8]: Int] = [:]
+    /// Commands that another one follows in their group.
+    var inner: Set<[UInt8]> = []
 
     init(seed: UInt64) { dice = Dice(seed: seed ^ 0x6209) }
 }
@@ -51,12 +54,28 @@ extension World {
         trace.line("\(moment) \(node.id) proposes for the clients \(members.map(\.client))")
         if members.count > 1 { counts.groups += 1 }
         for member in members { groups.attempts[member.payload, default: 0] += 1 }
+        for member in members.dropLast() { groups.inner.insert(member.payload) }
         replica.propose(together: members.map(\.payload)) { [unowned self, unowned node] results in
             for (member, result) in zip(members, results) {
                 answered(member.client, member.step, node, member.payload, result)
             }
             check(results, of: members, at: node)
         }
+    }
+
+    /// Sometimes cuts a leader off from the voters when one of them has received half a group. Partitions at random
+    /// moments hardly ever hit that one.
+    func cutGroup(in bytes: [UInt8], from leader: SimulatedNode, to receiver: SimulatedNode) {
+        guard settings.usesGroups, settings.faults.contains(.partition), !isCalm, receiver.isVoterAtFirst,
+            bytes.first == Self.raftKind, groups.dice.permille(50),
+            case .append(_, let entries, _)? = (try? RaftMessage(decoding: Array(bytes[1...])))?.body,
+            let last = entries.last, groups.inner.contains(last.payload)
+        else { return }
+        trace.line("\(moment) \(leader.id) is cut off from the voters in the middle of a group")
+        counts.partitions += 1
+        for voter in nodes where voter.isVoterAtFirst && voter !== leader { network.cut(leader.place, voter.place) }
+        network.epoch += 1
+        queue.push(.healLinks(epoch: network.epoch), at: time + 2 * settings.electionNanoseconds)
     }
 
     /// An attempt has become an applied entry. Refused attempts must leave enough for all such entries.
