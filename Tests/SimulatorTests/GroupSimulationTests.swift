@@ -15,7 +15,8 @@ import Testing
         var counts = World.Counts()
         for seed in UInt64(1)...100 where seed <= 4 || counts.splitGroups == 0 || counts.cutGroups == 0 {
             let result = run(seed, faults: [.partition, .diskFull])
-            #expect(result.violation == nil, "kho-sim --seed \(seed) --events 5000 --faults partition,diskFull --groups")
+            #expect(
+                result.violation == nil, "kho-sim --seed \(seed) --events 5000 --faults partition,diskFull --groups")
             counts += result.counts
         }
         #expect(counts.groups > 0 && counts.splitGroups > 0 && counts.cutGroups > 0, "\(counts)")
