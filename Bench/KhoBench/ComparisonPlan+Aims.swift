@@ -18,7 +18,8 @@ extension ComparisonPlan {
     func aims(_ medians: Medians, promises: [Comparison.Promise]) -> [Aim] {
         goals.compactMap { goal in
             var name = goal.name
-            let strongest = goal.isOfProcessorTime ? medians.cheapest(of: goal.peers) : medians.strongest(of: goal.peers)
+            let strongest =
+                goal.isOfProcessorTime ? medians.cheapest(of: goal.peers) : medians.strongest(of: goal.peers)
             if let peer = strongest?.target {
                 name += ", against \(peer)"
                 let version = promises.first { $0.target.name == peer }?.target.version ?? ""
