@@ -23,7 +23,7 @@ struct CalibrateCommand: AsyncParsableCommand {
         let environment = try placement.apply(to: MeasureOptions.environment())
         try await Stage.whileSet {
             var calibration = options.calibration(environment)
-            var runs = ComparedRuns(of: environment, rounds: rounds, folder: options.folder("calibration"))
+            var runs = ComparedRuns(of: environment, rounds: rounds, folder: try options.checkedFolder("calibration"))
             try await calibration.measure(shapes, rounds: rounds, { options.request($0, environment, ceilings: [:]) }) { found in
                 let line = ComparisonPlan.Line(target: "null", workload: found.result.workload.name, shape: found.shape)
                 try runs.add(found.result, found.histograms, line, round: found.round)

@@ -50,7 +50,7 @@ struct ChangesCommand: AsyncParsableCommand, Sendable {
     func run() async throws {
         let environment = MeasureOptions.environment()
         let request = options.request(try LoadShape(shape), environment, ceilings: [:])
-        let findings = await Findings("changes", environment, folder: options.folder("changes"))
+        let findings = try await Findings("changes", environment, folder: options.checkedFolder("changes"))
         for part in try chosenParts() {
             try await Stage.whileSet { try await measure(part, request, findings) }
             try await findings.save()

@@ -115,6 +115,7 @@ struct CleanCommand: AsyncParsableCommand {
         Output.say("\(Output.grouped(Double(deleted))) records deleted from \(access.catalogue.records)")
         Output.say("To remove the rest, and with it all rights of the certificates, an administrator runs:")
         for command in access.catalogue.removal { Output.say("  " + command) }
-        Output.say("After that a measurement needs new codes: \(access.catalogue.prepareAnother)")
+        Output.say("From level 3 on, a cluster keeps these agreements revoked even after they are deleted.")
+        Output.say("A later measurement then needs new codes: \(access.catalogue.prepareAnother)")
     }
 }

@@ -87,7 +87,7 @@ struct CompareCommand: AsyncParsableCommand {
             try await calibration.measure(missing, rounds: 3) { short.request($0, environment, ceilings: [:]) }
             return calibration.ceilings
         }
-        var runs = ComparedRuns(of: environment, rounds: rounds, folder: options.folder("comparison"))
+        var runs = ComparedRuns(of: environment, rounds: rounds, folder: try options.checkedFolder("comparison"))
         runs.comparison.warnings += leftOut
         func session(_ target: String, for lines: [ComparisonPlan.Line]) async throws -> TargetSession {
             let own = lines.filter { $0.target == target }.compactMap { workloads[$0.workload] }

@@ -21,9 +21,10 @@ struct ComparedRuns {
         if result.target.name == "kho" { results[name ?? "kho", default: []].append(result) }
         if let name { result.target.name = name }
         let place = "runs/\(line.target)-\(line.workload)-\(line.shape)-\(round)"
-        try RunFolder.write(result, histograms: histograms, to: folder + "/" + place)
         Output.say(Output.line(result, shape: line.shape.description))
         Output.remarks(result)
+        if comparison.runs.isEmpty { Destination.removeEarlierRuns(in: folder) }
+        try Destination.write(result, histograms: histograms, to: folder + "/" + place)
         comparison.add(result, line, round: round, folder: place)
         if let bytes = result.usage?.anonymousBytesByProcess?.filter({ $0.key.hasPrefix("query") }).values.max() {
             queryNodeBytes[line.target, default: [:]].merge([line.workload: Double(bytes)], uniquingKeysWith: max)

@@ -43,17 +43,7 @@ struct StopOptions: ParsableArguments {
         guard let stopAt else { return nil }
         let limit: Objective
         do { limit = try Objective(stopAt) } catch { throw ValidationError("--stop-at: \(error)") }
-        let share: Double =
-            switch limit.figure {
-            case .p50: 0.5
-            case .p90: 0.1
-            case .p95: 0.05
-            case .p99: 0.01
-            case .p999: 0.001
-            case .p9999: 0.0001
-            case .max: 0
-            }
-        return Brake(name: "--stop-at \(stopAt)", shareAbove: share, limitNanoseconds: limit.nanoseconds)
+        return Brake(name: "--stop-at \(stopAt)", shareAbove: limit.shareAbove, limitNanoseconds: limit.nanoseconds)
     }
 }
 

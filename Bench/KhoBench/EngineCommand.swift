@@ -25,6 +25,7 @@ struct EngineCommand: AsyncParsableCommand {
 
     func run() async throws {
         let folder = folder
+        try Destination.check(folder)
         let result = try await EngineStage.measure(records: records, rounds: rounds, seconds: seconds, writes: true, MeasureOptions.environment(), to: folder)
         EngineStage.show(result)
         Output.aims(result.aims)

@@ -18,7 +18,7 @@ enum EngineStage {
         var environment = environment
         let data = try EngineData(records: records, in: place.path)
         // Rounds of less than a second are a trial, which starts at once.
-        let busy = await EnvironmentProbe.settle(below: Warnings.busyShareMax, atMostSeconds: seconds < 1 ? 0 : TargetSession.settleSecondsMax)
+        let busy = await TargetSession.settle(atMostSeconds: seconds < 1 ? 0 : TargetSession.settleSecondsMax)
         environment.loadBefore = EnvironmentProbe.load
         let beganAt = WallClock.now() / 1_000
         let run = EngineRun(data)

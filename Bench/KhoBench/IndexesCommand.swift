@@ -23,7 +23,7 @@ struct IndexesCommand: AsyncParsableCommand, Sendable {
     func run() async throws {
         let environment = MeasureOptions.environment()
         let request = options.request(IndexesTrial.readers, environment, ceilings: [:])
-        let findings = await Findings("indexes", environment, folder: options.folder("indexes"))
+        let findings = try await Findings("indexes", environment, folder: options.checkedFolder("indexes"))
         try await Stage.whileSet { try await measure(request, findings) }
         try await findings.conclude()
     }

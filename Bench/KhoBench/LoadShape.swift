@@ -9,6 +9,8 @@ struct LoadShape: Hashable, Sendable, CustomStringConvertible {
 
     /// Connections and requests on each that an open load may use.
     static let openConnections = 64, openDepth = 64
+    /// Writing connections of one of several generators: four of them fit into a principal's sessions.
+    static let sharingConnections = 16
 
     init(connections: Int, depth: Int, ratePerSecond: Double? = nil) {
         self.connections = connections

@@ -1,8 +1,6 @@
 import ArgumentParser
 import BenchMeasure
 import BenchReport
-import BenchTargets
-import Foundation
 
 /// `kho-bench merge`
 struct MergeCommand: ParsableCommand {
@@ -25,16 +23,12 @@ struct MergeCommand: ParsableCommand {
         let (result, histograms) = try Merge(parts).merged()
         let folder = out ?? Places.resultFolder("merged")
         // An earlier merge can be made again; a measurement cannot.
-        let files = [ResultFolder.runFile, ResultFolder.comparisonFile, ResultFolder.engineFile]
-        let isMerge = ((try? ResultFolder.run(at: folder))?.generators?.count ?? 0) > 1
-        if !isMerge, files.contains(where: { FileManager.default.fileExists(atPath: "\(folder)/\($0)") }) {
-            throw BenchError("\(folder) holds a measurement, which would be lost", remedy: "give --out a new folder")
-        }
-        try RunFolder.write(result, histograms: histograms, to: folder)
-        try ReportWriter.write(for: folder)
+        try Destination.check(folder, replaces: ((try? ResultFolder.run(at: folder))?.generators?.count ?? 0) > 1)
         Output.say(
             Output.line(result, shape: Shape(result.load).name) + "  \(result.generators?.count ?? 0) generators")
         Output.remarks(result)
+        try Destination.write(result, histograms: histograms, to: folder)
+        try ReportWriter.write(for: folder)
         Output.say("written to \(folder); read \(folder)/report.html")
         if result.checks.contains(where: { !$0.passed }) { throw ExitCode.failure }
         if result.stopped != nil { throw StopOptions.exitCode }

@@ -30,6 +30,13 @@ struct MeasureOptions: ParsableArguments {
     /// Where the result is written: where `--out` says, or a new folder that is named for what it is.
     func folder(_ what: String) -> String { out ?? Places.resultFolder(what) }
 
+    /// The same, once it is known that a result can be written there.
+    func checkedFolder(_ what: String, replaces: Bool = true) throws -> String {
+        let folder = folder(what)
+        try Destination.check(folder, replaces: replaces)
+        return folder
+    }
+
     /// - Parameter round: from 1; each draws other keys.
     func request(_ shape: LoadShape, _ environment: RunEnvironment, ceilings: [String: Double], round: Int = 1) -> TargetSession.Request {
         TargetSession.Request(

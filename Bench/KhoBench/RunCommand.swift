@@ -17,7 +17,7 @@ struct RunCommand: AsyncParsableCommand {
 
     @Option(help: "kho, redis, redis-tls, redis-tls-io, redis-repl, redis-repl-io, etcd, postgres, postgres-batch, lmdb, null (knows nothing, on epoll and OpenSSL), null-nio (the same on swift-nio).") var target = "kho"
     @Option(help: "The name of a file of Bench/Workloads, or a path.") var workload = "lgsp-lookup"
-    @Option(help: "64x16, open-5000. (default: 64x16; 4x4 for a workload that imports)") var shape: String?
+    @Option(help: "64x16, open-5000. (default: 64x16; 4x4 for a workload that imports; 16x64 for one that writes to a running cluster with --start-at)") var shape: String?
     @Flag(help: "Looks where the processors' time goes, with perf and as root.") var profile = false
     @OptionGroup var options: MeasureOptions
     @OptionGroup var placement: PlacementOptions
@@ -27,32 +27,47 @@ struct RunCommand: AsyncParsableCommand {
 
     func validate() throws {
         try choice.validate(target: target, options)
+        _ = try placement.placement(placesTargets: !choice.isRunningCluster)
         guard !profile || !choice.isRunningCluster else { throw ValidationError("--profile sees only this machine: leave it out, and use --metrics") }
         guard !profile || options.seconds >= 2 else { throw ValidationError("--profile needs --seconds of at least 2, not \(options.seconds)") }
     }
 
+    /// Whether other generators are likely to write as the same principal.
+    private func sharesSessions(_ workload: Workload) -> Bool { workload.writes && choice.isRunningCluster && start.startAt != nil }
+
+    /// Unless the tester names a number of connections, it leaves sessions for other generators.
+    func loadShape(for workload: Workload) throws -> LoadShape {
+        // A batch has a hundred times the bytes of a GET: 1,024 of them under way are more than a node takes from one principal.
+        var chosen = try LoadShape(shape ?? (workload.imports ? "4x4" : sharesSessions(workload) ? "\(LoadShape.sharingConnections)x64" : "64x16"))
+        if chosen.ratePerSecond != nil, sharesSessions(workload) { chosen.connections = LoadShape.sharingConnections }
+        return chosen
+    }
+
     func run() async throws {
         let workload = try Places.workload(workload)
-        // A batch has a hundred times the bytes of a GET: 1,024 of them under way are more than a node takes from one principal.
-        let shape = try LoadShape(shape ?? (workload.imports ? "4x4" : "64x16"))
+        let shape = try loadShape(for: workload)
         if profile, workload.backgroundImports > 0 {
             throw BenchError("\(workload.name) imports beside its load, and a profile cannot tell whose time is whose", remedy: "leave --profile out, or take lgsp-lookup or bulk-import")
         }
         let control = try stop.control(of: workload, on: target, start: start, isProfiled: profile)
-        let environment = try placement.apply(to: MeasureOptions.environment())
-        let folder = options.folder("\(target)-\(workload.name)-\(shape)")
+        let environment = try placement.apply(to: MeasureOptions.environment(), placesTargets: !choice.isRunningCluster)
+        let folder = try options.checkedFolder("\(target)-\(workload.name)-\(shape)", replaces: !choice.isRunningCluster)
         try await Stage.whileSet {
             let session = try await choice.session(target, workload, connections: shape.connections, options)
+            if sharesSessions(workload) {
+                let fitting = Limits.sessionsPerPrincipal / (shape.connections + workload.backgroundImports)
+                Output.say("\(shape.connections) connections write, and a principal has \(Limits.sessionsPerPrincipal) sessions: generators with these certificates may be at most \(fitting)")
+            }
             var request = options.request(shape, environment, ceilings: options.calibration(environment).ceilings)
             request.isProfiled = profile
             request.control = control
             let (result, histograms) = try await session.measure(workload, request)
-            try RunFolder.write(result, histograms: histograms, to: folder)
-            try ReportWriter.write(for: folder)
             Output.say(Output.line(result, shape: shape.description))
             for check in result.checks where check.passed { Output.say("    held: \(check.name): \(check.detail)") }
             Output.remarks(result)
             if let profile = result.profile { Output.profile(profile) }
+            try Destination.write(result, histograms: histograms, to: folder)
+            try ReportWriter.write(for: folder)
             Output.say("written to \(folder); read \(folder)/report.html")
             if result.checks.contains(where: { !$0.passed }) { throw ExitCode(1) }
             if result.stopped != nil { throw StopOptions.exitCode }

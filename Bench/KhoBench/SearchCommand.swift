@@ -24,6 +24,28 @@ struct Objective: Equatable {
         nanoseconds = UInt64(number * unit.1)
     }
 
+    /// Of all requests, the share that may take longer.
+    var shareAbove: Double {
+        switch figure {
+        case .p50: 0.5
+        case .p90: 0.1
+        case .p95: 0.05
+        case .p99: 0.01
+        case .p999: 0.001
+        case .p9999: 0.0001
+        case .max: 0
+        }
+    }
+
+    /// Throws if the network alone takes longer for too many requests, which go to the endpoints in equal shares.
+    func checkReachable(over roundTrips: [(endpoint: Endpoint, milliseconds: Double)]) throws {
+        let far = roundTrips.filter { $0.milliseconds * 1e6 >= Double(nanoseconds) }
+        guard Double(far.count) > shareAbove * Double(roundTrips.count), let farthest = far.max(by: { $0.milliseconds < $1.milliseconds }) else { return }
+        throw BenchError(
+            "the objective is below the network's round trip to \(farthest.endpoint), \(Numbers.short(farthest.milliseconds)) ms, so it holds at no rate",
+            remedy: "measure from a machine nearer to the cluster, or allow more: --slo \(figure)=\(Int((farthest.milliseconds * 3).rounded(.up)))ms")
+    }
+
     /// The figure; nil if too few samples carry it.
     func reached(_ latencies: Latencies) -> UInt64? {
         switch figure {
@@ -56,39 +78,49 @@ struct SearchCommand: AsyncParsableCommand {
     @OptionGroup var stop: StopOptions
     @OptionGroup(title: "A running cluster") var choice: TargetChoice
 
-    func validate() throws { try choice.validate(target: target, options) }
+    func validate() throws {
+        try choice.validate(target: target, options)
+        _ = try placement.placement(placesTargets: !choice.isRunningCluster)
+    }
 
     func run() async throws {
         let workload = try Places.workload(workload), objective = try Objective(slo)
         let control = try stop.control(of: workload, on: target)
-        let environment = try placement.apply(to: MeasureOptions.environment())
-        let folder = options.folder("search-\(target)-\(workload.name)")
+        let environment = try placement.apply(to: MeasureOptions.environment(), placesTargets: !choice.isRunningCluster)
+        let folder = try options.checkedFolder("search-\(target)-\(workload.name)", replaces: !choice.isRunningCluster)
         // A comparison of one target: its report has the picture of the rate against p99.
         var comparison = Comparison(beganAt: WallClock.now() / 1_000, environment: environment, rounds: 1, runs: [], warnings: [], aims: [])
         try await Stage.whileSet {
             let session = try await choice.session(target, workload, connections: LoadShape.openConnections, options)
+            if let cluster = await session.cluster { try objective.checkReachable(over: await cluster.roundTrips) }
             var held: Double?
             var failed: Double?
             var rate = from
-            while failed == nil || failed! / (held ?? 1) > 1.05 {
-                let shape = LoadShape(connections: LoadShape.openConnections, depth: LoadShape.openDepth, ratePerSecond: rate.rounded())
-                var request = options.request(shape, environment, ceilings: [:])
-                request.control = control
-                let (result, histograms) = try await session.measure(workload, request)
-                try RunFolder.write(result, histograms: histograms, to: "\(folder)/runs/\(shape)")
-                let line = ComparisonPlan.Line(target: result.target.name, workload: workload.name, shape: shape)
-                comparison.add(result, line, round: 1, folder: "runs/\(shape)")
-                try RunFolder.write(comparison, to: folder)
-                if let reason = result.stopped, result.checks.allSatisfy(\.passed) {
-                    Output.say(Output.line(result, shape: shape.description) + "\n    STOPPED: \(reason)")
-                    break
+            do {
+                while failed == nil || failed! / (held ?? 1) > 1.05 {
+                    let shape = LoadShape(connections: LoadShape.openConnections, depth: LoadShape.openDepth, ratePerSecond: rate.rounded())
+                    var request = options.request(shape, environment, ceilings: [:])
+                    request.control = control
+                    let (result, histograms) = try await session.measure(workload, request)
+                    let verdict = Result { try holds(result, objective, hasFailedAbove: held == nil ? failed : nil) }
+                    let stop = result.checks.allSatisfy(\.passed) ? result.stopped : nil
+                    let words = stop.map { "\n    STOPPED: \($0)" } ?? (try? verdict.get()).map { $0 ? "  holds" : "  does not hold" }
+                    Output.say(Output.line(result, shape: shape.description) + (words ?? ""))
+                    if comparison.runs.isEmpty { Destination.removeEarlierRuns(in: folder) }
+                    try Destination.write(result, histograms: histograms, to: "\(folder)/runs/\(shape)")
+                    let line = ComparisonPlan.Line(target: result.target.name, workload: workload.name, shape: shape)
+                    comparison.add(result, line, round: 1, folder: "runs/\(shape)")
+                    try RunFolder.write(comparison, to: folder)
+                    if stop != nil { break }
+                    let isHeld = try verdict.get()
+                    if isHeld { held = rate } else { failed = rate }
+                    if let failed, held == nil, failed < 100 { break }
+                    rate = failed == nil ? rate * 2 : held == nil ? rate / 2 : (rate + (isHeld ? failed! : held!)) / 2
+                    if rate > 10_000_000 { break }
                 }
-                let holds = try holds(result, objective)
-                Output.say(Output.line(result, shape: shape.description) + (holds ? "  holds" : "  does not hold"))
-                if holds { held = rate } else { failed = rate }
-                if let failed, held == nil, failed < 100 { break }
-                rate = failed == nil ? rate * 2 : held == nil ? rate / 2 : (rate + (holds ? failed! : held!)) / 2
-                if rate > 10_000_000 { break }
+            } catch {
+                if !comparison.runs.isEmpty, let report = try? ReportWriter.write(for: folder) { Output.say("the search did not end; the rates so far are in \(report)") }
+                throw error
             }
             comparison.aims = [Aim(name: "highest rate at which \(slo) holds", atLeast: 0, reached: (held ?? 0).rounded(), unit: "requests/s")]
             try RunFolder.write(comparison, to: folder)
@@ -102,12 +134,18 @@ struct SearchCommand: AsyncParsableCommand {
         }
     }
 
+    /// - Parameter higher: the lowest rate so far, if the objective has held at none.
     /// - Throws: if that cannot be said: too few samples carry the percentile, or what the target did is not what was asked.
-    private func holds(_ result: RunResult, _ objective: Objective) throws -> Bool {
+    private func holds(_ result: RunResult, _ objective: Objective, hasFailedAbove higher: Double?) throws -> Bool {
         if let failed = result.checks.first(where: { !$0.passed }) { throw BenchError("\(failed.name) failed: \(failed.detail)") }
         return try result.operations.allSatisfy { operation in
             guard operation.errors == 0, operation.skipped == 0 else { return false }
             guard let figure = objective.reached(operation.response ?? operation.service) else {
+                if let higher {
+                    throw BenchError(
+                        "\(slo) does not hold at \(Int(higher)) requests a second or more, and a lower rate gives too few samples of \(operation.kind)",
+                        remedy: "if the latencies above do not fall with the rate, allow more with --slo; else allow more time with --seconds")
+                }
                 throw BenchError("\(operation.service.samples) samples of \(operation.kind) are too few for \(slo)", remedy: "allow more time with --seconds, or begin higher with --from")
             }
             return figure <= objective.nanoseconds

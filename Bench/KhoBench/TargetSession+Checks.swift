@@ -4,8 +4,8 @@ import BenchTargets
 
 /// What is looked at after a run: that nothing acknowledged is lost, and that a reader is shown what it may see and nothing else.
 extension TargetSession {
-    func check(_ workload: Workload, _ outcome: LoadOutcome, imported: [Operation]) async throws -> [CheckResult] {
-        var checks: [CheckResult] = []
+    func check(_ workload: Workload, _ outcome: LoadOutcome, imported: [Operation]) async -> [CheckResult] {
+        var checks = outcome.stopped == nil ? Self.totalFailures(workload, outcome) : []
         if outcome.unanswered > 0 {
             checks.append(CheckResult(name: "every request was answered", passed: false, detail: "\(outcome.unanswered) were not, five seconds after the end"))
         }
@@ -21,21 +21,44 @@ extension TargetSession {
         }
         // The other checks read from a target that is to be left in peace, and may not answer.
         guard outcome.stopped == nil else { return checks }
-        if !outcome.ledger.records.isEmpty, !isEmpty { checks.append(try await checkWrites(outcome.ledger)) }
-        if !imported.isEmpty, !isEmpty { checks.append(try await checkImports(imported)) }
-        if !workload.imports, ["kho", "kho-cluster", "postgres", "postgres-batch"].contains(target.name) {
-            // Before the key reads of the check of writes another reader may have been prepared.
-            try await target.prepare(workload)
-            checks.append(try await checkRights(workload))
-            if workload.scans, target.tellsScans { checks.append(try await checkScans(workload)) }
+        do {
+            if !outcome.ledger.records.isEmpty, !isEmpty { checks.append(try await checkWrites(outcome.ledger)) }
+            if !imported.isEmpty, !isEmpty { checks.append(try await checkImports(imported)) }
+            if !workload.imports, ["kho", "kho-cluster", "postgres", "postgres-batch"].contains(target.name) {
+                // Before the key reads of the check of writes another reader may have been prepared.
+                try await target.prepare(workload)
+                checks.append(try await checkRights(workload))
+                if workload.scans, target.tellsScans { checks.append(try await checkScans(workload)) }
+            }
+        } catch {
+            checks.append(CheckResult(name: "records were read back", passed: false, detail: "the remaining checks could not be made: \(error)"))
         }
         return checks
     }
 
+    /// A failed check for each kind of operation of which every request failed, or for a load that ended before its measurement.
+    private static func totalFailures(_ workload: Workload, _ outcome: LoadOutcome) -> [CheckResult] {
+        if let loss = outcome.firstLoss, outcome.recorders.allSatisfy({ $0.answers == 0 }) {
+            return [CheckResult(name: "requests succeeded", passed: false, detail: "none was answered: \(loss)")]
+        }
+        return workload.shares.map(\.kind).compactMap { kind in
+            guard let recorder = outcome[kind], recorder.errors > 0, recorder.errors == recorder.answers else { return nil }
+            let isUnchecked = kind.writes && outcome.ledger.records.isEmpty && outcome.ledger.batches.isEmpty
+            return CheckResult(
+                name: "requests succeeded", passed: false,
+                detail: "all \(recorder.errors) of \(kind.name) failed\(isUnchecked ? ", so there is no write to check" : ""): \(recorder.errorSamples.first ?? "")")
+        }
+    }
+
     /// That the log's files have gained a key for each record that was shown, in warm-up and measurement.
-    func checkLog(_ outcome: LoadOutcome, keysBefore: UInt64) throws -> CheckResult {
-        let keys = try target.loggedKeys() - keysBefore, shown = outcome[.get]?.shown ?? 0
-        return CheckResult(name: "the log has a key for every answer", passed: keys == shown && shown > 0, detail: "\(keys) keys, \(shown) answers")
+    func checkLog(_ outcome: LoadOutcome, keysBefore: UInt64) -> CheckResult {
+        let name = "the log has a key for every answer"
+        do {
+            let keys = try target.loggedKeys() - keysBefore, shown = outcome[.get]?.shown ?? 0
+            return CheckResult(name: name, passed: keys == shown && shown > 0, detail: "\(keys) keys, \(shown) answers")
+        } catch {
+            return CheckResult(name: name, passed: false, detail: "the check could not be made: \(error)")
+        }
     }
 
     /// Whether the workload's reader may see every record that it asks for.

@@ -32,6 +32,9 @@ import Glibc
 
     func stop() { target.stop() }
 
+    /// The target, if somebody else runs it.
+    var cluster: ClusterTarget? { target as? ClusterTarget }
+
     // MARK: Load and verify
 
     /// The owner's workload for loading and checking.
@@ -139,6 +142,13 @@ import Glibc
     /// Seconds for which a run waits at most until the machine is quiet; if it is not, the run's warnings say so.
     nonisolated static let settleSecondsMax = 20.0
 
+    /// Waits for a quiet machine, and says so if it is not quiet at once. Returns the share of the processors that is busy.
+    nonisolated static func settle(atMostSeconds seconds: Double) async -> Double {
+        await EnvironmentProbe.settle(below: Warnings.busyShareMax, atMostSeconds: seconds) {
+            Output.say("this machine is busy: waiting up to \(Int(seconds)) s for it to become quiet")
+        }
+    }
+
     /// One run: warm-up, measurement, check.
     func measure(_ workload: Workload, _ request: Request) async throws -> (result: RunResult, histograms: [(kind: String, histogram: LatencyHistogram)]) {
         if let refusal = target.refusal(of: workload) { throw BenchError("\(workload.name) cannot be run on \(target.name): \(refusal)") }
@@ -153,7 +163,7 @@ import Glibc
         sync()
         // A run without warm-up is a trial, and starts at once.
         let patience = request.warmUpSeconds == 0 || request.control.startAt != nil ? 0 : Self.settleSecondsMax
-        let busy = await EnvironmentProbe.settle(below: Warnings.busyShareMax, atMostSeconds: patience)
+        let busy = await Self.settle(atMostSeconds: patience)
         var job = LoadJob(
             endpoints: [], tls: nil, load: request.shape.load(threads: request.threads, arrivals: request.arrivals),
             source: workload.source(importFrom: importNext), shared: workload.imports ? .init(records: UInt64(records)) : shared, seed: request.seed,
@@ -177,7 +187,12 @@ import Glibc
             throw error
         }
         if outcome.stopped != nil { disturbance.cancel() }
-        let events = outcome.stopped == nil ? try await disturbance.value : [:]
+        // From here on, what goes wrong with the target is a failed check: the figures must not be lost with it.
+        var checks: [CheckResult] = []
+        var events: [Int: String] = [:]
+        do { if outcome.stopped == nil { events = try await disturbance.value } } catch {
+            checks.append(CheckResult(name: "the target was watched and disturbed as planned", passed: false, detail: "\(error)"))
+        }
         let beside = try await background
         let usage = course.usage
         let others = Warnings.othersShare(busySeconds: course.busySeconds, targetSeconds: course.localSeconds, outcome, processors: request.environment.processors)
@@ -185,8 +200,8 @@ import Glibc
         importNext += (workload.imports ? Self.imported(outcome, job) : 0) + (beside.map { Self.imported($0.outcome, $0.job) } ?? 0)
         let checkBegin = MonotonicTime.now()
         // Before the other checks read too.
-        let logChecks = try loggedBefore.map { outcome.stopped == nil ? [try checkLog(outcome, keysBefore: $0)] : [] } ?? []
-        let checks = try await logChecks + check(workload, outcome, imported: outcome.ledger.batches + (beside?.outcome.ledger.batches ?? []))
+        if let loggedBefore, outcome.stopped == nil { checks.append(checkLog(outcome, keysBefore: loggedBefore)) }
+        checks += await check(workload, outcome, imported: outcome.ledger.batches + (beside?.outcome.ledger.batches ?? []))
         let checkSeconds = MonotonicTime.now().milliseconds(since: checkBegin) / 1_000
         var kinds = workload.shares.map(\.kind)
         var operations = kinds.compactMap { kind in outcome[kind].map { self.operation(kind, $0, outcome, countsSending: kind == kinds.first) } }
@@ -234,8 +249,8 @@ import Glibc
     /// - Parameter countsSending: what was sent late or never is known of all kinds together, and is the first one's.
     private func operation(_ kind: OperationKind, _ recorder: KindRecorder, _ outcome: LoadOutcome, countsSending: Bool) -> OperationResult {
         let count = kind == .importBatch ? recorder.records : recorder.answers
-        // A failed import is no record, and what failed otherwise is no operation done.
-        let done = count - min(count, kind == .importBatch ? 0 : recorder.errors)
+        // What failed counts once, a batch too, and is no operation done.
+        let done = count - min(count, recorder.errors)
         return OperationResult(
             kind: kind.name, count: count, perSecond: Double(done) / max(0.001, outcome.seconds), errors: recorder.errors, denied: recorder.denied, absent: recorder.absent,
             late: countsSending ? outcome.late : 0, skipped: countsSending ? outcome.skipped : 0, service: recorder.service.summary, response: recorder.response?.summary,

@@ -38,7 +38,9 @@ enum Warnings {
             warnings.append("bound by the generator: \(percent(rate / ceiling)) of what it gave against the null server in this shape (\(Int(ceiling))/s)")
         }
         if !isFaulty, operations.contains(where: { $0.errors > 0 }) { warnings.append("requests failed: \(operations.reduce(0) { $0 + $1.errors })") }
-        if outcome.lostConnections > 0 { warnings.append("\(outcome.lostConnections) connections were lost") }
+        if outcome.lostConnections > 0 {
+            warnings.append("\(outcome.lostConnections) connections were lost" + (isFaulty ? "" : outcome.firstLoss.map { ": " + $0 } ?? ""))
+        }
         if outcome.skipped > 0 { warnings.append("\(outcome.skipped) requests were due and never sent: the rate is beyond the target") }
         return warnings
     }

@@ -22,13 +22,14 @@ package enum Affinity {
 
     /// Applies to the rest of the process's life. Call it before a server is started.
     package static func apply(_ placement: Placement) throws {
+        let home = placement.targets.isEmpty ? placement.generator : placement.targets
         // A thread that is not moved yet may start another one, so the list is read until it has no new ones.
         var moved: Set<Int32> = []
         while true {
             let all = try FileManager.default.contentsOfDirectory(atPath: "/proc/self/task").compactMap { Int32($0) }
             let threads = all.filter { moved.insert($0).inserted }
             if threads.isEmpty { break }
-            for thread in threads { try confine(thread, to: placement.targets) }
+            for thread in threads { try confine(thread, to: home) }
         }
         generator.withLock { $0 = placement.generator }
     }

@@ -27,6 +27,8 @@ final class LoadConnection<P: LoadProtocol> {
 
     /// With what the poller tells of it.
     let token: UInt64
+    /// The endpoint, as messages name it.
+    let peer: String
     @exclusivity(unchecked) private var proto: P
     /// Owns this, and so is there as long.
     private unowned(unsafe) let thread: LoadThread<P>
@@ -49,6 +51,7 @@ final class LoadConnection<P: LoadProtocol> {
     init(_ proto: P, to endpoint: Endpoint, token: UInt64, thread: LoadThread<P>, depth: Int, tls: ClientTLS?) throws(ProtocolFailure) {
         self.proto = proto
         self.token = token
+        peer = (tls?.nodes?.named(endpoint) ?? endpoint).description
         self.thread = thread
         self.tls = tls
         slots = [Slot](repeating: Slot(operation: Operation(.get, record: 0)), count: depth)
@@ -286,8 +289,16 @@ final class LoadConnection<P: LoadProtocol> {
         try write()
     }
 
-    private func fail(_ text: String) {
+    /// The failure with the endpoint, and with the likely cause if the other side is gone.
+    private func explained(_ failure: String) -> String {
+        let isClosed = ["unexpected eof", "closed the connection", "reset by peer", "Broken pipe"].contains { failure.contains($0) }
+        if isClosed { return "\(peer): the connection was closed; the server has probably stopped or restarted" }
+        return "\(peer): \(failure)" + (failure == "Connection refused" ? "; the server is probably not running" : "")
+    }
+
+    private func fail(_ failure: String) {
         guard stage != .closed else { return }
+        let text = explained(failure)
         close()
         let now = MonotonicTime.now().nanoseconds
         for place in slots.indices where slots[place].isBusy {

@@ -151,6 +151,8 @@ package struct LoadOutcome: Sendable {
     /// Requests that got no answer within five seconds of the end.
     package var unanswered = 0
     package var lostConnections = 0
+    /// The endpoint and the cause of one of them.
+    package var firstLoss: String?
     package var captured: [CapturedAnswer] = []
     /// When the measurement began, milliseconds since 1970 UTC; nil of a load that is not made of connections.
     package var beganAtMilliseconds: Int64?
@@ -186,6 +188,7 @@ package struct LoadOutcome: Sendable {
         skipped += thread.schedule?.skipped ?? 0
         unanswered += thread.unanswered
         lostConnections += thread.lost
+        firstLoss = firstLoss ?? thread.firstLoss
         captured += thread.captured
     }
 

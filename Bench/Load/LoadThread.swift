@@ -15,6 +15,7 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
         var unanswered: Int
         var captured: [CapturedAnswer]
         var lost: Int
+        var firstLoss: String?
     }
 
     /// Whom its connections go to, and how.
@@ -76,6 +77,7 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
     private var abandonAt = UInt64.max
     private var isGiving = false
     private var lostConnections = 0
+    private var firstLoss: String?
     /// Why a connection was lost before the load began.
     private var refusal: String?
 
@@ -114,7 +116,8 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
         serve(until: MonotonicTime.now().nanoseconds + 30_000_000_000) { refusal != nil || connections.count == line.endpoints.count }
         if let refusal { throw ProtocolFailure(refusal) }
         guard connections.count == line.endpoints.count else {
-            throw ProtocolFailure("\(line.endpoints.count - connections.count) of \(line.endpoints.count) connections were not made within 30 s")
+            let silent = Set(byToken.compactMap { $0?.isOpen == false ? $0?.peer : nil }).sorted().joined(separator: ", ")
+            throw ProtocolFailure("\(silent): \(line.endpoints.count - connections.count) of \(line.endpoints.count) connections were not made within 30 s")
         }
     }
 
@@ -150,7 +153,7 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
         for connection in connections { for write in connection.operationsUnderWay where write.kind.writes && write.kind != .importBatch { ledger.failed(write.record) } }
         let outcome = Outcome(
             recorders: recorders, series: series, ledger: ledger, schedule: schedule, unanswered: connections.reduce(0) { $0 + $1.underWay }, captured: captured,
-            lost: lostConnections)
+            lost: lostConnections, firstLoss: firstLoss)
         for connection in byToken { connection?.close() }
         byToken = []
         connections = []
@@ -232,6 +235,7 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
         if let place = connections.firstIndex(where: { $0 === connection }) {
             connections.remove(at: place)
             lostConnections += 1
+            firstLoss = firstLoss ?? reason
         }
         if line.isRestored, !isExhausted { redials.append((), MonotonicTime.now().nanoseconds) }
         // Nobody is left to send anything.
@@ -342,8 +346,6 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
         let records = operation.kind == .importBatch && answer.outcome == .written ? UInt64(operation.count) : 1
         recorders[kind].answers += 1
         recorders[kind].records += records
-        recorders[kind].service.record(service)
-        if isOpenLoad { recorders[kind].response?.record(response) }
         var isError = false
         switch answer.outcome {
         case .found, .written: isError = operation.kind == .deniedGet
@@ -355,7 +357,13 @@ final class LoadThread<P: LoadProtocol>: @unchecked Sendable {
             isError = operation.kind != .deniedGet
         case .failed: isError = true
         }
-        series.record(at: elapsed, latency: isOpenLoad ? response : service, count: records, isError: isError)
+        // A failure is no answer. Under a fault it counts all the same: how long callers waited is what is measured there.
+        let isTimed = !isError || pausesAfterFailures
+        if isTimed {
+            recorders[kind].service.record(service)
+            if isOpenLoad { recorders[kind].response?.record(response) }
+        }
+        series.record(at: elapsed, latency: !isTimed ? nil : isOpenLoad ? response : service, count: records, isError: isError)
         if isError { failed(kind, answer, failure) }
     }
 

@@ -59,11 +59,15 @@ package enum EnvironmentProbe {
     }
 
     /// Waits until the share is at most so much for half a second, since what ran before may still be writing; no longer than so many seconds. The share that it came to.
-    package static func settle(below share: Double, atMostSeconds seconds: Double) async -> Double {
+    /// - Parameter waits: called once, if the first look finds the machine busy.
+    package static func settle(below share: Double, atMostSeconds seconds: Double, waits: @Sendable () -> Void = {}) async -> Double {
         let end = ContinuousClock.now + .seconds(seconds)
+        var hasWaited = false
         while true {
             let busy = await busyShare(forSeconds: 0.5)
             if busy <= share || ContinuousClock.now >= end { return busy }
+            if !hasWaited { waits() }
+            hasWaited = true
         }
     }
 

@@ -1,5 +1,5 @@
-/// The processors of the generator and those of the servers, by the kernel's numbers. Each list ascends and is not
-/// empty, and no processor is in both.
+/// The processors of the generator and those of the servers, by the kernel's numbers. Each list ascends, and no
+/// processor is in both. `targets` is empty for a running cluster, whose nodes are not placed.
 package struct Placement: Codable, Sendable, Equatable, CustomStringConvertible {
     package var generator: [Int]
     package var targets: [Int]
@@ -10,7 +10,9 @@ package struct Placement: Codable, Sendable, Equatable, CustomStringConvertible 
     }
 
     /// As `--cpus` takes it: `generator=0-3,8,targets=4-7`.
-    package var description: String { "generator=\(Self.list(generator)),targets=\(Self.list(targets))" }
+    package var description: String {
+        "generator=\(Self.list(generator))" + (targets.isEmpty ? "" : ",targets=\(Self.list(targets))")
+    }
 
     /// Ascending numbers in the kernel's notation: `0-3,8`.
     package static func list(_ processors: [Int]) -> String {

@@ -4,30 +4,23 @@ import Foundation
 package enum RunFolder {
     /// `summary.json`, `series.csv` and a `.hgrm` for each kind of operation.
     package static func write(_ result: RunResult, histograms: [(kind: String, histogram: LatencyHistogram)], to folder: String) throws {
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        try json(result).write(to: URL(fileURLWithPath: folder + "/summary.json"))
-        try Data(csv(result.series).utf8).write(to: URL(fileURLWithPath: folder + "/series.csv"))
-        for (kind, histogram) in histograms where histogram.samples > 0 {
-            try Data(histogram.hgrm.utf8).write(to: URL(fileURLWithPath: folder + "/\(kind).hgrm"))
-        }
+        let curves = histograms.filter { $0.histogram.samples > 0 }.map { (name: "\($0.kind).hgrm", bytes: Data($0.histogram.hgrm.utf8)) }
+        try WholeFiles.write(curves + [("series.csv", Data(csv(result.series).utf8)), ("summary.json", json(result))], to: folder)
     }
 
     /// `comparison.json`.
     package static func write(_ comparison: Comparison, to folder: String) throws {
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        try json(comparison).write(to: URL(fileURLWithPath: folder + "/comparison.json"))
+        try WholeFiles.write([("comparison.json", json(comparison))], to: folder)
     }
 
     /// `engine.json`.
     package static func write(_ result: EngineResult, to folder: String) throws {
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        try json(result).write(to: URL(fileURLWithPath: folder + "/engine.json"))
+        try WholeFiles.write([("engine.json", json(result))], to: folder)
     }
 
     /// `changes.json` or `indexes.json`.
     package static func write(_ result: TrialResult, as name: String, to folder: String) throws {
-        try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-        try json(result).write(to: URL(fileURLWithPath: folder + "/\(name).json"))
+        try WholeFiles.write([("\(name).json", json(result))], to: folder)
     }
 
     private static func json(_ value: some Encodable) throws -> Data {

@@ -1,3 +1,8 @@
+extension OperationResult {
+    /// `count` without the errors.
+    package var succeeded: UInt64 { count - min(count, errors) }
+}
+
 extension RunResult {
     /// The operations of the measured load, without those of an import beside it.
     package var own: ArraySlice<OperationResult> {

@@ -138,8 +138,13 @@ package struct TargetDescription: Codable, Sendable, Equatable {
     package var filtering: String
     /// What a read promises: "linearizable, read lease".
     package var consistency: String
-    /// Lines of configuration that differ from the default.
+    /// Lines of configuration that differ from the default; of a running cluster, what is known of it.
     package var configuration: [String]
+
+    /// The `name` of a cluster that somebody else runs.
+    package static let runningCluster = "kho-cluster"
+    /// In the `configuration` of such a cluster: the words in an endpoint's line, and the line of a run without metrics.
+    package static let roundTrip = "round trip", unmetered = "not known without --metrics: the nodes' processor time"
 
     package init(
         name: String, version: String, durability: String, replication: String, encryption: String, filtering: String, consistency: String,
@@ -235,7 +240,7 @@ package struct OperationResult: Codable, Sendable, Equatable {
     package var late: UInt64
     /// Open loads: never sent.
     package var skipped: UInt64
-    /// From sending to the answer.
+    /// From sending to the answer. Failed requests are among the samples only if the workload has a fault.
     package var service: Latencies
     /// Open loads: from when it was due to the answer.
     package var response: Latencies?

@@ -17,12 +17,12 @@ package struct SecondSeries: Sendable {
 
     /// An answer so many nanoseconds after the beginning, of `count` records; later than the last second is not counted.
     @inline(__always)
-    package mutating func record(at elapsed: UInt64, latency: UInt64, count: UInt64 = 1, isError: Bool = false) {
+    package mutating func record(at elapsed: UInt64, latency: UInt64?, count: UInt64 = 1, isError: Bool = false) {
         let second = Int(elapsed / 1_000_000_000)
         guard second < seconds.count else { return }
         seconds[second].operations += count
         if isError { seconds[second].errors += 1 }
-        seconds[second].latencies.record(min(latency, LatencyHistogram.nanosecondsMax))
+        if let latency { seconds[second].latencies.record(min(latency, LatencyHistogram.nanosecondsMax)) }
     }
 
     package mutating func add(_ other: SecondSeries) {

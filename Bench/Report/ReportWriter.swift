@@ -20,8 +20,7 @@ package enum ReportWriter {
 
     @discardableResult
     private static func write(_ html: String, to folder: String) throws(ReportError) -> String {
-        let path = URL(fileURLWithPath: folder).appendingPathComponent(file)
-        do { try Data(html.utf8).write(to: path, options: .atomic) } catch { throw .unwritable(path: path.path, reason: error.localizedDescription) }
-        return path.path
+        do throws(WholeFiles.Failure) { try WholeFiles.write([(file, Data(html.utf8))], to: folder) } catch { throw .unwritable(path: error.path, reason: error.reason) }
+        return URL(fileURLWithPath: folder).appendingPathComponent(file).path
     }
 }

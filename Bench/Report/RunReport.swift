@@ -109,7 +109,7 @@ package enum RunReport {
         for operation in run.operations {
             table.groupStarts.insert(table.rows.count)
             var cells: [Markup] = [
-                "\(operation.kind)", "\(Numbers.whole(operation.count))", "\(Numbers.figure(operation.perSecond))", "\(Numbers.whole(operation.errors))",
+                "\(operation.kind)", "\(Numbers.whole(operation.succeeded))", "\(Numbers.figure(operation.perSecond))", "\(Numbers.whole(operation.errors))",
             ]
             if hasDenied { cells.append("\(Numbers.whole(operation.denied))") }
             if hasAbsent { cells.append("\(Numbers.whole(operation.absent ?? 0))") }

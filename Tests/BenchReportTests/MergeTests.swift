@@ -60,6 +60,14 @@ import Testing
         #expect(try merge(a, b).usage?.processorSeconds == 42.3)
     }
 
+    @Test func roundTripsNameTheirGeneratorAndOneRunsMetricsAreEnough() throws {
+        var (a, b) = (Self.a, Self.b)
+        a.target.configuration = ["cluster c", "q1, round trip 1 ms", TargetDescription.unmetered]
+        b.target.configuration = ["cluster c", "q1, round trip 2 ms", "processor time"]
+        let trips = ["q1, round trip 1 ms from a (A)", "q1, round trip 2 ms from b (B)"]
+        #expect(try merge(a, b).target.configuration == ["cluster c"] + trips + ["processor time"])
+    }
+
     @Test func whatSpoilsOneRunSpoilsTheResult() throws {
         var b = Self.b
         (b.checks[0].passed, b.stopped, b.warnings) = (false, "too slow", ["busy", Merge.partialCostWarning])

@@ -2,6 +2,7 @@ import BenchLoad
 import BenchMeasure
 import BenchReport
 import Core
+import Foundation
 import Harness
 import TestSupport
 import Testing
@@ -56,6 +57,24 @@ import Testing
         #expect(result.stopped?.contains("(4 of them still unanswered)") == true)
         #expect(result.environment.placement == Placement(generator: [generator], targets: [targets]))
         #expect(try FileAccess.text(folder.path + "/report.html").contains("STOPPED: --stop-at p50=1s"))
+    }
+
+    @Test func aFolderIsCheckedBeforeTheLoadAndAnEarlierRunIsReplacedWhole() throws {
+        let folder = try TemporaryFolder(prefix: "kho-bench-test")
+        for name in ["summary.json", "put.hgrm", "mine.hgrm"] { try Files.write("earlier", to: "\(folder.path)/\(name)") }
+        let words = ["run"] + Self.small + ["--shape", "1x1", "--seconds", "0.1", "--out"]
+        let refused = try ChildProcess.run(program, words + [folder.path + "/mine.hgrm/r"])
+        #expect(refused.status == 1 && !refused.output.contains("loaded"))
+        #expect(refused.errors.contains("mine.hgrm/r cannot be written: Not a directory"), "\(refused.errors)")
+
+        let unwritable = [(name: "summary.json", bytes: Data()), (name: "no/such", bytes: Data())]
+        #expect(throws: WholeFiles.Failure.self) { try WholeFiles.write(unwritable, to: folder.path) }
+        #expect(try Files.text(folder.path + "/summary.json") == "earlier")
+
+        let run = try ChildProcess.run(program, words + [folder.path])
+        #expect(run.status == 0 && run.output.contains("which this one replaces"), "\(run.errors)")
+        let names = try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted()
+        #expect(names == ["get.hgrm", "mine.hgrm", "report.html", "series.csv", "summary.json"])
     }
 
     @Test func aStoppedSearchSaysSo() throws {

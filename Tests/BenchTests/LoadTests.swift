@@ -113,7 +113,7 @@ import Testing
         job.survivesFaults = true
         let outcome = try await run(job)
         #expect(outcome.lostConnections >= 6)
-        #expect(outcome[.get]?.answers == 400)
+        #expect(outcome[.get]?.answers == 400 && outcome[.get]?.service.samples == 400)
         #expect((outcome.lostConnections...outcome.lostConnections * 8).contains(Int(outcome[.get]?.errors ?? 0)))
         #expect(outcome[.get]?.errorSamples.isEmpty == false)
         #expect(outcome.unanswered == 0)
@@ -128,6 +128,8 @@ import Testing
         #expect(outcome.lostConnections == 2)
         #expect(outcome[.get]?.answers == 2 * (50 + 8))
         #expect(outcome[.get]?.errors == 2 * 8)
+        #expect(outcome[.get]?.service.samples == 2 * 50, "a failure has no latency")
+        #expect(outcome.firstLoss?.hasPrefix("127.0.0.1:") == true && outcome.firstLoss?.contains("probably stopped") == true)
         try await server.stop()
     }
 

@@ -40,6 +40,16 @@ import Testing
         #expect(error?.message.hasSuffix("closed to this process (usable: 9000); leave --cpus out") == true)
     }
 
+    @Test func onARunningClusterOnlyTheGeneratorIsPlaced() throws {
+        for text in ["generator=0-9", "generator=1"] {
+            #expect(try Placement(text, allowed: Self.allowed, placesTargets: false).description == text)
+        }
+        let error = #expect(throws: ValidationError.self) {
+            try Placement("generator=1,targets=0", allowed: Self.allowed, placesTargets: false)
+        }
+        #expect(error?.message.hasSuffix("cannot be placed from here; try --cpus generator=5-9") == true)
+    }
+
     @Test func aCeilingBelongsToItsPlacement() {
         var environment = TargetSession.Request.brief.environment
         let shared = Calibration.Maker(environment, threads: 1)

@@ -1,3 +1,4 @@
+import BenchLoad
 import BenchMeasure
 import BenchTargets
 import Core
@@ -23,12 +24,15 @@ import Testing
             cluster = LocalCluster(name: "site", folder: scratch.path, programs: Places.programs)
             cluster.placement = { [metricsPort] in .init(metricsPort: $0 == "n2" ? metricsPort : nil) }
             try cluster.makeAuthority()
-            try cluster.makeNodes(storage: 1, query: 1)
+            try cluster.makeNodes(storage: 1, query: 2)
             let hosts = ["--host", "localhost", "--host", "127.0.0.1"]
-            try cluster.command(["cert", "node", "--name", "n2", "--force", "--dir", cluster.certificates] + hosts)
+            for name in ["n2", "n3"] {
+                try cluster.command(["cert", "node", "--name", name, "--force", "--dir", cluster.certificates] + hosts)
+            }
             try cluster.makeConsumer(agency: "so-tai-chinh", system: "cong-bo", name: "finance")
             try cluster.startAll()
-            let (storage, query) = (cluster.storageNodes[0].adminAddress, cluster.queryNodes[0].adminAddress)
+            let storage = cluster.storageNodes[0].adminAddress
+            let query = cluster.queryNodes.map(\.adminAddress).joined(separator: ",")
             try cluster.commandWhenReady(["init", "--nodes", storage, "--query", query])
             let example = try #require(Places.checkout) + "/Cluster/Example"
             try cluster.commandWhenReady(["apply", "-f", example + "/agencies.yaml", example + "/dataset.yaml"])
@@ -99,6 +103,7 @@ import Testing
         let prepared = try site.state()
         try await load(site)
         try await measure(site)
+        try await loseNode(site)
 
         let cleaned = try site.bench("clean")
         let afterwards = try site.state()
@@ -111,6 +116,8 @@ import Testing
         let removed = try site.state()
         #expect(removed == untouched)
         #expect(try site.bench("load", succeeds: false).contains("does not accept bench/owner"))
+        let again = try site.administer(site.folder)
+        #expect(again.status == 1 && again.errors.contains("bench-field is not in force"), "\(again)")
     }
 
     private func prepare(_ site: Site) throws {
@@ -128,7 +135,8 @@ import Testing
         let storagePort = site.cluster.storageNodes[0].adminAddress
         for endpoint in ["127.0.0.1:\(HeldPort.forGood(1)[0])", storagePort] {
             let words = ["load", "--endpoints", "\(site.endpoint),\(endpoint)", "--certificates", site.folder]
-            #expect(try site.program(words, succeeds: false).contains("kho member list"))
+            let refusal = try site.program(words, succeeds: false)
+            #expect(refusal.contains("kho member list") && !refusal.contains("no node answers"), "\(refusal)")
         }
     }
 
@@ -160,6 +168,8 @@ import Testing
         #expect(result.usage?.byProcess.map { $0.prefix(8) } == ["query n2"])
         #expect(result.checks.contains { $0.name == "no acknowledged write is lost" && $0.passed })
         #expect(try Files.text(out + "/report.html").contains("\(site.endpoint): node n2"))
+        #expect(try Files.text(out + "/report.html").contains("What is known of the cluster"))
+        #expect(try site.bench("run", "--out", out, succeeds: false).contains("holds a measurement"))
         let stopped = try site.bench(
             "run", "--shape", "2x2", "--seconds", "60", "--warm-up", "0", "--stop-at", "p50=1us", "--out", out + "-2",
             "--metrics", "http://127.0.0.1:\(site.metricsPort)/metrics", succeeds: false)
@@ -172,6 +182,40 @@ import Testing
             let checks = try await reader.measure(Places.workload(workload), .brief).result.checks
             #expect(checks.count >= 2 && checks.allSatisfy(\.passed), "\(checks)")
         }
+    }
+
+    /// The first endpoint dies when the load begins. The checks read from the other one, if there is one.
+    @Conductor private func loseNode(_ site: Site) async throws {
+        let dying = "localhost:\(site.cluster.queryNodes[1].clientPort)"
+        let both = try await Site.session("put", "\(dying),\(site.endpoint)", site.folder)
+        let alone = try await Site.session("put", dying, site.folder)
+        let process = try #require(site.cluster.pid("n3"))
+        var request = TargetSession.Request.brief
+        (request.shape.connections, request.seconds, request.began) = (2, 0.3, { _ in kill(process, SIGKILL) })
+        let result = try await both.measure(Places.workload("lgsp-lookup"), request).result
+        #expect(result.checks.count == 2 && result.checks.allSatisfy(\.passed), "\(result.checks)")
+        #expect(result.warnings.contains { $0.contains("lost: \(dying): the connection") }, "\(result.warnings)")
+
+        let nothing = LoadOutcome(seconds: 1, generatorSeconds: 0, wallSeconds: 1)
+        let unmade = try #require(await alone.check(TargetSession.plain("get"), nothing, imported: []).last)
+        #expect(!unmade.passed && unmade.detail.contains("could not be made: \(dying): "), "\(unmade)")
+        site.cluster.kill("n3")
+        try site.cluster.start("n3")
+    }
+
+    @Test(arguments: [
+        ("put", "", 16), ("mixed-95-5", "--shape open-1000", 16), ("put", "--shape 32x1", 32), ("lgsp-lookup", "", 64),
+    ]) func aGeneratorLeavesSessionsForOthers(workload: String, shape: String, connections: Int) throws {
+        let words = "--endpoints 127.0.0.1:1 --start-at \(WallClock.now() / 1_000 + 600) \(shape)"
+        let command = try RunCommand.parse(words.split(separator: " ").map(String.init))
+        #expect(try command.loadShape(for: Places.workload(workload)).connections == connections)
+    }
+
+    @Test func anObjectiveBelowTheRoundTripIsRefused() throws {
+        let trips = [(Endpoint(host: "near", port: 7400), 0.2), (Endpoint(host: "far", port: 7400), 6.8)]
+        for objective in ["p99=7ms", "p50=5ms"] { try Objective(objective).checkReachable(over: trips) }
+        let error = #expect(throws: BenchError.self) { try Objective("p99=5ms").checkReachable(over: trips) }
+        #expect(error?.description.contains("round trip to far:7400, 6.8 ms") == true)
     }
 
     @Test(arguments: [

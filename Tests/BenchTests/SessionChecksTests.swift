@@ -22,7 +22,7 @@ import Testing
         target.fault = fault
         for batch in imports { target.write(batch) }
         for (number, write) in outcome.ledger.records { target.write(number, stamp: write.sent) }
-        return try await session.check(try workload(text), outcome, imported: imports)
+        return await session.check(try workload(text), outcome, imported: imports)
     }
 
     private static let scans = "[operations]\nscan = 100\n[access]\nrights = "
@@ -76,6 +76,12 @@ extension SessionChecksTests {
         #expect(result.passed == (leaked == 0) && result.detail == "\(500 - leaked) refusals, \(leaked) answers")
     }
 
+    @Test(arguments: [499, 500] as [UInt64]) func aKindOfWhichEveryRequestFailedFails(errors: UInt64) async throws {
+        let outcome = Self.outcome(.put, answers: 500) { ($0.errors, $0.errorSamples) = (errors, ["KHO-6001"]) }
+        let failed = try await checks("[operations]\nget = 95\nput = 5\n", outcome: outcome).filter { !$0.passed }
+        #expect(failed.map(\.detail) == (errors == 500 ? ["all 500 of put failed, so there is no write to check: KHO-6001"] : []))
+    }
+
     /// A record that was loaded and is not found is a lost one; one that the reader may not see is not.
     @Test(arguments: [
         ("get = 100\n[access]\nrights = \"field\"", false), ("get = 100\n[access]\nrights = \"row\"", nil),
@@ -109,7 +115,7 @@ extension SessionChecksTests {
         outcome.ledger.acknowledged(7, sentAt: 1_000_000, now: 1_000_400)
         target.write(7, stamp: passes ? 5 : 9_000_000)
         (target.indexBeforeSharedWrites, target.modifiedAt) = (LogIndex(10), LogIndex(changedAt))
-        let check = try await session.check(try workload("[operations]\nput = 100\n"), outcome, imported: [])[0]
+        let check = await session.check(try workload("[operations]\nput = 100\n"), outcome, imported: [])[0]
         #expect(check.passed == passes && check.detail.contains(passes ? "0 lost, 1 show another write" : "1 lost"))
     }
 }

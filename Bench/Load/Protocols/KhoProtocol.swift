@@ -221,7 +221,7 @@ struct KhoProtocol: LoadProtocol {
             return Answer(slot: slot, outcome: .found, records: UInt32(counted.groups.count), value: body)
         case .error:
             let error = try? WireError(decoding: [UInt8](UnsafeRawBufferPointer(rebasing: bytes[body])))
-            failure = error.map { "KHO-\($0.number): \($0.english)" } ?? "an error without a body"
+            failure = error.map { "KHO-\($0.number): \($0.english)" + Self.likelyCause(of: $0) } ?? "an error without a body"
             guard header.stream != 0, isReady else { throw ProtocolFailure(failure) }
             let isDenied = error?.errorClass == .denied || error?.errorClass == .notFound
             return Answer(slot: slot, outcome: isDenied ? .denied : .failed)
@@ -239,6 +239,17 @@ struct KhoProtocol: LoadProtocol {
             return nil
         case .goAway: throw ProtocolFailure("the node goes away")
         default: return nil
+        }
+    }
+
+    /// Of the errors whose own words do not tell a tester what happened.
+    private static func likelyCause(of error: WireError) -> String {
+        switch error.code {
+        case .sessionEnded:
+            "; a principal has \(Limits.sessionsPerPrincipal) sessions, and each writing connection of each generator "
+                + "takes one: use fewer, as with --shape 16x64"
+        case .unauthenticated: "; the certificate was probably revoked, or its principal deactivated or deleted"
+        default: ""
         }
     }
 

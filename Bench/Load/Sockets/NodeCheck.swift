@@ -10,6 +10,9 @@ package struct NodeCheck: Sendable {
     /// - Parameter hosts: for each address that is connected to, the name or address that it was given as.
     package init(cluster: String, hosts: [Endpoint: String]) { (self.cluster, self.hosts) = (cluster, hosts) }
 
+    /// The address as it was given.
+    func named(_ address: Endpoint) -> Endpoint { Endpoint(host: hosts[address] ?? address.host, port: address.port) }
+
     /// Throws unless the peer of a finished handshake is such a node.
     func check(_ socket: LoadSocket) throws(ProtocolFailure) {
         guard let endpoint = socket.endpoint, let host = hosts[endpoint], let session = socket.tls?.session,
@@ -18,10 +21,10 @@ package struct NodeCheck: Sendable {
         // -2: the text is no IP address.
         var match = X509_check_ip_asc(certificate, host, 0)
         if match == -2 { match = X509_check_host(certificate, host, 0, 0, nil) }
-        guard match == 1 else { throw ProtocolFailure("\(endpoint): the node's certificate is not for \(host)") }
+        guard match == 1 else { throw ProtocolFailure("the node's certificate is not for \(host)") }
         let names = Self.uris(of: certificate).compactMap { CertificateName(uri: $0) }
         guard names.count == 1, names[0].role == "node", names[0].cluster == cluster else {
-            throw ProtocolFailure("\(endpoint): the certificate does not belong to a node of cluster \(cluster)")
+            throw ProtocolFailure("the certificate does not belong to a node of cluster \(cluster)")
         }
     }
 

@@ -43,7 +43,7 @@ package struct Merge {
         result.load.connections = runs.reduce(0) { $0 &+ $1.load.connections }
         result.load.threads = runs.reduce(0) { $0 &+ $1.load.threads }
         result.load.ratePerSecond = first.load.ratePerSecond.map { $0 * Double(runs.count) }
-        result.target.configuration = Self.unique(runs.flatMap(\.target.configuration))
+        result.target.configuration = configuration
         let operations = first.operations.indices.map { place in Self.sum(runs.map { $0.operations[place] }) }
         result.operations = operations.map(\.result)
         result.series = series
@@ -74,6 +74,21 @@ package struct Merge {
             skipped: total(\.skipped), service: service.summary, response: response?.summary,
             errorSamples: Array(unique(all.flatMap(\.errorSamples)).prefix(10)))
         return (result, response ?? service)
+    }
+
+    /// Each line once. A round trip is one generator's, and names it; one generator's metrics are enough.
+    private var configuration: [String] {
+        func isTrip(_ line: String) -> Bool { line.contains(", \(TargetDescription.roundTrip) ") }
+        let trips = parts.flatMap { part in
+            let generators = part.run.generators ?? []
+            let origin = generators.count == 1 ? " from \(generators[0].host) (\(part.name))" : ""
+            return part.run.target.configuration.filter(isTrip).map { $0 + origin }
+        }
+        let isMetered = parts.contains { !$0.run.target.configuration.contains(TargetDescription.unmetered) }
+        let others = Self.unique(parts.flatMap(\.run.target.configuration)).filter {
+            !isTrip($0) && !(isMetered && $0 == TargetDescription.unmetered)
+        }
+        return Array(others.prefix(1)) + trips + others.dropFirst()
     }
 
     /// A run that began later is shifted by whole seconds.

@@ -20,16 +20,19 @@ enum Background {
         var shown: Set<[String]> = []
         let once = targets.filter { !$0.configuration.isEmpty && shown.insert([$0.name] + $0.configuration).inserted }
         return once.map { target -> Markup in
-            "<h3>Configuration of \(target.name) where it differs from the default</h3>\n<pre>\(target.configuration.joined(separator: "\n"))</pre>\n"
+            let isRunning = target.name == TargetDescription.runningCluster
+            let title = isRunning ? "What is known of the cluster" : "Configuration of \(target.name) where it differs from the default"
+            return "<h3>\(title)</h3>\n<pre>\(target.configuration.joined(separator: "\n"))</pre>\n"
         }.joined("")
     }
 
     static func environment(_ environment: RunEnvironment, _ more: [(String, Markup)] = []) -> Markup {
         let isChanged = environment.revision.hasSuffix("+")
+        let placement = environment.placement.map { $0.targets.isEmpty ? ", the generator on \(Placement.list($0.generator))" : ", kept apart: \($0)" }
         var table = Table(columns: [.words("machine and build"), .words("")])
         table.rows = [
             ["processor", "\(environment.processor)"],
-            ["processors", "\(environment.processors)\(environment.placement.map { ", kept apart: \($0)" } ?? "")"],
+            ["processors", "\(environment.processors)\(placement ?? "")"],
             ["memory", "\(Numbers.bytes(environment.memoryBytes))"],
             ["kernel", "\(environment.kernel)"],
             ["write of 4 KiB and sync of the disk, median", "\(Numbers.optional(environment.diskSyncNanoseconds) { Numbers.duration(nanoseconds: $0) })"],

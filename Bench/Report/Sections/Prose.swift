@@ -33,7 +33,7 @@ enum Prose {
 
     static func lead(of run: RunResult) -> Markup {
         let operations = run.operations
-        let answered = operations.map { "\(Numbers.whole($0.count)) \($0.kind) (\(Numbers.figure($0.perSecond)) a second)" }
+        let answered = operations.map { "\(Numbers.whole($0.succeeded)) \($0.kind) (\(Numbers.figure($0.perSecond)) a second)" }
         let errors = operations.reduce(0) { $0 &+ $1.errors }
         let warmUp = run.seconds.warmUp > 0 ? ", after \(Numbers.seconds(run.seconds.warmUp)) of warm-up whose figures were thrown away" : ""
         let ended = errors == 0 ? "none ended in an error" : Numbers.count(Int(clamping: errors), "ended in an error", "ended in errors")
@@ -48,7 +48,9 @@ enum Prose {
         operations.compactMap { operation in
             guard let half = operation.reported.p50 else { return nil }
             let nearly = operation.reported.p99.map { " and 99\u{A0}% within \(Numbers.duration(nanoseconds: $0))" } ?? ""
-            return " Half of the \(operation.kind) operations were answered within \(Numbers.duration(nanoseconds: half))\(nearly)."
+            let hasFailures = operation.errors > 0 && operation.reported.samples > operation.succeeded
+            let ended = hasFailures ? "were answered or failed" : "were answered"
+            return " Half of the \(operation.kind) operations \(ended) within \(Numbers.duration(nanoseconds: half))\(nearly)."
         }.joined()
     }
 

@@ -72,7 +72,7 @@ package struct BenchCatalogue: Sendable, Equatable {
             """ + (rights == .field ? "" : "\nwhere: \(DataShape.rowCondition)")
     }
 
-    /// The administrator's commands. They can be run again, but bring back no rights that were withdrawn.
+    /// The administrator's commands. They can be run again, and fail if the cluster keeps an agreement revoked.
     package var script: String {
         let all = Workload.Rights.allCases
         let certificates = all.map {
@@ -104,6 +104,13 @@ package struct BenchCatalogue: Sendable, Equatable {
                 exit 1
             fi
             kho apply -f "$here/\(Self.yamlFile)"
+            for name in \(Self.readerRights.map(name).joined(separator: " ")); do
+                if ! kho agreement show "$name" -o json | grep -q '"state" *: *"approved"'; then
+                    echo "the agreement $name is not in force; the tester begins anew with other codes:" >&2
+                    echo "  \(prepareAnother)" >&2
+                    exit 1
+                fi
+            done
 
             \(certificates.joined(separator: "\n"))
             for name in \(all.map(name).joined(separator: " ")); do

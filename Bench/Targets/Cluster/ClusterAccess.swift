@@ -95,9 +95,16 @@ package struct ClusterAccess: Sendable {
             case .node(let refusal) where !refusal.detail.contains("administrator's certificate"):
                 throw BenchError("the cluster does not accept \(principal): \(error)", remedy: regainRights)
             default:
+                var (cause, leave) = ("\(error)", "")
+                // The client knows only of the one endpoint that it was given.
+                if case .unreachable(let reasons) = error, endpoint != nil, endpoints.count > 1 {
+                    cause = "an endpoint does not answer: " + reasons.joined(separator: "; ")
+                    leave = "all endpoints must answer: leave a node that is stopped or drained out of --endpoints\n  "
+                }
                 throw BenchError(
-                    "\(error)",
-                    remedy: "--endpoints takes the client ports of query nodes, with hosts as in their certificates, "
+                    cause,
+                    remedy: leave
+                        + "--endpoints takes the client ports of query nodes, with hosts as in their certificates, "
                         + "and \(folder) must be of the same cluster\n"
                         + "  an administrator sees them with: kho member list"
                 )

@@ -7,7 +7,7 @@ import KhoClient
 ///
 /// It has no administrator's certificate, so it cannot change settings or the catalogue, or cause faults.
 package final class ClusterTarget: Target {
-    package let name = "kho-cluster"
+    package let name = TargetDescription.runningCluster
     package let loading = Loading(connections: 4, depth: 4, batch: 256)
     package let processes: [ProcessMeter.Subject] = []
     package let data: ClusterRecords
@@ -21,6 +21,8 @@ package final class ClusterTarget: Target {
     private var readers: Set<Workload.Rights> = []
     /// Whether the keys that inserts begin with were taken before the first run; nil until one inserts.
     private var insertsReplace: Bool?
+    /// The place in `nodes` of the one that checks read from.
+    private var checked = 0
 
     /// Connects to every endpoint and reads every metrics page once, so that what is wrong shows before any load.
     package init(_ access: ClusterAccess, metrics addresses: [String] = []) async throws {
@@ -78,7 +80,30 @@ package final class ClusterTarget: Target {
             certificate: files.certificate, key: files.key, authority: files.authority,
             protocols: speech.applicationProtocols,
             nodes: NodeCheck(cluster: nodes[0].welcome.clusterName, hosts: hosts))
-        return try await job.run(speech, began: began)
+        return job.captures ? try await readBack(job, speech) : try await job.run(speech, began: began)
+    }
+
+    /// Gives the reads of a check to one node after the other, until one answers all of them.
+    private func readBack(_ job: LoadJob, _ speech: LoadJob.Speech) async throws -> LoadOutcome {
+        var job = job
+        var failures: [String] = []
+        for _ in nodes {
+            job.endpoints = [nodes[checked].address]
+            do {
+                let outcome = try await job.run(speech)
+                guard let loss = outcome.firstLoss else { return outcome }
+                failures.append(loss)
+            } catch let failure as ProtocolFailure {
+                failures.append(failure.description)
+            }
+            checked = (checked + 1) % nodes.count
+        }
+        throw BenchError(failures.joined(separator: ". "))
+    }
+
+    /// Of each endpoint, the time that the network alone takes.
+    package var roundTrips: [(endpoint: Endpoint, milliseconds: Double)] {
+        nodes.map { ($0.endpoint, $0.roundTripMilliseconds) }
     }
 
     package func seen(_ answer: CapturedAnswer, _ workload: Workload) -> SeenRecord? { KhoTarget.seen(answer) }
@@ -121,14 +146,14 @@ package final class ClusterTarget: Target {
         var lines = ["cluster \(welcome.clusterName), dataset \(data.access.catalogue.records)"]
         lines += nodes.map {
             "\($0.endpoint): node \($0.welcome.node), version \($0.welcome.nodeVersion), "
-                + "round trip \(($0.roundTripMilliseconds * 100).rounded() / 100) ms"
+                + "\(TargetDescription.roundTrip) \(($0.roundTripMilliseconds * 100).rounded() / 100) ms"
         }
         if !welcome.queryNodes.isEmpty {
             lines.append("query nodes that the cluster names: \(welcome.queryNodes.joined(separator: ", "))")
         }
         lines.append(
             metered.isEmpty
-                ? "not known without --metrics: the nodes' processor time"
+                ? TargetDescription.unmetered
                 : "processor time, other clients' work included, of: \(metered.map(\.name).joined(separator: ", "))")
         return lines + [
             "not known to a consumer: read mode and storage nodes (an administrator's kho cluster status shows them)",
