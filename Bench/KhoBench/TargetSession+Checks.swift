@@ -6,6 +6,7 @@ import BenchTargets
 extension TargetSession {
     func check(_ workload: Workload, _ outcome: LoadOutcome, imported: [Operation]) async -> [CheckResult] {
         var checks = outcome.stopped == nil ? Self.totalFailures(workload, outcome) : []
+        if cluster != nil, outcome.stopped == nil, checks.isEmpty, let ended = Self.endedSessions(outcome) { checks.append(ended) }
         if outcome.unanswered > 0 {
             checks.append(CheckResult(name: "every request was answered", passed: false, detail: "\(outcome.unanswered) were not, five seconds after the end"))
         }
@@ -48,6 +49,12 @@ extension TargetSession {
                 name: "requests succeeded", passed: false,
                 detail: "all \(recorder.errors) of \(kind.name) failed\(isUnchecked ? ", so there is no write to check" : ""): \(recorder.errorSamples.first ?? "")")
         }
+    }
+
+    /// A failed check if a session ended: its connection then writes nothing more, so the load was not the one that was asked for.
+    static func endedSessions(_ outcome: LoadOutcome) -> CheckResult? {
+        let ended = outcome.recorders.flatMap(\.errorSamples).first { $0.hasPrefix("KHO-6001") }
+        return ended.map { CheckResult(name: "every connection kept its session", passed: false, detail: $0) }
     }
 
     /// That the log's files have gained a key for each record that was shown, in warm-up and measurement.

@@ -61,7 +61,9 @@ import Testing
 
     @Test func aFolderIsCheckedBeforeTheLoadAndAnEarlierRunIsReplacedWhole() throws {
         let folder = try TemporaryFolder(prefix: "kho-bench-test")
-        for name in ["summary.json", "put.hgrm", "mine.hgrm"] { try Files.write("earlier", to: "\(folder.path)/\(name)") }
+        for name in ["summary.json", "put.hgrm", "mine.hgrm"] {
+            try Files.write("earlier", to: "\(folder.path)/\(name)")
+        }
         let words = ["run"] + Self.small + ["--shape", "1x1", "--seconds", "0.1", "--out"]
         let refused = try ChildProcess.run(program, words + [folder.path + "/mine.hgrm/r"])
         #expect(refused.status == 1 && !refused.output.contains("loaded"))

@@ -80,6 +80,7 @@ extension SessionChecksTests {
         let outcome = Self.outcome(.put, answers: 500) { ($0.errors, $0.errorSamples) = (errors, ["KHO-6001"]) }
         let failed = try await checks("[operations]\nget = 95\nput = 5\n", outcome: outcome).filter { !$0.passed }
         #expect(failed.map(\.detail) == (errors == 500 ? ["all 500 of put failed, so there is no write to check: KHO-6001"] : []))
+        #expect(await TargetSession.endedSessions(outcome)?.passed == false)
     }
 
     /// A record that was loaded and is not found is a lost one; one that the reader may not see is not.
