@@ -173,6 +173,7 @@ struct LongCommand {
                 done
                 \(diff) .build-bench/A .build-bench/B
                 """, since: records),
+        .read("kho-bench merge A B C", since: "needs the runs of several generators, which BenchTests make"),
         .read("kho-bench diff .build-bench/A .build-bench/B", since: "the loop before it ends with it"),
         .shortened(
             "kho-bench run --target kho --workload bulk-import --shape open-20 --seconds 70 &",
