@@ -125,6 +125,15 @@ import Testing
         try site.program(["prepare", "--out", taken, "--agency", "so-tai-chinh"])
         let refused = try site.administer(taken)
         #expect(refused.status == 1 && refused.errors.contains("already has the agency"), "\(refused.errors)")
+        // The administrator's certificate happens to have a name of the tester's.
+        try site.program(["prepare", "--out", taken + "-file", "--agency", "thu"])
+        for end in [".crt", ".key"] {
+            let folder = site.cluster.certificates
+            try Files.write(Files.bytes("\(folder)/admin\(end)"), to: "\(folder)/thu-owner\(end)")
+        }
+        let kept = try site.administer(taken + "-file")
+        #expect(kept.status == 1 && kept.errors.contains("is not the certificate of thu/owner"), "\(kept.errors)")
+        #expect(!Files.exists(taken + "-file/thu-owner.key"))
 
         #expect(try site.bench("load", succeeds: false).contains("kho-bench prepare --out"))
         try site.program(["prepare", "--out", site.folder])

@@ -103,6 +103,16 @@ package struct BenchCatalogue: Sendable, Equatable {
                 echo "  \(prepareAnother)" >&2
                 exit 1
             fi
+            # Nor must the tester get somebody's key because its file has one of these names.
+            for pair in \(all.map { "\(name(of: $0)):\(principal(of: $0))" }.joined(separator: " ")); do
+                name=${pair%%:*}
+                if [ -f "$authority/$name.crt" ] && ! kho cert list --dir "$authority" -o csv |
+                    grep -q "^$name,consumer,kho://[^/]*/consumer/${pair#*:},"; then
+                    echo "$authority/$name.crt is not the certificate of ${pair#*:}; choose other codes:" >&2
+                    echo "  \(prepareAnother)" >&2
+                    exit 1
+                fi
+            done
             kho apply -f "$here/\(Self.yamlFile)"
             for name in \(Self.readerRights.map(name).joined(separator: " ")); do
                 if ! kho agreement show "$name" -o json | grep -q '"state" *: *"approved"'; then
