@@ -64,6 +64,11 @@ final class StartRun {
                 throw StartedCluster.Wait(reason: "kho-http does not answer")
             }
         }
+        // Commands find a node by the membership, which follows a changed port within some seconds.
+        let end = ContinuousClock.now + .seconds(10)
+        while ContinuousClock.now < end, try await supervisor.watching({ await cluster.hasMovedNode() }) {
+            try await supervisor.pause(.milliseconds(50))
+        }
         return clusterID
     }
 

@@ -73,6 +73,14 @@ struct StartedCluster: Sendable {
         else { throw Wait(reason: "\(layout.query.name) has not caught up with the leader") }
     }
 
+    /// Whether the membership names another port for the administration of one of the two nodes than its file does.
+    func hasMovedNode() async -> Bool {
+        let members = (try? await ask(layout.admin[0], .nodeStatus))?.replica?.members ?? []
+        return zip([layout.storage.name, layout.query.name], layout.admin).contains { name, address in
+            members.contains { $0.name == name && Endpoint($0.admin)?.port != address.port }
+        }
+    }
+
     /// How far the log's time is behind this machine's clock; nil if the node does not say.
     func lagMilliseconds() async -> Int64? {
         (try? await ask(layout.admin[0], .nodeStatus))?.replica.map { WallClock.now() - $0.logTime }
