@@ -46,7 +46,7 @@ let package = Package(
         .executableTarget(
             name: "kho",
             dependencies: [
-                "Console", "Messages", "OpenAPI", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Disclosures", "Wire", "Access", "Catalogue", "Records", "DemoData", "Cryptography", "JSON", "Core", "CKhoPlatform", arguments,
+                "Console", "Reports", "Messages", "OpenAPI", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Disclosures", "Wire", "Access", "Catalogue", "Records", "DemoData", "Cryptography", "JSON", "Core", "CKhoPlatform", arguments,
             ],
             // Commands wait for nodes and people; their loops over records are in lower rooms. Optimising them would take a tenth of a first build.
             swiftSettings: common + [.unsafeFlags(["-Onone"], .when(configuration: .release))]),
@@ -54,14 +54,16 @@ let package = Package(
         // The repository over HTTP: records for programs, open data for everybody.
         .target(
             name: "Web",
-            dependencies: ["Messages", "OpenAPI", "Imports", "Files", "Configuration", "KhoClient", "Wire", "Transport", "Records", "Prometheus", "JSON", "Core", http1] + nio,
+            dependencies: ["Reports", "Messages", "OpenAPI", "Imports", "Files", "Configuration", "KhoClient", "Wire", "Transport", "Records", "Prometheus", "JSON", "Core", http1] + nio,
             swiftSettings: common),
         // A dataset's HTTP interface as a document.
         .target(name: "OpenAPI", dependencies: ["Files", "Records", "Core"], swiftSettings: common),
         // The records of a file, sent to a dataset.
         .target(name: "Imports", dependencies: ["Files", "KhoClient", "Core"], swiftSettings: common),
         .target(
-            name: "Console", dependencies: ["Messages", "Files", "Configuration", "Wire", "Catalogue", "Records", "JSON", "Core", "CKhoPlatform", yams], swiftSettings: common),
+            name: "Console", dependencies: ["Reports", "Messages", "Files", "Configuration", "Wire", "Catalogue", "Records", "JSON", "Core", "CKhoPlatform", yams], swiftSettings: common),
+        // Reports as pages and workbooks.
+        .target(name: "Reports", dependencies: ["Messages", "Files", "Records", "Core"], swiftSettings: common),
         // What people are told, in English and Vietnamese.
         .target(name: "Messages", dependencies: ["Core", "CTranslations"], swiftSettings: common),
         // Records as files of other programs.
@@ -239,10 +241,12 @@ let package = Package(
         .testTarget(
             name: "ConformanceTests", dependencies: ["kho", "khod", "kho-steps", "Files", "Harness", "KhoClient", "DemoData", "JSON", "Core"],
             path: "Tests/ConformanceTests", exclude: ["kho-steps"], swiftSettings: common),
-        .testTarget(name: "KhoTests", dependencies: ["kho", "Console", "Messages", "Files", "KhoClient", "Records", "JSON", "Core", arguments], path: "Tests/KhoTests", swiftSettings: common),
+        .testTarget(name: "KhoTests", dependencies: ["kho", "Console", "Reports", "Messages", "Files", "KhoClient", "Records", "JSON", "Core", arguments], path: "Tests/KhoTests", swiftSettings: common),
         .testTarget(
-            name: "ConsoleTests", dependencies: ["Console", "Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core"], path: "Tests/ConsoleTests",
+            name: "ConsoleTests", dependencies: ["Console", "Reports", "Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core"], path: "Tests/ConsoleTests",
             swiftSettings: common),
+        .testTarget(
+            name: "ReportsTests", dependencies: ["Reports", "Messages", "Files", "Records", "Core"], path: "Tests/ReportsTests", swiftSettings: common),
         .testTarget(name: "MessagesTests", dependencies: ["Messages", "Files", "Records", "Core"], path: "Tests/MessagesTests", swiftSettings: common),
         .testTarget(
             name: "NodeTests",
@@ -252,7 +256,7 @@ let package = Package(
             ], path: "Tests/NodeTests",
             swiftSettings: common),
         .testTarget(
-            name: "WebTests", dependencies: ["kho-http", "Web", "OpenAPI", "Imports", "Files", "Harness", "TestSupport", "KhoClient", "Wire", "Records", "JSON", "Core", http1] + nio,
+            name: "WebTests", dependencies: ["kho-http", "Web", "Reports", "Messages", "OpenAPI", "Imports", "Files", "Harness", "TestSupport", "KhoClient", "Wire", "Records", "JSON", "Core", http1] + nio,
             path: "Tests/WebTests", swiftSettings: common),
         .testTarget(name: "ImportsTests", dependencies: ["Imports", "Files", "KhoClient", "Core"], path: "Tests/ImportsTests", swiftSettings: common),
         .testTarget(

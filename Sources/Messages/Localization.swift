@@ -49,6 +49,17 @@ package struct Localization: Sendable {
     /// A quantity, given as `1234`, `1,234` or `0.8`. Not for numbers that name something or are typed back.
     package func number(_ text: String) -> String { language == .english ? text : Notation.number(text) ?? text }
 
+    /// The number with a comma after every three digits, as code writes it in every language.
+    package static func grouped(_ number: some BinaryInteger) -> String {
+        var digits = String(number.magnitude)
+        var place = digits.count - 3
+        while place > 0 {
+            digits.insert(",", at: digits.index(digits.startIndex, offsetBy: place))
+            place -= 3
+        }
+        return (number < 0 ? "-" : "") + digits
+    }
+
     /// A time, size, rate or duration, as `2026-12-31T08:00:00Z`, `2.1 GiB`, `1,500/s` or `2h 03m`. Other texts stay.
     package func measure(_ text: String) -> String {
         language == .english ? text : Notation.time(text) ?? Notation.measure(text) ?? text

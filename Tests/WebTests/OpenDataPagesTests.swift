@@ -1,6 +1,7 @@
 import Core
 import Foundation
 import Records
+import Reports
 import Testing
 import Wire
 

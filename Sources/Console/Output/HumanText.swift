@@ -1,4 +1,5 @@
 import Files
+import Messages
 
 /// Text from anywhere, made fit for a person's terminal.
 package enum HumanText {
@@ -50,15 +51,7 @@ package enum HumanText {
     }
 
     /// The number with a comma after every three digits.
-    package static func grouped(_ number: some BinaryInteger) -> String {
-        var digits = String(number.magnitude)
-        var place = digits.count - 3
-        while place > 0 {
-            digits.insert(",", at: digits.index(digits.startIndex, offsetBy: place))
-            place -= 3
-        }
-        return (number < 0 ? "-" : "") + digits
-    }
+    package static func grouped(_ number: some BinaryInteger) -> String { Localization.grouped(number) }
 
     /// A time span in the largest two units, as `2h 03m`, `4m 05s`, `12s`.
     package static func duration(seconds: Int) -> String {

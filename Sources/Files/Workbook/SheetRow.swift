@@ -18,6 +18,15 @@ struct SheetRow {
         out.write(#"">"#)
     }
 
+    /// A row of a given height in points. Programs fit the height to the cells of other rows, unless they are merged.
+    init(_ start: UnsafeMutablePointer<UInt8>, number: Int, height: Int) {
+        self.init(start, number: number)
+        out.rewind(to: out.end - 1)
+        out.write(#" customHeight="1" ht=""#)
+        out.write(digits: UInt64(height))
+        out.write(#"">"#)
+    }
+
     /// Ends the row; where it ends.
     mutating func end() -> UnsafeMutablePointer<UInt8> {
         out.write("</row>")
@@ -27,6 +36,15 @@ struct SheetRow {
     /// A cell with the text of this number among `SharedTexts`.
     mutating func write(text: Int, _ style: CellStyle = .text) {
         cell(style, type: #" t="s""#) { $0.write(digits: UInt64(text)) }
+    }
+
+    /// A cell with a number of at most 15 digits.
+    mutating func write(number value: DecimalValue, _ style: CellStyle) { cell(style) { $0.write(value) } }
+
+    /// A cell that has only its style, such as a border.
+    mutating func write(blank style: CellStyle) {
+        begin(style)
+        out.write("/>")
     }
 
     /// Well-formed UTF-8.
@@ -86,13 +104,22 @@ struct SheetRow {
     }
 
     /// The first number that Excel would shorten.
-    private static let numbersEnd: UInt64 = 1_000_000_000_000_000
+    static let numbersEnd: UInt64 = 1_000_000_000_000_000
     /// Excel numbers days from 1900 on.
     private static let dayOf1970: Int64 = 25_569
     /// From 1 March 1900, since Excel has a 29 February before it, to the end of 9999.
     private static let days: ClosedRange<Int64> = 61...2_958_465
 
     private mutating func cell(_ style: CellStyle, type: StaticString = "", _ value: (inout TextOutput) -> Void) {
+        begin(style)
+        out.write(type)
+        out.write("><v>")
+        value(&out)
+        out.write("</v></c>")
+    }
+
+    @inline(__always)
+    private mutating func begin(_ style: CellStyle) {
         out.write(#"<c r=""#)
         if column >= 26 { out.write(UInt8(ascii: "A") + UInt8(column / 26) - 1) }
         out.write(UInt8(ascii: "A") + UInt8(column % 26))
@@ -103,9 +130,5 @@ struct SheetRow {
             out.write(digits: UInt64(style.number))
         }
         out.write(UInt8(ascii: "\""))
-        out.write(type)
-        out.write("><v>")
-        value(&out)
-        out.write("</v></c>")
     }
 }

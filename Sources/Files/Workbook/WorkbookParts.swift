@@ -16,47 +16,61 @@ package enum WorkbookLimits {
 enum WorkbookParts {
     static let declaration = "<?xml version=\"1.0\" encoding=\"UTF-8\" standalone=\"yes\"?>\n"
     static let namespace = "http://schemas.openxmlformats.org/spreadsheetml/2006/main"
-    static let sheet = "xl/worksheets/sheet1.xml"
-    static let source = "xl/worksheets/sheet2.xml"
     static let texts = "xl/sharedStrings.xml"
 
+    /// What comes before the first sheet of an export.
+    static let exportHead = head(sheets: ["Dữ liệu", "Nguồn"], styles: styles)
+
+    /// The part of the sheet at this place, from 0.
+    static func sheet(at place: Int) -> String { "xl/worksheets/sheet\(place + 1).xml" }
+
     /// What comes before the first sheet.
-    static let head: [(name: String, xml: String)] = [
-        ("[Content_Types].xml", declaration + contentTypes), ("_rels/.rels", declaration + relationships),
-        ("xl/workbook.xml", declaration + workbook),
-        ("xl/_rels/workbook.xml.rels", declaration + workbookRelationships),
-        ("xl/styles.xml", declaration + styles),
-    ]
+    ///
+    /// - Parameters:
+    ///   - sheets: their names, escaped for an attribute.
+    ///   - definedNames: XML that follows the list of sheets.
+    static func head(sheets: [String], styles: String, definedNames: String = "") -> [(name: String, xml: String)] {
+        [
+            ("[Content_Types].xml", declaration + contentTypes(sheets: sheets.count)),
+            ("_rels/.rels", declaration + relationships),
+            ("xl/workbook.xml", declaration + workbook(sheets, definedNames)),
+            ("xl/_rels/workbook.xml.rels", declaration + workbookRelationships(sheets: sheets.count)),
+            ("xl/styles.xml", declaration + styles),
+        ]
+    }
 
     private static let officeTypes = "application/vnd.openxmlformats-officedocument.spreadsheetml"
     private static let packages = "http://schemas.openxmlformats.org/package/2006"
     private static let office = "http://schemas.openxmlformats.org/officeDocument/2006/relationships"
 
-    private static let contentTypes =
-        #"<Types xmlns="\#(packages)/content-types">"#
-        + #"<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>"#
-        + #"<Default Extension="xml" ContentType="application/xml"/>"#
-        + [
-            ("xl/workbook.xml", "sheet.main"), (sheet, "worksheet"), (source, "worksheet"), ("xl/styles.xml", "styles"),
-            (texts, "sharedStrings"),
-        ].map { #"<Override PartName="/\#($0)" ContentType="\#(officeTypes).\#($1)+xml"/>"# }.joined() + "</Types>"
+    private static func contentTypes(sheets: Int) -> String {
+        var parts = [("xl/workbook.xml", "sheet.main")]
+        parts += (0..<sheets).map { (sheet(at: $0), "worksheet") }
+        parts += [("xl/styles.xml", "styles"), (texts, "sharedStrings")]
+        let overrides = parts.map { #"<Override PartName="/\#($0)" ContentType="\#(officeTypes).\#($1)+xml"/>"# }
+        return #"<Types xmlns="\#(packages)/content-types">"#
+            + #"<Default Extension="rels" ContentType="application/vnd.openxmlformats-package.relationships+xml"/>"#
+            + #"<Default Extension="xml" ContentType="application/xml"/>\#(overrides.joined())</Types>"#
+    }
 
     private static let relationships =
         #"<Relationships xmlns="\#(packages)/relationships">"#
         + #"<Relationship Id="rId1" Type="\#(office)/officeDocument" Target="xl/workbook.xml"/></Relationships>"#
 
-    private static let workbook =
-        #"<workbook xmlns="\#(namespace)" xmlns:r="\#(office)"><sheets>"#
-        + #"<sheet name="Dữ liệu" sheetId="1" r:id="rId1"/><sheet name="Nguồn" sheetId="2" r:id="rId2"/></sheets></workbook>"#
+    private static func workbook(_ sheets: [String], _ definedNames: String) -> String {
+        let list = sheets.enumerated().map { #"<sheet name="\#($1)" sheetId="\#($0 + 1)" r:id="rId\#($0 + 1)"/>"# }
+        return #"<workbook xmlns="\#(namespace)" xmlns:r="\#(office)">"#
+            + "<sheets>\(list.joined())</sheets>\(definedNames)</workbook>"
+    }
 
-    private static let workbookRelationships =
-        #"<Relationships xmlns="\#(packages)/relationships">"#
-        + [
-            ("worksheet", "worksheets/sheet1.xml"), ("worksheet", "worksheets/sheet2.xml"), ("styles", "styles.xml"),
-            ("sharedStrings", "sharedStrings.xml"),
-        ].enumerated().map { place, part in
+    private static func workbookRelationships(sheets: Int) -> String {
+        var parts = (0..<sheets).map { ("worksheet", "worksheets/sheet\($0 + 1).xml") }
+        parts += [("styles", "styles.xml"), ("sharedStrings", "sharedStrings.xml")]
+        let list = parts.enumerated().map { place, part in
             #"<Relationship Id="rId\#(place + 1)" Type="\#(office)/\#(part.0)" Target="\#(part.1)"/>"#
-        }.joined() + "</Relationships>"
+        }
+        return #"<Relationships xmlns="\#(packages)/relationships">\#(list.joined())</Relationships>"#
+    }
 
     /// The formats of `CellStyle`, in the order of their numbers.
     private static var styles: String {
@@ -95,6 +109,8 @@ enum CellStyle {
     case allDigits
     /// A number with so many places, at most 18.
     case number(places: UInt8)
+    /// In a `PrintedWorkbook`, whose list of styles has these after `header`.
+    case printed(PrintedStyle)
 
     /// The place in the workbook's list of styles.
     var number: Int {
@@ -107,6 +123,7 @@ enum CellStyle {
         case .header: 5
         case let .number(places): 6 + Int(min(places, 18))
         case .allDigits: 25
+        case let .printed(style): 6 + style.rawValue
         }
     }
 

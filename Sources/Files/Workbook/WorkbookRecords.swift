@@ -35,7 +35,7 @@ final class WorkbookRecords {
 
     /// Appends what comes before the first record.
     func begin(into out: inout [UInt8]) throws(RecordWriterError) {
-        for (name, xml) in WorkbookParts.head {
+        for (name, xml) in WorkbookParts.exportHead {
             try container.begin(name, into: &out)
             try container.write(Array(xml.utf8), into: &out)
             try container.end(into: &out)
@@ -49,7 +49,7 @@ final class WorkbookRecords {
             let width = max(kind.cellWidth, min(title.unicodeScalars.count + 2, 40))
             return (width, kind == .string || kind == .list || kind == .bytes ? CellStyle.text : .general)
         }
-        try beginSheet(WorkbookParts.sheet, view, formats, into: &out)
+        try beginSheet(WorkbookParts.sheet(at: 0), view, formats, into: &out)
         row(1, cells: titles.count) { row, texts in
             for title in titles { row.write(text: texts.number(of: title), .header) }
         }
@@ -102,7 +102,7 @@ final class WorkbookRecords {
     }
 
     private func writeSource(into out: inout [UInt8]) throws(RecordWriterError) {
-        try beginSheet(WorkbookParts.source, "", [(32, .text), (60, .text)], into: &out)
+        try beginSheet(WorkbookParts.sheet(at: 1), "", [(32, .text), (60, .text)], into: &out)
         var lines = [
             ("Bộ dữ liệu · Dataset", source.name), ("Mã · Code", source.code), ("Nguồn · Source", source.owner),
         ]

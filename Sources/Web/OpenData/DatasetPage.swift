@@ -1,5 +1,6 @@
 import Core
 import Records
+import Reports
 
 /// The pages of one dataset in one language.
 struct DatasetPages {

@@ -1,4 +1,5 @@
 import Records
+import Reports
 
 extension DatasetPages {
     /// Help for programmers: commands with the dataset's own fields, and its OpenAPI document.

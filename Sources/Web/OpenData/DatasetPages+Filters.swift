@@ -1,5 +1,6 @@
 import Core
 import Records
+import Reports
 
 /// The values of a field with their counts: the most frequent beside the table, and all on a page of their own.
 extension DatasetPages {

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Reports
 
 /// The page on which records are searched, filtered and sorted, and the page of one record.
 extension DatasetPages {

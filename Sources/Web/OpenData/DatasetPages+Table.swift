@@ -1,5 +1,6 @@
 import Core
 import Records
+import Reports
 
 /// The table of records, with its headings that sort and its links to other pages.
 extension DatasetPages {

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Reports
 
 /// What search engines read.
 extension OpenDataPages {

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Reports
 
 /// The pages of open data: HTML without scripts, in two languages.
 package struct OpenDataPages: Sendable {

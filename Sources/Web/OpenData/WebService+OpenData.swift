@@ -3,6 +3,7 @@ import KhoClient
 import NIOCore
 import NIOHTTP1
 import Records
+import Reports
 
 extension WebService {
     /// What everybody may read beside `/v1`: the pages for people, and the catalogue for harvesters.

@@ -1,4 +1,5 @@
 import Messages
+import Reports
 import Wire
 
 /// What an error means and what to do about it, for people who follow the `type` of an answer.
@@ -28,13 +29,5 @@ enum ErrorPage {
             value: "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'")
         response.headers.add(name: "X-Content-Type-Options", value: "nosniff")
         return response
-    }
-}
-
-extension String {
-    /// As a heading begins.
-    var capitalisedFirst: String {
-        guard let first = unicodeScalars.first else { return self }
-        return first.properties.uppercaseMapping + String(unicodeScalars.dropFirst())
     }
 }

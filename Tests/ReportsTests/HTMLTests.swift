@@ -1,6 +1,5 @@
+import Reports
 import Testing
-
-@testable import Web
 
 @Suite struct HTMLTests {
     @Test(arguments: [

@@ -5,7 +5,7 @@
 /// Works on scalars: a quotation mark with a combining mark behind it is one `Character`, and still ends an attribute.
 package struct HTML: ExpressibleByStringInterpolation, Sendable {
     package var text: String
-    var bytes: [UInt8] { Array(text.utf8) }
+    package var bytes: [UInt8] { Array(text.utf8) }
 
     package init(stringLiteral value: String) { text = value }
     package init(stringInterpolation: StringInterpolation) { text = stringInterpolation.text }

@@ -1,0 +1,8 @@
+import ArgumentParser
+
+/// `kho report`
+struct ReportCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "report", abstract: "Make reports on the catalogue, on sharing and on the quality of data.",
+        subcommands: [])
+}
