@@ -1,0 +1,85 @@
+import Core
+
+/// The request of `due`.
+package struct DueRequest: AdminRequestBody {
+    /// Only the duties for this agency's datasets.
+    package var agency: String?
+    /// Days before its end from which a term is listed; `Limits.termWarningDays` if nil.
+    package var within: Int64?
+
+    package init() {}
+    package init(agency: String?, within: Int64?) { (self.agency, self.within) = (agency, within) }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.text("agency", &agency)
+        coder.optional("within", &within)
+    }
+}
+
+/// The answer of `due`.
+package struct DueList: AdminObject {
+    /// The log time of the state, in milliseconds since 1970.
+    package var time: Int64 = 0
+    package var index: Int64 = 0
+    /// False if the catalogue has no rules, and so no deadlines.
+    package var hasRules = false
+    /// By agency, then by day.
+    package var duties: [Duty] = []
+
+    package init() {}
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("time", &time)
+        coder.required("index", &index)
+        coder.required("rules", &hasRules)
+        coder.required("duties", &duties)
+    }
+}
+
+/// What the owner of a dataset has to do, and by when.
+package struct Duty: AdminObject {
+    package enum Kind: String, AdminValue, CaseIterable {
+        /// Check the dataset's entry in the catalogue.
+        case review
+        /// Write to the dataset, or confirm that its records are current.
+        case renewal
+        /// Approve or refuse a proposal.
+        case answer
+        /// Put on record that the owner has agreed to an agreement in force.
+        case decision
+        /// An agreement's term ends.
+        case end
+    }
+
+    package var kind = Kind.review
+    package var agency = ""
+    package var agencyName = ""
+    /// The dataset's `about.contact`.
+    package var contact: String?
+    package var dataset = ""
+    package var datasetName = ""
+    package var agreement: String?
+    /// The agreement's, as `agency` or `agency/system`.
+    package var consumer: String?
+    /// The last day in time, as `2026-11-30`; nil if the duty is due at once.
+    package var day: String?
+    package var isOverdue = false
+    /// Of a renewal: the time of the dataset's last change is not kept, so only a confirmation counts.
+    package var isChangeUnknown = false
+
+    package init() {}
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("duty", &kind)
+        coder.required("agency", &agency)
+        coder.required("agencyName", &agencyName)
+        coder.optional("contact", &contact)
+        coder.required("dataset", &dataset)
+        coder.required("datasetName", &datasetName)
+        coder.optional("agreement", &agreement)
+        coder.optional("consumer", &consumer)
+        coder.optional("day", &day)
+        coder.required("overdue", &isOverdue)
+        coder.flag("unknownChange", &isChangeUnknown)
+    }
+}

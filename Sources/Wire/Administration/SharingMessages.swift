@@ -1,0 +1,140 @@
+import Core
+
+/// The request of `usage` and of `sharing`.
+package struct MonthRequest: AdminRequestBody {
+    /// As `2026-11`. `usage` also takes a year.
+    package var month = ""
+    /// Only this agency's datasets.
+    package var agency: String?
+
+    package init() {}
+    package init(month: String, agency: String? = nil) { (self.month, self.agency) = (month, agency) }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.text("month", &month)
+        coder.text("agency", &agency)
+    }
+}
+
+/// The answer of `usage`.
+package struct UsageList: AdminObject {
+    package var month = ""
+    /// By owner, dataset and principal.
+    package var usage: [UsageSum] = []
+
+    package init() {}
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("month", &month)
+        coder.required("usage", &usage)
+    }
+}
+
+/// The answer of `sharing`: the statistics of one month.
+package struct SharingFigures: AdminObject {
+    /// The log time of the state, in milliseconds since 1970.
+    package var time: Int64 = 0
+    /// Nil in the published form.
+    package var index: Int64?
+    package var month = ""
+    /// The SHA-256 that `kho disclosure marks` prints for the month; nil until the month is closed.
+    package var marks: String?
+    /// Both by code; then the agencies that are not named, then the public.
+    package var owners: [Party] = []
+    package var consumers: [Party] = []
+    /// Most downloads first.
+    package var openDatasets: [OpenDataset] = []
+    /// The twelve months that end with this one.
+    package var months: [Month] = []
+
+    package init() {}
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("time", &time)
+        coder.optional("index", &index)
+        coder.required("month", &month)
+        coder.optional("marks", &marks)
+        coder.required("owners", &owners)
+        coder.required("consumers", &consumers)
+        coder.required("openDatasets", &openDatasets)
+        coder.required("months", &months)
+    }
+
+    /// How much was read.
+    package struct Reads: AdminObject {
+        package var requests: Int64 = 0
+        /// Nil in the published form, but for an open dataset.
+        package var records: Int64?
+        package var downloads: Int64 = 0
+
+        package init() {}
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.required("requests", &requests)
+            coder.optional("records", &records)
+            coder.required("downloads", &downloads)
+        }
+    }
+
+    /// An agency as owner or as consumer.
+    package struct Party: AdminObject {
+        /// Both are nil for the public, and for the one row of all agencies that are not named.
+        package var agency: String?
+        package var name: String?
+        package var isPublic = false
+        /// Today's: those that it owns, or those that it has an agreement for.
+        package var datasets: Int64 = 0
+        /// In force today.
+        package var agreements: Int64 = 0
+        package var reads = Reads()
+        /// Made in the month. The next three are parts of these, whenever they were answered.
+        package var proposals: Int64 = 0
+        package var approved: Int64 = 0
+        package var refused: Int64 = 0
+        /// Answered after the deadline, or still open after it.
+        package var late: Int64 = 0
+
+        package init() {}
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.optional("agency", &agency)
+            coder.optional("name", &name)
+            coder.flag("public", &isPublic)
+            coder.required("datasets", &datasets)
+            coder.required("agreements", &agreements)
+            reads.codeMembers(&coder)
+            coder.required("proposals", &proposals)
+            coder.required("approved", &approved)
+            coder.required("refused", &refused)
+            coder.required("late", &late)
+        }
+    }
+
+    package struct OpenDataset: AdminObject {
+        package var code = ""
+        package var name = ""
+        package var nameEnglish: String?
+        package var reads = Reads()
+
+        package init() {}
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.required("code", &code)
+            coder.required("name", &name)
+            coder.optional("nameEnglish", &nameEnglish)
+            reads.codeMembers(&coder)
+        }
+    }
+
+    package struct Month: AdminObject {
+        package var month = ""
+        package var reads = Reads()
+
+        package init() {}
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.required("month", &month)
+            reads.codeMembers(&coder)
+        }
+    }
+}
