@@ -63,7 +63,7 @@ let package = Package(
         .target(
             name: "Console", dependencies: ["Reports", "Messages", "Files", "Configuration", "Wire", "Catalogue", "Records", "JSON", "Core", "CKhoPlatform", yams], swiftSettings: common),
         // Reports as pages and workbooks.
-        .target(name: "Reports", dependencies: ["Messages", "Files", "Records", "Core"], swiftSettings: common),
+        .target(name: "Reports", dependencies: ["Messages", "Files", "Wire", "Records", "Core"], swiftSettings: common),
         // What people are told, in English and Vietnamese.
         .target(name: "Messages", dependencies: ["Core", "CTranslations"], swiftSettings: common),
         // Records as files of other programs.
@@ -246,7 +246,7 @@ let package = Package(
             name: "ConsoleTests", dependencies: ["Console", "Reports", "Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core"], path: "Tests/ConsoleTests",
             swiftSettings: common),
         .testTarget(
-            name: "ReportsTests", dependencies: ["Reports", "Messages", "Files", "Records", "Core"], path: "Tests/ReportsTests", swiftSettings: common),
+            name: "ReportsTests", dependencies: ["Reports", "Messages", "Files", "Wire", "Records", "Core"], path: "Tests/ReportsTests", swiftSettings: common),
         .testTarget(name: "MessagesTests", dependencies: ["Messages", "Files", "Records", "Core"], path: "Tests/MessagesTests", swiftSettings: common),
         .testTarget(
             name: "NodeTests",

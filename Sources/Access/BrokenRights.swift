@@ -40,7 +40,7 @@ package enum BrokenRights {
                     guard let named = agreement.condition?.fields else { continue }
                     if !named.intersection(deleted).isEmpty { numbers.append(agreement.id.rawValue) }
                 }
-            case .agency, .issuer, .revocation: break
+            case .agency, .issuer, .revocation, .rules: break
             }
         }
         return numbers

@@ -9,7 +9,9 @@ extension Catalogue {
     /// What a dataset's document says about it for people and harvesters.
     func about(_ reader: DocumentReader) throws(CatalogueError) -> AboutDataset? {
         guard let value = reader.value("about") else { return nil }
-        let reader = try DocumentReader(value, level: level, path: "about", allowed: Self.aboutMembers)
+        try expectStewardship(for: value["source"], at: "about.source", of: "datasets")
+        let members = Self.aboutMembers + (level.knowsStewardship ? ["source"] : [])
+        let reader = try DocumentReader(value, level: level, path: "about", allowed: members)
         var about = AboutDataset()
         about.nameEnglish = try reader.optionalText("nameEnglish")
         about.description = try reader.paragraphs("description")
@@ -32,6 +34,7 @@ extension Catalogue {
         if let contact = about.contact, !contact.isMailAddress {
             throw CatalogueError(path: "about.contact", message: "expected an address such as du-lieu@example.vn")
         }
+        about.source = try reader.optionalText("source", maxBytes: Limits.sourceLetters)
         // Without a word it is none, so that what is shown is what was applied.
         return about == AboutDataset() ? nil : about
     }
@@ -43,7 +46,7 @@ extension Catalogue {
             ("descriptionEnglish", about.descriptionEnglish.map { .string($0) }),
             ("keywords", about.keywords.isEmpty ? nil : .array(about.keywords.map { .string($0) })),
             ("frequency", about.frequency.map { .string($0.rawValue) }), ("licence", about.licence.map { .string($0) }),
-            ("contact", about.contact.map { .string($0) }),
+            ("contact", about.contact.map { .string($0) }), ("source", about.source.map { .string($0) }),
         ]
         return .object(texts.compactMap { name, value in value.map { .init(name, $0) } })
     }

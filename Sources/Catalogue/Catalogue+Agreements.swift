@@ -37,13 +37,15 @@ extension Catalogue {
             throw CatalogueError(
                 path: "recordsADay", message: "agreements have it from level \(Level.withdrawals) on; kho cluster upgrade raises the level")
         }
+        try expectStewardship(for: document["reference"], at: "reference", of: "agreements")
+        if level.knowsStewardship { members.append("reference") }
         let reader = try DocumentReader(document, level: level, allowed: members)
         let code = try reader.code("code")
         let datasetCode = try reader.text("dataset")
         guard let dataset = dataset(code: datasetCode) else {
             throw CatalogueError(path: "dataset", message: "no such dataset\(NearestName.hint(datasetCode, among: datasets.map(\.code)))")
         }
-        let old = agreement(code: code)
+        let old = self.agreement(code: code)
         if let old, old.dataset != dataset.id { throw CatalogueError(path: "dataset", message: "an agreement's dataset cannot change; make another one") }
         let consumer = try consumer(reader)
         let actions = try actions(reader)
@@ -78,10 +80,12 @@ extension Catalogue {
         let state: AgreementState = try reader.choice("state", default: old?.state ?? .approved)
         let purpose = try reader.text("purpose", maxBytes: 1_000)
         let recordsADay = try reader.int("recordsADay", in: 1...Int64(UInt32.max)).map { UInt32($0) }
-        return Agreement(
+        var agreement = Agreement(
             id: AgreementID(try freshID(keeping: old?.id.rawValue, agreements.count)), code: code, dataset: dataset.id, consumer: consumer, actions: actions,
             fields: fields, condition: condition, purpose: purpose, from: from, until: until, state: state, starBound: starBound,
-            recordsADay: recordsADay)
+            recordsADay: recordsADay, reference: try reader.optionalText("reference"))
+        if let old { agreement.keepStewardship(of: old) }
+        return agreement
     }
 
     /// Attributes are texts, and a value is never equal to one of another kind, nor unequal.

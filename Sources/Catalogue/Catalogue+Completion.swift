@@ -41,6 +41,7 @@ extension Catalogue {
         case (.apply, .dataset): return try completedDataset(change.document)
         case (.apply, .agreement): return try completedAgreement(change.document)
         case (.apply, .issuer): return completedIssuer(change.document)
+        case (.apply, .rules): return completedRules(change.document)
         case (.activate, .principal), (.deactivate, .principal): return try switched(change)
         case (.activate, .issuer), (.deactivate, .issuer): return try switchedIssuer(change)
         default: return CompletedChange(change: change)
@@ -334,7 +335,7 @@ extension Document {
     func code(_ name: String) -> String? { self[name]?.string ?? self[name]?.int.map { String($0) } }
 
     /// With the members of `old` that this one does not name; `null` names a member, and takes it away.
-    fileprivate func completed(by old: Document?) -> Document {
+    func completed(by old: Document?) -> Document {
         guard let members, let others = old?.members else { return self }
         return .object(members + others.filter { self[$0.name] == nil })
     }

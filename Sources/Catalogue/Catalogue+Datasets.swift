@@ -15,11 +15,13 @@ extension Catalogue {
         if level.logsDisclosures { members.append("person") }
         if level.keepsChanges { members.append("changes") }
         if level.knowsIndexes { members.append("indexes") }
+        if level.knowsStewardship { members.append("listed") }
         if document["about"] != nil, !level.knowsAbout { throw Self.tooEarly("about", for: .completedDocuments) }
         if document["keyTitle"] != nil, !level.knowsKeyTitles { throw Self.tooEarly("keyTitle", for: .withdrawals) }
         if document["person"] != nil, !level.logsDisclosures { throw Self.tooEarly("person", for: .withdrawals) }
         if document["changes"] != nil, !level.keepsChanges { throw Self.tooEarly("changes", for: .withdrawals) }
         if document["indexes"] != nil, !level.knowsIndexes { throw Self.tooEarly("indexes", for: .withdrawals) }
+        try expectStewardship(for: document["listed"], at: "listed", of: "datasets")
         let reader = try DocumentReader(
             document, level: level, allowed: level.correctsRights ? members + ["keySensitivity", "about"] : members)
         let code = try reader.code("code")
@@ -79,6 +81,11 @@ extension Catalogue {
         dataset.person = try dataset.person(describedBy: reader, replacing: old)
         dataset.keepsChanges = try reader.bool("changes", default: false)
         dataset.indexes = try dataset.indexes(describedBy: reader, replacing: old, firstNumber: old == nil ? nextID + 1 : nextID)
+        dataset.kept = old?.kept
+        dataset.listed = try reader.bool("listed", default: false)
+        guard !dataset.listed || dataset.about != nil else {
+            throw CatalogueError(path: "listed", message: "a listed dataset needs about; describe it there, or write listed: false")
+        }
         let result = try result(dataset, replacing: old, code: code)
         put(dataset)
         return result

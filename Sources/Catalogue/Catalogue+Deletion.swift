@@ -50,6 +50,9 @@ extension Catalogue {
         case .revocation:
             throw CatalogueError(
                 path: "code", message: "a revocation stays, since the certificates are still there; issue new ones")
+        case .rules:
+            guard let rules = rules(code: code) else { throw missing(self.rules.map { [$0.code] } ?? []) }
+            return try remove(kind, rules.number, code: code)
         case .issuer:
             guard let issuer = issuer(code: code) else { throw missing(issuers.map(\.code)) }
             if let principal = principals.first(where: { $0.identities.contains { $0.issuer == issuer.id } }) {
@@ -71,6 +74,9 @@ extension Catalogue {
                 let path = self.path(of: principal.id)
                 throw CatalogueError(
                     path: "code", message: "it has the principal \(path); kho principal delete \(path) first")
+            }
+            if rules?.isUnnamed(agency: code) == true {
+                throw CatalogueError(path: "code", message: "the rules have it under unnamed; take it out there first")
             }
             let agreements = agreements.filter { $0.consumer == .agency(agency.id) }
             try expectOver(agreements, at: time)

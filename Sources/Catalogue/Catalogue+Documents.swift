@@ -7,15 +7,17 @@ extension Catalogue {
     package func document(of agency: Agency) -> Document { ["code": .string(agency.code), "name": .string(agency.name)] }
 
     package func document(of principal: Principal) -> Document {
-        let members: Document = [
+        let first: Document = [
             "code": .string(principal.code), "agency": .string(code(of: principal.agency)), "role": .string(principal.role.rawValue),
             "name": .string(principal.name),
             "attributes": .object(principal.attributes.map { .init($0.name, .string($0.value)) }), "active": .bool(principal.active),
         ]
-        // A cluster of the first level does not know the member.
-        guard !principal.identities.isEmpty else { return members }
+        var members = first.members ?? []
+        // A cluster of the first level does not know these members.
+        if principal.steward { members.append(.init("steward", true)) }
+        guard !principal.identities.isEmpty else { return .object(members) }
         let identities = principal.identities.map { Document.Member(issuer($0.issuer)?.code ?? "", .string($0.value)) }
-        return .object((members.members ?? []) + [.init("identities", .object(identities))])
+        return .object(members + [.init("identities", .object(identities))])
     }
 
     package func document(of dataset: Dataset) -> Document {
@@ -32,6 +34,7 @@ extension Catalogue {
         }
         if let person = dataset.personName { members.append(.init("person", .string(person))) }
         if dataset.keepsChanges { members.append(.init("changes", true)) }
+        if dataset.listed { members.append(.init("listed", true)) }
         if let about = dataset.about { members.append(.init("about", document(of: about))) }
         members.append(.init("fields", .array(dataset.schema.fields.map(document(of:)))))
         if !dataset.indexes.isEmpty { members.append(.init("indexes", .array(dataset.indexes.map(dataset.document(of:))))) }
@@ -66,6 +69,7 @@ extension Catalogue {
             members.append(.init("where", .string(text(of: condition, on: dataset))))
         }
         members.append(.init("purpose", .string(agreement.purpose)))
+        if let reference = agreement.reference { members.append(.init("reference", .string(reference))) }
         if let from = agreement.from { members.append(.init("from", .string(TimestampText.write(from.milliseconds)))) }
         if let until = agreement.until { members.append(.init("until", .string(TimestampText.write(until.milliseconds)))) }
         if let limit = agreement.recordsADay { members.append(.init("recordsADay", .int(Int64(limit)))) }
@@ -87,6 +91,7 @@ extension Catalogue {
         case .agreement: agreements.map(document(of:))
         case .issuer: issuers.map(document(of:))
         case .revocation: revocations.map(document(of:))
+        case .rules: rules.map { [document(of: $0)] } ?? []
         }
     }
 
@@ -99,6 +104,7 @@ extension Catalogue {
         case .principal: return principal(path: code).map(document(of:))
         case .issuer: return issuer(code: code).map(document(of:))
         case .revocation: return revocation(of: code).map(document(of:))
+        case .rules: return rules(code: code).map(document(of:))
         }
     }
 

@@ -24,6 +24,8 @@ package struct Catalogue: Sendable {
     package private(set) var revocations: [Revocation] = []
     /// The same by their names.
     private(set) var revokedBefore: [CertificateName: Int64] = [:]
+    /// Nil in a cluster that has no deadlines and publishes nothing.
+    package private(set) var rules: Rules?
     /// What deletions have taken away, by `Withdrawal.name`. No object has the code of one.
     var withdrawals: [[UInt8]: Withdrawal] = [:]
     /// Who has which identity.
@@ -136,6 +138,7 @@ package struct Catalogue: Sendable {
                 let revocation = try Revocation(decoding: value)
                 revocations.append(revocation)
                 revokedBefore[revocation.name] = revocation.before
+            case .rules: rules = try Rules(decoding: value)
             }
         }
     }
@@ -167,6 +170,7 @@ package struct Catalogue: Sendable {
         case .issuer: issuers.removeAll { $0.number == number }
         // None is ever removed: the certificates are still there.
         case .revocation: break
+        case .rules: rules = nil
         }
     }
 
@@ -185,6 +189,10 @@ package struct Catalogue: Sendable {
     mutating func put(_ revocation: Revocation) {
         revokedBefore[revocation.name] = revocation.before
         put(revocation, \.revocations)
+    }
+    mutating func put(_ rules: Rules) {
+        if self.rules == nil { nextID = rules.number + 1 }
+        self.rules = rules
     }
 
     private mutating func forgetIdentities(of principal: PrincipalID) {

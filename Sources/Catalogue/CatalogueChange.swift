@@ -132,6 +132,7 @@ extension Catalogue {
         case (.apply, .agreement): result = try applyAgreement(change.document)
         case (.apply, .issuer): result = try applyIssuer(change.document, at: time)
         case (.apply, .revocation): result = try applyRevocation(change.document)
+        case (.apply, .rules): result = try applyRules(change.document)
         case (.approve, .agreement), (.suspend, .agreement), (.revoke, .agreement): result = try setState(change.document, change.verb)
         case (.delete, _) where level >= .completedDocuments: result = try delete(change.kind, change.document, at: time)
         case (.activate, _), (.deactivate, _): throw CatalogueError(path: "", message: "only a principal or an issuer can be activated and deactivated")
@@ -160,7 +161,8 @@ extension Catalogue {
 
     private mutating func applyPrincipal(_ document: Document) throws(CatalogueError) -> CatalogueResult {
         if document["identities"] != nil, !level.knowsIssuers { throw Self.issuersUnknown(path: "identities") }
-        let members = ["code", "agency", "role", "name", "attributes", "active"]
+        try expectStewardship(for: document["steward"], at: "steward", of: "principals")
+        let members = ["code", "agency", "role", "name", "attributes", "active"] + (level.knowsStewardship ? ["steward"] : [])
         let reader = try DocumentReader(document, level: level, allowed: level.knowsIssuers ? members + ["identities"] : members)
         let code = try reader.code("code")
         let agency = try agency(reader, "agency")
@@ -184,9 +186,11 @@ extension Catalogue {
         if level.keepsWithdrawals, let kept = old?.attributes, kept.count == attributes.count, kept.allSatisfy({ attributes.contains($0) }) { attributes = kept }
         let name = try reader.optionalText("name") ?? code
         let active = try reader.bool("active", default: true)
+        let steward = try reader.bool("steward", default: false)
+        guard !steward || role == .consumer else { throw CatalogueError(path: "steward", message: "only a consumer can be a steward") }
         let principal = Principal(
             id: PrincipalID(try freshID(keeping: old?.id.rawValue, principals.count)), code: code, agency: agency.id, role: role, name: name,
-            attributes: attributes, active: active, identities: try identities(reader, role: role, old: old))
+            attributes: attributes, active: active, identities: try identities(reader, role: role, old: old), steward: steward)
         let result = try result(principal, replacing: old, code: "\(agency.code)/\(code)")
         put(principal)
         return result

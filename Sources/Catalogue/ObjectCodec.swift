@@ -11,8 +11,8 @@ protocol CatalogueObject: Equatable {
 }
 
 // An object's bytes in the store. Each begins with a format byte, 1; a dataset whose keys are not public has 2, one with
-// something about it 3, one with tagged members 4, a principal with identities 2, and an agreement with tagged members 2.
-// Strings have a length of 2 bytes, texts of 4.
+// something about it 3, one with tagged members 4, a principal with identities 2, a steward 3, and an agreement
+// with tagged members 2. Strings have a length of 2 bytes, texts of 4.
 
 extension Agency: CatalogueObject {
     static var kind: ObjectKind { .agency }
@@ -42,7 +42,7 @@ extension Principal: CatalogueObject {
     func encoded() -> [UInt8] {
         var out = ByteWriter()
         // States of the first level have no identities, and are read by builds that know none.
-        out.write(UInt8(identities.isEmpty ? 1 : 2))
+        out.write(UInt8(steward ? 3 : identities.isEmpty ? 1 : 2))
         out.write(id.rawValue)
         out.write(agency.rawValue)
         out.write16(role.rawValue)
@@ -54,7 +54,7 @@ extension Principal: CatalogueObject {
             out.write16(attribute.name)
             out.write16(attribute.value)
         }
-        guard !identities.isEmpty else { return out.bytes }
+        guard steward || !identities.isEmpty else { return out.bytes }
         out.write(UInt8(identities.count))
         for identity in identities {
             out.write(identity.issuer.rawValue)
@@ -66,7 +66,7 @@ extension Principal: CatalogueObject {
     init(decoding bytes: [UInt8]) throws(DecodingError) {
         self = try bytes.reading { reader throws(DecodingError) in
             let format = try reader.readUInt8()
-            guard format == 1 || format == 2 else { throw .invalid(at: 0, "unknown format of an object") }
+            guard (1...3).contains(format) else { throw .invalid(at: 0, "unknown format of an object") }
             let id = PrincipalID(try reader.readUInt32())
             let agency = AgencyID(try reader.readUInt32())
             let role: Role = try reader.readName()
@@ -78,15 +78,16 @@ extension Principal: CatalogueObject {
                 attributes.append(Attribute(name: try reader.readString16(), value: try reader.readString16()))
             }
             var identities: [Identity] = []
-            if format == 2 {
+            if format > 1 {
                 let count = try reader.readUInt8()
-                guard count > 0 else { throw .invalid(at: reader.position - 1, "identities are at least one") }
+                guard count > 0 || format == 3 else { throw .invalid(at: reader.position - 1, "identities are at least one") }
                 for _ in 0..<count {
                     identities.append(Identity(issuer: IssuerID(try reader.readUInt32()), value: try reader.readString16()))
                 }
             }
             return Principal(
-                id: id, code: code, agency: agency, role: role, name: name, attributes: attributes, active: active, identities: identities)
+                id: id, code: code, agency: agency, role: role, name: name, attributes: attributes, active: active, identities: identities,
+                steward: format == 3)
         }
     }
 }
@@ -130,7 +131,7 @@ extension Dataset: CatalogueObject {
     }
 
     /// The tagged members in which format 4 ends.
-    private enum Tag: UInt8 { case keyTitle = 1, person, changes, indexes }
+    private enum Tag: UInt8 { case keyTitle = 1, person, changes, indexes, listed, source, reviewed, confirmed, pauses }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
         var members: [(tag: Tag, value: [UInt8])] = []
@@ -146,6 +147,11 @@ extension Dataset: CatalogueObject {
             for index in indexes { index.encode(into: &out) }
             members.append((.indexes, out.bytes))
         }
+        if listed { members.append((.listed, [])) }
+        if let source = about?.source { members.append((.source, Array(source.utf8))) }
+        if let reviewed { members.append((.reviewed, reviewed.encoded())) }
+        if let confirmed { members.append((.confirmed, confirmed.encoded())) }
+        if pauses != Pauses() { members.append((.pauses, pauses.encoded())) }
         return members
     }
 
@@ -174,6 +180,16 @@ extension Dataset: CatalogueObject {
                     }
                     return all
                 }
+            case .listed:
+                guard value.isEmpty, about != nil else { throw .invalid(at: reader.position, "listed has no value, and needs about") }
+                listed = true
+            case .source:
+                guard var about else { throw .invalid(at: reader.position, "a source needs about") }
+                about.source = try reader.text(of: value)
+                told = .about(about)
+            case .reviewed: reviewed = try Stamp(decoding: value)
+            case .confirmed: confirmed = try Stamp(decoding: value)
+            case .pauses: pauses = try Pauses(decoding: value)
             }
         }
     }
@@ -254,12 +270,23 @@ extension Agreement: CatalogueObject {
     }
 
     /// The tagged members in which format 2 ends.
-    private enum Tag: UInt8 { case starBound = 1, recordsADay }
+    private enum Tag: UInt8 { case starBound = 1, recordsADay, reference, proposed, decided, suspended, pauses, ownersDecision, pastReferences }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
         var members: [(tag: Tag, value: [UInt8])] = []
         if let starBound { members.append((.starBound, starBound.bigEndianBytes)) }
         if let recordsADay { members.append((.recordsADay, recordsADay.bigEndianBytes)) }
+        if let reference { members.append((.reference, Array(reference.utf8))) }
+        if let proposed { members.append((.proposed, proposed.encoded())) }
+        if let decided { members.append((.decided, decided.encoded())) }
+        if let suspended { members.append((.suspended, suspended.encoded())) }
+        if pauses != Pauses() { members.append((.pauses, pauses.encoded())) }
+        if isOwnersDecision { members.append((.ownersDecision, [])) }
+        if !pastReferences.isEmpty {
+            var out = ByteWriter()
+            for reference in pastReferences { out.write16(reference) }
+            members.append((.pastReferences, out.bytes))
+        }
         return members
     }
 
@@ -272,6 +299,20 @@ extension Agreement: CatalogueObject {
             case .recordsADay:
                 guard let limit = UInt32(bigEndianBytes: value), limit > 0 else { throw .invalid(at: reader.position, "a limit has 4 bytes and is not 0") }
                 recordsADay = limit
+            case .reference: reference = try reader.text(of: value)
+            case .proposed: proposed = try Stamp(decoding: value)
+            case .decided: decided = try Stamp(decoding: value)
+            case .suspended: suspended = try Stamp(decoding: value)
+            case .pauses: pauses = try Pauses(decoding: value)
+            case .ownersDecision:
+                guard value.isEmpty else { throw .invalid(at: reader.position, "the owner's decision has no value") }
+                isOwnersDecision = true
+            case .pastReferences:
+                pastReferences = try value.reading { reader throws(DecodingError) in
+                    var all: [String] = []
+                    repeat { all.append(try reader.readString16()) } while !reader.isAtEnd
+                    return all
+                }
             }
         }
     }
@@ -308,45 +349,7 @@ extension Agreement: CatalogueObject {
     }
 }
 
-/// Numbers as values of tagged members.
-extension FixedWidthInteger where Self: UnsignedInteger {
-    fileprivate var bigEndianBytes: [UInt8] { (0..<Self.bitWidth / 8).reversed().map { UInt8(truncatingIfNeeded: self >> (8 * $0)) } }
-
-    /// Nil unless there are as many bytes as the type has.
-    fileprivate init?(bigEndianBytes bytes: [UInt8]) {
-        guard bytes.count == Self.bitWidth / 8 else { return nil }
-        self = bytes.reduce(0) { $0 << 8 | Self($1) }
-    }
-}
-
-extension ByteWriter {
-    /// The members that are set: count u8, then tag u8 and value bytes16 of each, by ascending tags.
-    fileprivate mutating func write<Tag: RawRepresentable<UInt8>>(tagged: [(tag: Tag, value: [UInt8])]) {
-        write(UInt8(tagged.count))
-        for (tag, value) in tagged {
-            write(tag.rawValue)
-            write16(value)
-        }
-    }
-}
-
 extension ByteReader {
-    fileprivate mutating func readTagged<Tag: RawRepresentable<UInt8>>(
-        _: Tag.Type
-    ) throws(DecodingError) -> [(tag: Tag, value: [UInt8])] {
-        let count = try readUInt8()
-        guard count > 0 else { throw .invalid(at: position - 1, "tagged members are at least one") }
-        var members: [(tag: Tag, value: [UInt8])] = []
-        for _ in 0..<count {
-            // An unknown member may narrow a right, so it is never skipped.
-            guard let tag = Tag(rawValue: try readUInt8()), tag.rawValue > members.last?.tag.rawValue ?? 0 else {
-                throw .invalid(at: position - 1, "unknown or repeated tag")
-            }
-            members.append((tag, try copiedBytes16()))
-        }
-        return members
-    }
-
     mutating func expectFormat() throws(DecodingError) {
         guard try readUInt8() == 1 else { throw .invalid(at: position - 1, "unknown format of an object") }
     }

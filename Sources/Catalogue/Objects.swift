@@ -31,6 +31,8 @@ package struct Principal: Equatable, Sendable {
     package var active: Bool
     /// What issuers' tokens call it: at most one name for each issuer, in the order of the issuers' numbers.
     package var identities: [Identity] = []
+    /// Whether it proposes and decides for its agency. Only a consumer can.
+    package var steward = false
 
     /// Nobody in particular. No catalogue has it, so no agreement can name it and no write be by it.
     package static let anonymous = Principal(
@@ -113,7 +115,48 @@ package struct Dataset: Equatable, Sendable {
     package var told: Told?
     package var about: AboutDataset? { told.map { told in switch told { case let .about(about): about } } }
 
+    /// Behind one reference, as `told`; nil where all of it is as in a new dataset.
+    var kept: Kept?
+
     package indirect enum Told: Equatable, Sendable { case about(AboutDataset) }
+    indirect enum Kept: Equatable, Sendable { case care(Care) }
+
+    /// What stewardship adds to a dataset. Only `listed` is in its document.
+    struct Care: Equatable, Sendable {
+        var listed = false
+        var reviewed: Stamp?
+        var confirmed: Stamp?
+        var pauses = Pauses()
+    }
+
+    var care: Care {
+        get { if case let .care(care)? = kept { care } else { Care() } }
+        set { kept = newValue == Care() ? nil : .care(newValue) }
+    }
+
+    /// Whether every registered system can find it, also without a right to it. Such a dataset has `about`.
+    package var listed: Bool {
+        get { care.listed }
+        set { care.listed = newValue }
+    }
+
+    /// When its entry in the catalogue was last found right.
+    package var reviewed: Stamp? {
+        get { care.reviewed }
+        set { care.reviewed = newValue }
+    }
+
+    /// When its records were last found current.
+    package var confirmed: Stamp? {
+        get { care.confirmed }
+        set { care.confirmed = newValue }
+    }
+
+    /// A pause keeps everybody but the owner from its records.
+    package var pauses: Pauses {
+        get { care.pauses }
+        set { care.pauses = newValue }
+    }
 
     package enum Person: Equatable, Sendable {
         case key
@@ -179,6 +222,27 @@ package struct Agreement: Equatable, Sendable {
     package var starBound: UInt16?
     /// Records with personal data that it shows in a day; nil for any number.
     package var recordsADay: UInt32?
+    /// The number of the letter or of the national portal's request.
+    package var reference: String?
+
+    // No document has what follows.
+
+    /// Who proposed it, who last approved, refused, withdrew or revoked it, and who last suspended it.
+    package var proposed: Stamp?
+    package var decided: Stamp?
+    package var suspended: Stamp?
+    /// While a pause is in force the agreement grants nothing.
+    package var pauses = Pauses()
+    /// Whether a steward has once decided on it.
+    package var isOwnersDecision = false
+    /// The references that it had before, at most `Limits.pastReferences`.
+    package var pastReferences: [String] = []
+
+    /// Takes over all that no document has.
+    package mutating func keepStewardship(of other: Agreement) {
+        (proposed, decided, suspended, pauses) = (other.proposed, other.decided, other.suspended, other.pauses)
+        (isOwnersDecision, pastReferences) = (other.isOwnersDecision, other.pastReferences)
+    }
 }
 
 /// The kinds of object; the raw value is the first byte of an object's key in the store.
@@ -189,6 +253,7 @@ package enum ObjectKind: UInt8, Sendable, CaseIterable {
     case agreement = 4
     case issuer = 5
     case revocation = 6
+    case rules = 7
 
     package var name: String { "\(self)" }
     package init?(name: some StringProtocol) {

@@ -62,6 +62,12 @@ package struct IssuerID: Identifier {
     @inlinable package init(rawValue: UInt32) { self.rawValue = rawValue }
 }
 
+/// The number of the rules, never used again.
+package struct RulesID: Identifier {
+    package let rawValue: UInt32
+    @inlinable package init(rawValue: UInt32) { self.rawValue = rawValue }
+}
+
 /// A revocation's number, never used again.
 package struct RevocationID: Identifier {
     package let rawValue: UInt32

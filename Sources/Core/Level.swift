@@ -35,6 +35,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - Datasets can keep their changes for WATCH (`keepsChanges`).
     /// - Datasets can have indexes, and agreements the action `probe` (`knowsIndexes`).
     /// - Commands travel to the leader in groups (`groupsProposals`).
+    /// - There are rules, stewards, listed datasets, stamps and pauses (`knowsStewardship`).
     package static let withdrawals = Level(rawValue: 3)
 
     /// The newest level that this build knows.
@@ -97,6 +98,9 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether every member reads a message that forwards several commands. It changes nothing that an entry makes.
     package var groupsProposals: Bool { self >= .withdrawals }
+
+    /// Whether the catalogue holds rules, stewards, listed datasets, references, stamps and pauses.
+    package var knowsStewardship: Bool { self >= .withdrawals }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }

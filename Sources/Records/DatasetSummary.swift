@@ -21,12 +21,14 @@ public struct AboutDataset: Equatable, Sendable {
     public var licence: String?
     /// An address of electronic mail.
     public var contact: String?
+    /// How its records are collected.
+    public var source: String?
 
     /// Nothing said.
     public init() {}
 
     // Layout: count of keywords u8, each a string16 · then six of string16, empty for what is not said: English name,
-    // description, English description, frequency, licence, contact.
+    // description, English description, frequency, licence, contact. What holds these bytes writes `source`.
 
     package func encode(into out: inout ByteWriter) {
         out.write(UInt8(keywords.count))
@@ -72,6 +74,19 @@ public struct DatasetSummary: Equatable, Sendable {
         }
     }
 
+    /// A time in which the principal gets none of the records.
+    public struct Pause: Equatable, Sendable {
+        /// Milliseconds since 1970 of its beginning and of its end.
+        public var from: Int64, until: Int64
+        /// As the owner gave it.
+        public var reason: String
+
+        /// A pause as it was announced.
+        public init(from: Int64, until: Int64, reason: String) {
+            (self.from, self.until, self.reason) = (from, until, reason)
+        }
+    }
+
     /// The owning agency's name.
     public var ownerName: String
     /// Nil where something of the dataset is hidden from the principal: the figures would tell of it.
@@ -82,6 +97,11 @@ public struct DatasetSummary: Equatable, Sendable {
     public var keepsChanges = false
     /// The columns by which this principal can order a scan without a filter, as `licence_date` or `fold(owner)`.
     public var orders: [String] = []
+    /// The name of the field, or of the key, that holds the number of the person whom a record is about. Nil if there
+    /// is none, or the principal cannot see it.
+    public var person: String?
+    /// The announced or current pause of the dataset, or of an agreement of the principal, that begins first.
+    public var pause: Pause?
 
     /// A summary without what is not known.
     public init(ownerName: String, figures: Figures? = nil, about: AboutDataset? = nil) {
@@ -90,7 +110,8 @@ public struct DatasetSummary: Equatable, Sendable {
 
     // Layout: owner's name string16 · records u64, digest 16, last change i64, all 0 where they are not told · whether they
     // are u8 · whether the owner says more u8, and then what `AboutDataset` writes ·
-    // changes bool · count u8, order string16 …; both left out where they say nothing.
+    // changes bool · count u8, order string16 … · person string16, source string16, both empty for none ·
+    // pause: from i64, until i64, reason string16. Parts that say nothing are left out from the end.
 
     package func encode(into out: inout ByteWriter) {
         out.write16(ownerName)
@@ -101,10 +122,18 @@ public struct DatasetSummary: Equatable, Sendable {
         out.write(figures != nil)
         out.write(about != nil)
         about?.encode(into: &out)
-        if keepsChanges || !orders.isEmpty { out.write(keepsChanges) }
-        guard !orders.isEmpty else { return }
+        let saysMore = person != nil || about?.source != nil || pause != nil
+        if keepsChanges || !orders.isEmpty || saysMore { out.write(keepsChanges) }
+        guard !orders.isEmpty || saysMore else { return }
         out.write(UInt8(orders.count))
         for order in orders { out.write16(order) }
+        guard saysMore else { return }
+        out.write16(person ?? "")
+        out.write16(about?.source ?? "")
+        guard let pause else { return }
+        out.write(pause.from)
+        out.write(pause.until)
+        out.write16(pause.reason)
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
@@ -119,5 +148,11 @@ public struct DatasetSummary: Equatable, Sendable {
         if !reader.isAtEnd { keepsChanges = try reader.readBool() }
         guard !reader.isAtEnd else { return }
         for _ in 0..<(try reader.readUInt8()) { orders.append(try reader.readString16()) }
+        guard !reader.isAtEnd else { return }
+        person = try reader.readSaid()
+        let source = try reader.readSaid()
+        about?.source = source
+        guard !reader.isAtEnd else { return }
+        pause = Pause(from: try reader.readInt64(), until: try reader.readInt64(), reason: try reader.readString16())
     }
 }

@@ -12,6 +12,8 @@ extension Limits {
     static let webKeptCounts = 512, webKeptGroups = 131_072
     /// Milliseconds for which a count is kept after its last step.
     static let webKeptCountMilliseconds = 60_000
+    /// Milliseconds for which the public catalogue, or the statistics of a month, are not asked for again.
+    static let webReportMilliseconds: UInt64 = 20_000
     /// Addresses in `sitemap.xml`, by its protocol.
     static let webSitemapAddresses = 50_000
 }

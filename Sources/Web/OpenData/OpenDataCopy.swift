@@ -2,15 +2,19 @@ import Core
 import KhoClient
 import NIOCore
 import Synchronization
+import Wire
 
 /// All open datasets as of one moment, with the pages that were made of them.
 final class OpenDataCopy: Sendable {
     let catalogue: OpenCatalogue
+    let publication: Publication
     let takenAt = MonotonicTime.now()
-    /// By path. As many as there are datasets and publishers, in each language, and a few.
+    /// By path. As many as there are datasets, publishers and published months, in each language, and a few.
     private let pages = Mutex<[String: ByteBuffer]>([:])
 
-    init(_ catalogue: OpenCatalogue) { self.catalogue = catalogue }
+    init(_ catalogue: OpenCatalogue, _ publication: Publication) {
+        (self.catalogue, self.publication) = (catalogue, publication)
+    }
 
     /// The page of this path, which is made once.
     func page(_ path: String, _ make: () async throws(Problem) -> [UInt8]) async throws(Problem) -> ByteBuffer {
@@ -37,16 +41,21 @@ package final class OpenDataSource: Sendable {
 
     let bounds: QuestionBounds
     let counts = KeptCounts()
+    /// Nil where no report is published.
+    let reports: PublishedReports?
     private let question: Question
     private let state = Mutex(State())
 
-    init(bounds: QuestionBounds = QuestionBounds(), _ question: @escaping Question) {
-        (self.bounds, self.question) = (bounds, question)
+    init(bounds: QuestionBounds = QuestionBounds(), reports: PublishedReports? = nil, _ question: @escaping Question) {
+        (self.bounds, self.reports, self.question) = (bounds, reports, question)
     }
 
     /// Asks the cluster.
     convenience init(caller: Caller, bounds: QuestionBounds = QuestionBounds()) {
-        self.init(bounds: bounds) {
+        let reports = PublishedReports { method, request async throws(Problem) in
+            try await caller.steward(method, request)
+        }
+        self.init(bounds: bounds, reports: reports) {
             let deadline = Duration.milliseconds(Limits.webCopyQuestionMilliseconds)
             let consistency = Consistency.stale(maxAgeMilliseconds: UInt32(Limits.webCopyMilliseconds))
             return try? await caller.client.descriptions(consistency: consistency, deadline: deadline)
@@ -74,14 +83,16 @@ package final class OpenDataSource: Sendable {
     }
 
     private func ask() async -> OpenDataCopy? {
+        async let asked = reports?.publication()
         let datasets = await question()
+        let publication = await asked ?? Publication()
         return state.withLock { state in
             state.asking = nil
             guard let datasets else {
                 state.restsUntil = MonotonicTime.now().adding(milliseconds: 1_000)
                 return nil
             }
-            let copy = OpenDataCopy(OpenCatalogue(datasets.compactMap(PublishedDataset.init)))
+            let copy = OpenDataCopy(OpenCatalogue(datasets.compactMap(PublishedDataset.init)), publication)
             state.copy = copy
             return copy
         }

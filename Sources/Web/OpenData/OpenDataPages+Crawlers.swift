@@ -1,6 +1,7 @@
 import Core
 import Records
 import Reports
+import Wire
 
 /// What search engines read.
 extension OpenDataPages {
@@ -17,9 +18,11 @@ extension OpenDataPages {
         return (["User-agent: *"] + pages + api + ["", "Sitemap: \(url)/sitemap.xml", ""]).joined(separator: "\n")
     }
 
-    /// `sitemap.xml`: the pages of all agencies and datasets in both languages. Records are found by their links.
-    func sitemap(_ catalogue: OpenCatalogue) -> String {
+    /// `sitemap.xml`: the pages of all reports, agencies and datasets in both languages. Records are found by links.
+    func sitemap(_ catalogue: OpenCatalogue, _ publication: Publication = Publication()) -> String {
         var pages: [(path: String, changedAt: Int64?)] = [("/", nil)]
+        if publication.hasCatalogue { pages.append(("/catalogue", nil)) }
+        pages += publication.months.map { ("/statistics/\($0)", nil) }
         pages += catalogue.publishers.map { ("/agencies/\($0.code)", nil) }
         for page in ["", "/records", "/api"] {
             pages += catalogue.datasets.map { ("/datasets/\($0.code)\(page)", $0.figures?.changedAt) }

@@ -1,6 +1,7 @@
 import Core
 import Records
 import Reports
+import Wire
 
 /// The pages of open data: HTML without scripts, in two languages.
 package struct OpenDataPages: Sendable {
@@ -19,7 +20,10 @@ package struct OpenDataPages: Sendable {
     func root(_ language: Language) -> String { base.text + language.path }
 
     /// The list of datasets by publisher; `question`: what somebody searches for.
-    package func list(_ catalogue: OpenCatalogue, question: String = "", in language: Language) -> HTML {
+    package func list(
+        _ catalogue: OpenCatalogue, _ publication: Publication = Publication(), question: String = "",
+        in language: Language
+    ) -> HTML {
         let words = Words.of(language)
         let found = catalogue.matching(question)
         let empty: HTML =
@@ -32,7 +36,7 @@ package struct OpenDataPages: Sendable {
             """
             <h1>\(site.name(in: language))</h1>
             <p class="lead">\(site.description(in: language))</p>
-            \(search(question, in: language))
+            \(reportLinks(publication, in: language))\(search(question, in: language))
             <h2>\(words.datasets) <small>(\(Readable.number(UInt64(found.count), in: language)))</small></h2>
             \(found.isEmpty ? empty : groups(found, in: language))
             """)

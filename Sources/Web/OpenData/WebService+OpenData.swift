@@ -12,11 +12,14 @@ extension WebService {
         switch path {
         case ["style.css"]: return Self.document("text/css; charset=utf-8", ByteBuffer(string: Stylesheet.text))
         case ["robots.txt"]: return Self.document("text/plain; charset=utf-8", ByteBuffer(string: pages.robots))
-        case ["sitemap.xml"]: return try await harvest("application/xml", path[0]) { pages.sitemap($0) }
+        case ["sitemap.xml"]:
+            return try await harvest("application/xml", path[0]) { pages.sitemap($0.catalogue, $0.publication) }
         case ["catalog.jsonld"]:
-            return try await harvest("application/ld+json", path[0]) { JSONLD.write(dcat.triples(of: $0)) }
+            return try await harvest("application/ld+json", path[0]) { JSONLD.write(dcat.triples(of: $0.catalogue)) }
         case ["catalog.ttl"]:
-            return try await harvest("text/turtle; charset=utf-8", path[0]) { Turtle.write(dcat.triples(of: $0)) }
+            return try await harvest("text/turtle; charset=utf-8", path[0]) {
+                Turtle.write(dcat.triples(of: $0.catalogue))
+            }
         default: break
         }
         let isEnglish = path.first == "en"
@@ -54,8 +57,8 @@ extension WebService {
             let question = request.target.query.first { $0.name == "q" }?.value ?? ""
             guard question.utf8.count <= Limits.webQuestionBytes else { throw .invalid("q is too long") }
             if !question.isEmpty { return Self.page(pages.list(copy.catalogue, question: question, in: language)) }
-            return Self.document(
-                Self.html, try await copy.page(name) { pages.list(copy.catalogue, in: language).bytes })
+            let page = try await copy.page(name) { pages.list(copy.catalogue, copy.publication, in: language).bytes }
+            return Self.document(Self.html, page)
         case ("agencies", 2):
             guard let publisher = copy.catalogue.publishers.first(where: { $0.code == path[1] }) else { break }
             let page = try await copy.page(name) { pages.agency(publisher, copy.catalogue, in: language).bytes }
@@ -65,7 +68,8 @@ extension WebService {
                 let response = try await page(Array(path[2...]), of: dataset, copy, request, in: language)
             else { break }
             return response
-        default: break
+        default:
+            if let response = try await report(path, copy, in: language) { return response }
         }
         return Self.page(pages.notFound(in: language), status: .notFound)
     }
@@ -73,11 +77,11 @@ extension WebService {
     /// The whole catalogue or an error: portals delete what a harvest no longer names. So it is empty where nothing is open,
     /// and what was closed goes there too.
     private func harvest(
-        _ type: String, _ name: String, _ write: (OpenCatalogue) -> String
+        _ type: String, _ name: String, _ write: (OpenDataCopy) -> String
     ) async throws(Problem) -> WebResponse {
         let lease = try callers.anonymous.load.request()
         let copy = try await openData.copy()
-        let body = try await copy.page(name) { Array(write(copy.catalogue).utf8) }
+        let body = try await copy.page(name) { Array(write(copy).utf8) }
         var response = Self.document(type, body)
         response.headers.add(name: "Access-Control-Allow-Origin", value: "*")
         response.lease = lease

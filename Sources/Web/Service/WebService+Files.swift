@@ -76,7 +76,7 @@ extension Caller {
 }
 
 extension Route.FileKind {
-    fileprivate var type: String {
+    var type: String {
         switch self {
         case .csv: "text/csv; charset=utf-8; header=present"
         case .ndjson: "application/x-ndjson"

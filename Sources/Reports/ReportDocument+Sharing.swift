@@ -1,0 +1,84 @@
+import Messages
+import Wire
+
+extension ReportDocument {
+    /// The statistics of a month.
+    ///
+    /// - Parameters:
+    ///   - language: chooses among the owners' names.
+    ///   - address: of a dataset's page, by its code; nil if it has none.
+    package init(_ figures: SharingFigures, in language: Language, address: (String) -> String? = { _ in nil }) {
+        let isPublished = figures.index == nil
+        var notes: [Message] = [
+            "Datasets and agreements in force are today's. Requests include those of the owner's own systems.",
+            "Proposals are those made in the month, with their outcome until today.",
+        ]
+        if isPublished { notes.append("Only open and listed datasets are counted.") }
+        if let marks = figures.marks {
+            notes.append("SHA-256 of the month's marks of the disclosure log: \(marks)")
+        } else {
+            notes.append("The month is not closed, so its figures will change.")
+        }
+        let records: [ReportColumn] = isPublished ? [] : ["records"]
+        func section(_ title: Message, _ parties: [SharingFigures.Party], addsDatasets: Bool) -> ReportSection {
+            let rows = parties.map { $0.numbers(withRecords: !isPublished) }
+            let columns: [ReportColumn] =
+                ["number of datasets", "agreements in force", "requests"] + records
+                + ["downloads", "proposals", "approved", "refused", "late"]
+            var sums = columns.indices.map { column in ReportCell.count(rows.reduce(0) { $0 &+ $1[column] }) }
+            // Several consumers have agreements for one dataset.
+            if !addsDatasets { sums[0] = .empty }
+            return ReportSection(
+                title: title, columns: ["agency"] + columns,
+                rows: zip(parties, rows).map { [$0.cell] + $1.map(ReportCell.count) },
+                total: [.message(.word("total"))] + sums)
+        }
+        let datasets = figures.openDatasets.map { dataset -> [ReportCell] in
+            let name = (language == .english ? dataset.nameEnglish : nil) ?? dataset.name
+            return [
+                address(dataset.code).map { .link(name, to: $0) } ?? .named(name, code: dataset.code),
+                .count(dataset.reads.downloads), .count(dataset.reads.requests), .count(dataset.reads.records ?? 0),
+            ]
+        }
+        let months = figures.months.map { month -> [ReportCell] in
+            [.text(Self.month(month.month, in: language))]
+                + month.reads.numbers(withRecords: !isPublished).map(ReportCell.count)
+        }
+        self.init(
+            title: "Statistics of sharing for \(Self.month(figures.month, in: language))", time: figures.time,
+            logIndex: figures.index.map { UInt64(clamping: $0) }, notes: notes,
+            sections: [
+                section("By owner", figures.owners, addsDatasets: true),
+                section("By consumer", figures.consumers, addsDatasets: false),
+                ReportSection(
+                    title: "Open datasets by downloads",
+                    columns: ["dataset", ReportColumn("downloads", hasBars: true), "requests", "records"],
+                    rows: datasets),
+                ReportSection(
+                    title: "Twelve months",
+                    columns: ["month", ReportColumn("requests", hasBars: true)] + records + ["downloads"], rows: months),
+            ])
+    }
+
+    /// `2026-11` as the reader writes it.
+    package static func month(_ text: String, in language: Language) -> String {
+        language == .english ? text : text.split(separator: "-").reversed().joined(separator: "/")
+    }
+}
+
+extension SharingFigures.Reads {
+    fileprivate func numbers(withRecords: Bool) -> [Int64] {
+        withRecords ? [requests, records ?? 0, downloads] : [requests, downloads]
+    }
+}
+
+extension SharingFigures.Party {
+    fileprivate var cell: ReportCell {
+        if let name = name ?? agency { return .text(name) }
+        return .message(isPublic ? "The public" : .anotherAgency)
+    }
+
+    fileprivate func numbers(withRecords: Bool) -> [Int64] {
+        [datasets, agreements] + reads.numbers(withRecords: withRecords) + [proposals, approved, refused, late]
+    }
+}

@@ -1,0 +1,108 @@
+import Core
+import Files
+import Messages
+import NIOCore
+import Reports
+import Wire
+
+/// The public catalogue and statistics. The node decides what they have.
+extension WebService {
+    /// Nil where nothing is published at this path.
+    func report(_ path: [String], _ copy: OpenDataCopy, in language: Language) async throws(Problem) -> WebResponse? {
+        guard let reports = openData.reports, let asked = ReportAddress(path, copy.publication) else { return nil }
+        let localization = language.localization
+        let name = language.path + asked.path + (asked.isWorkbook ? ".xlsx" : "")
+        let body = try await copy.page(name) { () async throws(Problem) -> [UInt8] in
+            func address(_ code: String) -> String? {
+                copy.catalogue.dataset(code: code).map { "\(pages.root(language))/datasets/\($0.code)" }
+            }
+            let report: ReportDocument
+            if let month = asked.month {
+                report = ReportDocument(try await reports.sharing(month), in: localization.language, address: address)
+            } else {
+                report = ReportDocument(try await reports.annex(), in: localization.language, address: address)
+            }
+            guard asked.isWorkbook else { return pages.report(report, at: asked, copy.publication, in: language).bytes }
+            do throws(RecordWriterError) { return try report.workbook(in: localization) } catch {
+                throw Problem(.refused, detail: "a text is too long for a workbook: read the page instead")
+            }
+        }
+        guard asked.isWorkbook else { return Self.document(Self.html, body) }
+        var response = Self.document(Route.FileKind.xlsx.type, body)
+        let file = asked.month.map { "statistics-\($0)" } ?? "catalogue"
+        response.headers.add(name: "Content-Disposition", value: #"attachment; filename="\#(file).xlsx""#)
+        return response
+    }
+}
+
+/// `/catalogue`, `/statistics` or `/statistics/2026-11`, each also with `.xlsx`.
+struct ReportAddress {
+    /// Nil for the catalogue.
+    let month: String?
+    let isWorkbook: Bool
+
+    /// Nil for anything that is not published.
+    init?(_ path: [String], _ publication: Publication) {
+        guard let last = path.last else { return nil }
+        isWorkbook = last.hasSuffix(".xlsx")
+        let parts = path.dropLast() + [isWorkbook ? String(last.dropLast(5)) : last]
+        if parts == ["catalogue"], publication.hasCatalogue {
+            month = nil
+        } else if let found = publication.months.first(where: { parts == ["statistics"] || parts == ["statistics", $0] }) {
+            month = found
+        } else {
+            return nil
+        }
+    }
+
+    /// Of the page, without base and language.
+    var path: String { month.map { "/statistics/\($0)" } ?? "/catalogue" }
+}
+
+extension Language {
+    fileprivate var localization: Localization { Localization(self == .english ? .english : .vietnamese) }
+}
+
+extension OpenDataPages {
+    /// A report in the site's frame, with its workbook and the other months.
+    fileprivate func report(
+        _ report: ReportDocument, at address: ReportAddress, _ publication: Publication, in language: Language
+    ) -> HTML {
+        let (words, localization) = (Words.of(language), language.localization)
+        let links: [HTML] = publication.months.map { month in
+            let text = ReportDocument.month(month, in: localization.language)
+            if month == address.month { return "<li><b aria-current=\"page\">\(text)</b></li>" }
+            return "<li><a class=\"chip\" href=\"\(root(language))/statistics/\(month)\">\(text)</a></li>"
+        }
+        let months: HTML = """
+            <nav class="screen" aria-labelledby="months"><h2 id="months">\(words.months)</h2>
+            <ul class="conditions">\(links)</ul></nav>
+            """
+        return page(
+            title: localization.text(report.title), path: address.path, trail: [], isWide: address.month == nil,
+            in: language,
+            """
+            \(report.content(in: localization))
+            <ul class="downloads screen"><li><a class="button" href="\(root(language))\(address.path).xlsx">Excel</a>
+            \(words.excelHint)</li></ul>
+            \(address.month == nil ? "" : months)
+            """)
+    }
+
+    /// The front page's links to what is published.
+    func reportLinks(_ publication: Publication, in language: Language) -> HTML {
+        let words = Words.of(language)
+        var links: [HTML] = []
+        if publication.hasCatalogue { links.append("<a href=\"\(root(language))/catalogue\">\(words.catalogue)</a>") }
+        if !publication.months.isEmpty {
+            links.append("<a href=\"\(root(language))/statistics\">\(words.statistics)</a>")
+        }
+        return links.isEmpty ? "" : "<p>\(links.joined(by: " · "))</p>\n"
+    }
+}
+
+extension Words {
+    fileprivate var catalogue: String { say("Danh mục dữ liệu dùng chung", "Catalogue of shared data") }
+    fileprivate var statistics: String { say("Thống kê chia sẻ dữ liệu", "Statistics of sharing") }
+    fileprivate var months: String { say("Các tháng", "Months") }
+}

@@ -1,0 +1,105 @@
+import ArgumentParser
+import Console
+import Core
+import KhoClient
+import Messages
+import Reports
+import Wire
+
+extension ReportCommand {
+    /// What the reports on the catalogue share.
+    struct Selection: ParsableArguments {
+        @Option(help: ArgumentHelp("Only the datasets of this agency.", valueName: "code"))
+        var agency: String?
+        @OptionGroup var report: ReportOptions
+        @OptionGroup var cluster: ClusterOptions
+
+        var language: Language {
+            report.language.map { $0 == .en ? .english : .vietnamese } ?? Localization.current.language
+        }
+
+        func open() throws(CommandError) -> (output: ReportOutput, port: StewardPort) {
+            try DisclosureCommand.refuseRepeats(of: ["--agency"])
+            return (try report.open(try cluster.settings()), try cluster.stewardPort())
+        }
+    }
+
+    /// `kho report catalogue`
+    struct CatalogueAnnex: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            commandName: "catalogue", abstract: "List the listed datasets by owner, as an annex to a decision.")
+        @OptionGroup var selection: Selection
+
+        func run() async throws {
+            let (output, port) = try selection.open()
+            defer { port.close() }
+            let annex = try await Annex.whole { after async throws(CommandError) in
+                let request = AnnexRequest(agency: selection.agency, after: after)
+                return try await port.call(.annex, request.document, as: Annex.self)
+            }
+            let members = ["owner", "code", "name", "sharing", "description", "source", "frequency", "reviewed"]
+            try output.write(
+                ReportDocument(annex, in: selection.language),
+                data: ReportCommand.data("catalogue", annex.document, rows: "datasets", members))
+            if let unlisted = annex.unlisted, !unlisted.isEmpty {
+                StandardStreams.note("not listed, and so not in the report: \(unlisted.joined(separator: ", "))")
+            }
+        }
+    }
+
+    /// `kho report due`
+    struct Due: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "List the reviews, renewals and answers that are due.",
+            discussion: "A steward gets the duties of its own agency. The exit status is 2 if a duty is overdue.")
+        @Option(help: ArgumentHelp("List the terms that end within so many days (default: 30).", valueName: "days"))
+        var within: Int64?
+        @OptionGroup var selection: Selection
+
+        func run() async throws {
+            let (output, port) = try selection.open()
+            defer { port.close() }
+            let request = DueRequest(agency: selection.agency, within: within)
+            let due = try await port.call(.due, request.document, as: DueList.self)
+            let members = ["agency", "duty", "dataset", "agreement", "consumer", "day", "overdue", "contact"]
+            try output.write(
+                ReportDocument(due), data: ReportCommand.data("due", due.document, rows: "duties", members))
+            if due.duties.contains(where: \.isOverdue) { throw ExitCode(ExitStatus.checkFailed.rawValue) }
+        }
+    }
+
+    /// `kho report sharing`
+    struct Sharing: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Count a month's requests and proposals by owner and by consumer.")
+        @Argument(help: ArgumentHelp("A month such as 2026-11.", valueName: "month"))
+        var month: String
+        @OptionGroup var selection: Selection
+
+        func run() async throws {
+            guard let period = try? DisclosureCommand.Period(month), period.month != nil else {
+                throw CommandError.usage("expected a month such as 2026-11, not \"\(month)\"")
+            }
+            let (output, port) = try selection.open()
+            defer { port.close() }
+            var logs: ClusterLogs?
+            if let administration = port.administration { logs = try await ClusterLogs(administration) }
+            await logs?.markNow()
+            let request = MonthRequest(month: month, agency: selection.agency)
+            let figures = try await port.call(.sharing, request.document, as: SharingFigures.self)
+            try await logs?.warnOfAbsences(in: period.start..<period.end)
+            let members = [
+                "agency", "name", "datasets", "agreements", "requests", "records", "downloads", "proposals", "approved",
+                "refused", "late",
+            ]
+            try output.write(
+                ReportDocument(figures, in: selection.language),
+                data: ReportCommand.data("sharing", figures.document, rows: "owners", members))
+        }
+    }
+
+    /// A node's answer for `-o`. A CSV file has these members of its rows.
+    fileprivate static func data(_ name: String, _ body: Document, rows: String, _ members: [String]) -> Report {
+        Report(schema: "kho.report.\(name)/1", body: body, rows: rows, columns: members.map { .named($0, $0) })
+    }
+}
