@@ -75,8 +75,9 @@ package final class AccessPlan: Sendable {
     @exclusivity(unchecked) package nonisolated(unsafe) var counts = ReadCounts()
     /// False below `Level.logsDisclosures`.
     let keepsCounts: Bool
-    /// The agreements among the grants, each with the beginning of its term.
+    /// The agreements among the grants, each with the beginning of its term or the end of its last pause.
     package let terms: [(agreement: AgreementID, from: LogTime?)]
+    package let pausing: Pausing
 
     /// Compiles a plan. Costs by the number of agreements between the two.
     ///
@@ -84,12 +85,24 @@ package final class AccessPlan: Sendable {
     package static func compile(
         for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, level: Level = .newest
     ) -> AccessPlan {
+        compile(for: principal, dataset: dataset, in: catalogue, at: time, level: level, heeding: .all)
+    }
+
+    private static func compile(
+        for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, level: Level, heeding: HeededPauses
+    ) -> AccessPlan {
+        var (pausing, isAgreementPaused) = (Pausing(), false)
         var grants: [Grant] = []
         var terms: [(agreement: AgreementID, from: LogTime?)] = []
         var validUntil: LogTime?
         func bound(_ limit: LogTime?) {
             guard let limit, limit > time else { return }
             validUntil = min(validUntil ?? limit, limit)
+        }
+        func expect(_ pause: Pause?) {
+            bound(pause?.from)
+            bound(pause?.until)
+            pausing.note(pause)
         }
         let all = dataset.schema.mask
         // An administrator runs the cluster and sees no records by that, nor does a gateway for itself.
@@ -111,16 +124,31 @@ package final class AccessPlan: Sendable {
                 bound(agreement.until)
                 if let from = agreement.from, time < from { continue }
                 if let until = agreement.until, time >= until { continue }
-                terms.append((agreement.id, agreement.from))
+                expect(agreement.pauses.pending(at: time))
+                if heeding != .none, agreement.pauses.isInForce(at: time) {
+                    isAgreementPaused = true
+                    continue
+                }
+                terms.append((agreement.id, [agreement.from, agreement.pauses.resumed(by: time)].compactMap { $0 }.max()))
                 grants.append(
                     Grant(
                         actions: agreement.actions, fields: agreement.fields.intersection(all),
                         condition: agreement.condition?.substituting(attributes), source: .agreement(code: agreement.code)))
             }
         }
+        if !grants.isEmpty || isAgreementPaused, !grants.contains(where: { $0.source == .owner }) {
+            expect(dataset.pauses.pending(at: time))
+            pausing.resumed = dataset.pauses.resumed(by: time)
+            pausing.isOfDataset = heeding == .all && dataset.pauses.isInForce(at: time)
+        }
+        if pausing.isOfDataset || isAgreementPaused {
+            let fewer: HeededPauses = pausing.isOfDataset ? .ofAgreements : .none
+            pausing.lifted = compile(for: principal, dataset: dataset, in: catalogue, at: time, level: level, heeding: fewer)
+        }
+        if pausing.isOfDataset { (grants, terms) = ([], []) }
         return AccessPlan(
             principal: principal, dataset: dataset, in: catalogue, grants: grants, terms: terms, validUntil: validUntil,
-            level: level)
+            level: level, pausing: pausing, policyIndex: heeding == .all ? catalogue.policyIndex : LogIndex(.max))
     }
 
     /// Whether every registered system sees the dataset's records, at the least their keys. A class that shows no field
@@ -146,11 +174,11 @@ package final class AccessPlan: Sendable {
 
     private init(
         principal: Principal, dataset: Dataset, in catalogue: Catalogue, grants: [Grant],
-        terms: [(agreement: AgreementID, from: LogTime?)], validUntil: LogTime?, level: Level
+        terms: [(agreement: AgreementID, from: LogTime?)], validUntil: LogTime?, level: Level, pausing: Pausing, policyIndex: LogIndex
     ) {
         self.principal = principal.id
         self.dataset = dataset.id
-        policyIndex = catalogue.policyIndex
+        (self.policyIndex, self.pausing) = (policyIndex, pausing)
         self.grants = grants
         self.terms = terms
         self.validUntil = validUntil

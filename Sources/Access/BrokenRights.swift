@@ -65,6 +65,9 @@ package enum BrokenRights {
     ) -> Bool {
         guard var same = before else { return false }
         (same.purpose, same.recordsADay, same.starBound) = (after.purpose, after.recordsADay, after.starBound)
+        // A pause breaks by the log's time, as a term does: `canContinue` asks the plan for it.
+        same.keepStewardship(of: after)
+        same.reference = after.reference
         if same.fields.intersection(existing) == after.fields.intersection(existing) { same.fields = after.fields }
         if same.actions.union(.probe) == after.actions.union(.probe) { same.actions = after.actions }
         if same.until.map({ time < $0 }) ?? true { same.until = after.until }

@@ -5,8 +5,14 @@ extension CatalogueDifference {
     /// Members that say less than they would if nobody had set them, so that a file which leaves them out is no picture of
     /// the object.
     private static let telling: [ObjectKind: [(name: String, usual: Document)]] = [
-        .dataset: [("keySensitivity", "public"), ("person", .null), ("changes", .null), ("indexes", .null)],
-        .principal: [("role", "consumer"), ("attributes", .object([])), ("identities", .object([])), ("active", true)],
+        .dataset: [
+            ("keySensitivity", "public"), ("person", .null), ("changes", .null), ("indexes", .null), ("listed", .null),
+        ],
+        .principal: [
+            ("role", "consumer"), ("attributes", .object([])), ("identities", .object([])), ("active", true),
+            ("steward", .null),
+        ],
+        .rules: [("publish", .null), ("unnamed", .null)],
         .agreement: [
             ("where", .null), ("from", .null), ("until", .null), ("recordsADay", .null), ("state", "approved"),
         ],

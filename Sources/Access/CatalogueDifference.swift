@@ -53,7 +53,9 @@ package struct CatalogueDifference: Equatable, Sendable {
         (kind, code, lines) = (result.kind, result.code, [])
         switch result.effect {
         case .unchanged: break
-        case .deleted: lines = [Line("- \(kind.name)")]
+        case .deleted:
+            // A person's answer then names the agencies that were unnamed.
+            lines = [Line("- \(kind.name)", kind == .rules && old.rules?.unnamed.isEmpty == false ? .showsMore : .none)]
         case .created, .updated:
             switch kind {
             case .agency: if result.effect == .created { lines = [Line("+ agency")] } else { compare(old, new) }
@@ -64,6 +66,7 @@ package struct CatalogueDifference: Equatable, Sendable {
             case .revocation:
                 let time = new.revocation(of: code).map { TimestampText.write($0.before) } ?? ""
                 lines = [Line("+ certificates issued before \(time) are revoked")]
+            case .rules: compareRules(old, new)
             }
         }
         for note in result.notes { lines.append(Line("= \(note.kept)", detail: note.reason, isRemark: note.isRemark)) }
@@ -89,12 +92,12 @@ package struct CatalogueDifference: Equatable, Sendable {
             else { continue }
             // A deletion needs the fields that a put needs, and no unique index stops it.
             let isStopped = old.consumers(of: agreement).contains { consumer in
-                let plan = AccessPlan.compile(for: consumer, dataset: before, in: old, at: time)
+                let plan = AccessPlan.compile(for: consumer, dataset: before, in: old, at: time).withoutPauses
                 guard plan.allows(.delete),
                     plan.grants.contains(where: { $0.source == .agreement(code: agreement.code) }),
                     let consumer = new.principal(consumer.id)
                 else { return false }
-                return !AccessPlan.compile(for: consumer, dataset: after, in: new, at: time).allows(.delete)
+                return !AccessPlan.compile(for: consumer, dataset: after, in: new, at: time).withoutPauses.allows(.delete)
             }
             if isStopped { codes.append(agreement.code) }
         }
@@ -125,7 +128,7 @@ package struct CatalogueDifference: Equatable, Sendable {
         guard let after = new.principal(path: code) else { return }
         let isReader = after.role == .consumer && after.active
         guard let before = old.principal(path: code) else {
-            return lines.append(Line("+ principal", isReader ? .showsMore : .none))
+            return lines.append(Line(after.steward ? "+ principal, steward" : "+ principal", isReader ? .showsMore : .none))
         }
         // An attribute that is gone makes conditions unknown, which shows nothing; any other value may fit other records.
         let isNewValue = after.attributes.contains { !before.attributes.contains($0) }
@@ -134,6 +137,7 @@ package struct CatalogueDifference: Equatable, Sendable {
             switch member {
             case "active": after.active ? .showsMore : .none
             case "attributes": isReader && isNewValue ? .showsMore : .none
+            case "steward": isReader && after.steward ? .showsMore : .none
             case "identities": isReader && isNewIdentity ? .showsMore : .none
             default: .none
             }
@@ -144,6 +148,7 @@ package struct CatalogueDifference: Equatable, Sendable {
         guard let after = new.dataset(code: code) else { return }
         guard let before = old.dataset(code: code) else {
             lines.append(Line("+ dataset"))
+            if after.listed { lines.append(Line("~ listed true", .showsMore)) }
             compareIndexes(nil, after)
             return compareChanges(from: false, to: after.keepsChanges)
         }
@@ -156,6 +161,7 @@ package struct CatalogueDifference: Equatable, Sendable {
         compare(old, new, besides: ["fields", "person", "changes", "indexes"]) { member in
             switch member {
             case "owner": .showsMore
+            case "listed": after.listed ? .showsMore : .none
             case "class": opens ? .showsMore : .none
             case "kind": opensKeys ? .showsMore : .none
             default: .none
@@ -229,8 +235,23 @@ package struct CatalogueDifference: Equatable, Sendable {
         if lines.isEmpty, before.starBound != after.starBound { lines.append(Line("~ fields *")) }
     }
 
+    private mutating func compareRules(_ old: Catalogue, _ new: Catalogue) {
+        guard let after = new.rules else { return }
+        let publishes = after.publish.contains { old.rules?.publish.contains($0) != true }
+        guard let before = old.rules else { return lines.append(Line("+ rules", publishes ? .showsMore : .none)) }
+        let names = before.unnamed.contains { !after.isUnnamed(agency: $0) }
+        compare(old, new, besides: ["holidays"]) { member in
+            (member == "publish" && publishes) || (member == "unnamed" && names) ? .showsMore : .none
+        }
+        // By days: two long lists would be cut before they differ.
+        for (sign, days, others) in [("+", after.holidays, before.holidays), ("-", before.holidays, after.holidays)] {
+            let texts = days.filter { !others.contains($0) }.map { Document.string(CalendarDate(day: $0.rawValue).text) }
+            if !texts.isEmpty { lines.append(Line("\(sign) holidays \(Self.shown(.array(texts)))")) }
+        }
+    }
+
     /// Members that hold what people wrote.
-    private static let texts: Set<String> = ["name", "purpose", "where", "attributes", "identities", "about"]
+    private static let texts: Set<String> = ["name", "purpose", "where", "attributes", "identities", "about", "reference"]
     /// Those of an issuer, whose `consumer` is the name of a claim.
     private static let issuerTexts: Set<String> = ["issuer", "consumer", "require", "endUser", "purpose", "case"]
 

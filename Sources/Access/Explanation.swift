@@ -56,6 +56,9 @@ package enum Explanation {
         for field in dataset.schema.fields where plan.writable.contains(field.id) && plan.needsProbe.contains(field.id) {
             warnings.append("field \(field.name) is unique: without the action probe, the principal can neither update it nor put records")
         }
+        if plan.pausing.isOfDataset, let pause = dataset.pauses.last {
+            warnings.append("the dataset is paused until \(TimestampText.write(pause.until.milliseconds))")
+        }
         return [
             "dataset": .string(dataset.code), "policyIndex": .int(Int64(plan.policyIndex.rawValue)),
             "actions": .array(Actions.names.filter { plan.actions.contains($0.1) }.map { .string($0.0) }), "record": recordState,
@@ -67,8 +70,12 @@ package enum Explanation {
     /// Agreements of the principal that grant nothing now, and why: it may be that one of them was expected to.
     private static func idleAgreements(_ plan: AccessPlan, _ dataset: Dataset, _ catalogue: Catalogue) -> [String] {
         guard let principal = catalogue.principal(plan.principal) else { return [] }
-        let inForce = plan.grants.map(\.source)
+        let inForce = plan.withoutDatasetPause.grants.map(\.source)
+        let unpaused = plan.withoutPauses.grants.map(\.source)
         return catalogue.agreements(of: principal, about: dataset.id).filter { !inForce.contains(.agreement(code: $0.code)) }.map { agreement in
+            if unpaused.contains(.agreement(code: agreement.code)), let pause = agreement.pauses.last {
+                return "agreement \(agreement.code) is paused until \(TimestampText.write(pause.until.milliseconds))"
+            }
             var text = "agreement \(agreement.code) is \(agreement.state.rawValue)"
             if agreement.state == .approved {
                 text += ", but not in force now:"

@@ -5,6 +5,11 @@ extension KhoError {
         if case .node(let error) = self { error.number == WireError.limitReached.number } else { false }
     }
 
+    /// Whether the dataset or the caller's agreement is paused (`PAUSED`). `DatasetSummary.pause` says until when.
+    public var isPaused: Bool {
+        if case .node(let error) = self { error.number == WireError.paused.number } else { false }
+    }
+
     /// For `unreachable`, one element an endpoint: the number of the error with which its node refused the connection,
     /// or nil if no node spoke there. Empty for any other error.
     ///

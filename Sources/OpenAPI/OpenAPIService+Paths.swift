@@ -49,6 +49,10 @@ extension OpenAPIService {
                 "actions": ["type": "array", "items": text, "description": "What the caller may do"],
                 "changes": ["type": "boolean", "description": "The dataset keeps its changes; missing if it does not"],
                 "orders": ["type": "array", "items": text, "description": "What `order` takes without `where`"],
+                "pause": [
+                    "type": "object", "properties": ["from": text, "until": text, "reason": text],
+                    "description": "An announced or current pause, in which requests for records get KHO-2005",
+                ],
                 "fields": list(of: "Field"),
             ],
         ]

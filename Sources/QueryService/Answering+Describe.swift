@@ -54,12 +54,15 @@ extension Answering {
         return true
     }
 
+    /// The rights by which the dataset is described, which a pause does not end.
     private func plan(_ dataset: DatasetID, _ view: borrowing ReadView, _ plans: inout PlanCache) -> AccessPlan? {
-        plans.plan(principal: principal, dataset: dataset, in: view.catalogue, at: view.state.time)
+        plans.plan(principal: principal, dataset: dataset, in: view.catalogue, at: view.state.time)?.described
     }
 
     private func description(of dataset: Dataset, _ view: borrowing ReadView, _ plans: inout PlanCache) -> DatasetDescription? {
-        guard let plan = plan(dataset.id, view, &plans), !plan.actions.isEmpty else { return nil }
+        guard let inForce = plans.plan(principal: principal, dataset: dataset.id, in: view.catalogue, at: view.state.time) else { return nil }
+        let plan = inForce.described
+        guard !plan.actions.isEmpty else { return nil }
         let sharing: SharingClass =
             switch dataset.sharing {
             case .open: .open
@@ -79,14 +82,25 @@ extension Answering {
             keyName: dataset.keyName, sharing: sharing, actions: DatasetActions(rawValue: plan.actions.rawValue),
             // The plan's: no version where fields are hidden, which would tell that they change.
             schema: Schema(version: plan.schema.version, fields: fields),
-            writeOnly: fields.map(\.id).filter { !plan.visible.contains($0) }, summary: summary(of: dataset, plan, view))
+            writeOnly: fields.map(\.id).filter { !plan.visible.contains($0) }, summary: summary(of: dataset, inForce, view))
         description.keyTitle = dataset.keyTitle
         return description
     }
 
-    private func summary(of dataset: Dataset, _ plan: AccessPlan, _ view: borrowing ReadView) -> DatasetSummary {
+    private func summary(of dataset: Dataset, _ inForce: AccessPlan, _ view: borrowing ReadView) -> DatasetSummary {
+        let plan = inForce.described
         var summary = DatasetSummary(ownerName: view.catalogue.agency(dataset.owner)?.name ?? "", about: dataset.about)
         summary.keepsChanges = dataset.keepsChanges
+        switch dataset.person {
+        case .key? where !plan.actions.isDisjoint(with: .read): summary.person = dataset.keyName
+        case let .field(field)?: summary.person = plan.schema.field(field)?.name
+        default: break
+        }
+        if let pause = inForce.pausing.next {
+            summary.pause = .init(
+                from: pause.from.milliseconds, until: pause.until.milliseconds, reason: pause.announced.reason ?? "",
+                hasBegun: pause.isInForce(at: view.state.time))
+        }
         for index in dataset.indexes where IndexPlanner.orders(by: index, through: plan, schema: dataset.schema) {
             guard let column = index.columns.last, let field = plan.schema.field(column.field),
                 (try? view.status(of: index))?.isUsable == true, !summary.orders.contains(column.text(field.name))
@@ -94,7 +108,7 @@ extension Answering {
             summary.orders.append(column.text(field.name))
         }
         // Figures that cannot be read are not worth a refusal: the records will say what is wrong.
-        if plan.hidesNothing, let figures = try? view.figures(of: dataset.id) {
+        if inForce.hidesNothing, let figures = try? view.figures(of: dataset.id) {
             summary.figures = .init(
                 records: figures.records, digest: digest(figures, of: dataset, view),
                 changedAt: figures.changedAt?.milliseconds)

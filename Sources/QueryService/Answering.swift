@@ -74,9 +74,9 @@ struct Answering {
     func fail(_ code: ErrorCode, position: Int? = nil) { connection.fail(stream, WireError(code, position: position)) }
 
     /// The error for want of a right, with a line for the auditor. The same where there is no such dataset.
-    func deny(_ dataset: DatasetID, _ code: ErrorCode = .denied) {
+    func deny(_ dataset: DatasetID, isPaused: Bool = false) {
         worker.audit(connection.denial(of: party, by: handle, on: stream, request.operation, dataset))
-        fail(code)
+        connection.fail(stream, isPaused ? .paused : WireError(.denied))
     }
 
     /// The caller is not a principal, or no longer: every refusal for that goes through here, with a line for the auditor.
@@ -121,7 +121,7 @@ struct Answering {
         let found = plans.plan(principal: principal, dataset: dataset, in: view.catalogue, at: view.state.time)
         guard let plan = found, plan.actions.contains(action) else {
             // An older state may not know of the right yet, nor of the dataset.
-            if basis.isNewest { deny(dataset) } else { again() }
+            if basis.isNewest { deny(dataset, isPaused: found?.isPaused(action) ?? false) } else { again() }
             return nil
         }
         guard !basis.isNewest else { return plan }

@@ -44,10 +44,15 @@ extension WireError {
             (operation, field) = (rejection.operation, rejection.field)
             return
         }
+        guard rejection.reason != .paused else {
+            self = .paused
+            operation = rejection.operation
+            return
+        }
         let code: ErrorCode =
             switch rejection.reason {
             case .unauthenticated: .unauthenticated
-            case .denied: .denied
+            case .denied, .paused: .denied
             case .conflict, .catalogueChanged: .conflict
             case .notFound: .notFound
             case .schema: .schemaViolation

@@ -13,9 +13,12 @@ enum WriteCheck {
         let code: ErrorCode
         /// The unique field, if nothing but the lack of `probe` forbids the operation.
         var unique: FieldDefinition?
+        /// Nothing but a pause forbids it.
+        var isPaused = false
 
         /// Follows from the catalogue and the operation's fields, never from a value.
         var error: WireError {
+            if isPaused { return WireError(Rejection(.paused, operation: operation)) }
             let detail = unique.map {
                 "field \($0.name) is unique: to update it or put records, ask the dataset's owner for the action probe"
             }
@@ -60,7 +63,8 @@ enum WriteCheck {
                 ?? plans.plan(principal: principal, dataset: operation.dataset, in: view.catalogue, at: time)
             guard let plan, plan.allows(AccessPlan.WriteKind(operation, in: write.bytes)) else {
                 let unique = uniqueField(barring: operation, in: write.bytes, plan, view)
-                return Denial(operation: place, dataset: operation.dataset, code: .denied, unique: unique)
+                let isPaused = plan?.isPaused(write: AccessPlan.WriteKind(operation, in: write.bytes)) ?? false
+                return Denial(operation: place, dataset: operation.dataset, code: .denied, unique: unique, isPaused: isPaused)
             }
             if !plan.probed.isEmpty, operation.kind != .delete {
                 let fields = operation.kind == .put ? FieldMask.all : operation.mask(in: write.bytes)

@@ -74,16 +74,18 @@ public struct DatasetSummary: Equatable, Sendable {
         }
     }
 
-    /// A time in which the principal gets none of the records.
+    /// A time in which a dataset serves only its owner, or in which an agreement grants nothing.
     public struct Pause: Equatable, Sendable {
         /// Milliseconds since 1970 of its beginning and of its end.
         public var from: Int64, until: Int64
         /// As the owner gave it.
         public var reason: String
+        /// Whether it is in force by the cluster's time.
+        public var hasBegun: Bool
 
         /// A pause as it was announced.
-        public init(from: Int64, until: Int64, reason: String) {
-            (self.from, self.until, self.reason) = (from, until, reason)
+        public init(from: Int64, until: Int64, reason: String, hasBegun: Bool = false) {
+            (self.from, self.until, self.reason, self.hasBegun) = (from, until, reason, hasBegun)
         }
     }
 
@@ -111,7 +113,7 @@ public struct DatasetSummary: Equatable, Sendable {
     // Layout: owner's name string16 · records u64, digest 16, last change i64, all 0 where they are not told · whether they
     // are u8 · whether the owner says more u8, and then what `AboutDataset` writes ·
     // changes bool · count u8, order string16 … · person string16, source string16, both empty for none ·
-    // pause: from i64, until i64, reason string16. Parts that say nothing are left out from the end.
+    // pause: from i64, until i64, reason string16, begun bool. Parts that say nothing are left out from the end.
 
     package func encode(into out: inout ByteWriter) {
         out.write16(ownerName)
@@ -134,6 +136,7 @@ public struct DatasetSummary: Equatable, Sendable {
         out.write(pause.from)
         out.write(pause.until)
         out.write16(pause.reason)
+        out.write(pause.hasBegun)
     }
 
     package init(from reader: inout ByteReader) throws(DecodingError) {
@@ -153,6 +156,8 @@ public struct DatasetSummary: Equatable, Sendable {
         let source = try reader.readSaid()
         about?.source = source
         guard !reader.isAtEnd else { return }
-        pause = Pause(from: try reader.readInt64(), until: try reader.readInt64(), reason: try reader.readString16())
+        pause = Pause(
+            from: try reader.readInt64(), until: try reader.readInt64(), reason: try reader.readString16(),
+            hasBegun: try reader.readBool())
     }
 }

@@ -145,6 +145,16 @@ extension WireError {
         return error
     }()
 
+    /// `PAUSED`, 2005: the caller has the right, but the dataset or its agreement is paused. Its `code` is `denied`.
+    /// `DatasetSummary.pause` says until when.
+    public static let paused: WireError = {
+        var error = WireError(.denied)
+        error.number = 2005
+        error.english = "sharing is paused"
+        error.vietnamese = "việc chia sẻ đang tạm ngừng"
+        return error
+    }()
+
     /// `NO_CHANGES`, 3008: the dataset does not keep its changes, so it cannot be followed. Its `code` is `invalidRequest`.
     public static let noChanges: WireError = {
         var error = WireError(.invalidRequest)

@@ -38,7 +38,7 @@ struct Kho: ParsableCommand {
             ("apply", ApplyCommand.self), ("diff", DiffCommand.self), ("agency", AgencyCommand.self), ("principal", PrincipalCommand.self), ("dataset", DatasetCommand.self),
             ("agreement", AgreementCommand.self), ("issuer", IssuerCommand.self), ("index", IndexCommand.self), ("access", AccessCommand.self),
             ("disclosure", DisclosureCommand.self), ("token", TokenCommand.self), ("catalogue", CatalogueCommand.self),
-            ("report", ReportCommand.self),
+            ("rules", RulesCommand.self), ("report", ReportCommand.self),
         ]),
         ("Record", [
             ("get", GetCommand.self), ("scan", ScanCommand.self), ("count", CountCommand.self), ("put", PutCommand.self), ("update", UpdateCommand.self),

@@ -379,7 +379,7 @@ class Unauthenticated(KhoError):
 
 
 class Denied(KhoError):
-    """The caller has no right to do this, or there is no such dataset."""
+    """The caller has no right to do this, or there is no such dataset. With the number 2005 sharing is paused."""
 
     _number = 2003
 

@@ -119,6 +119,12 @@ extension ErrorGuide {
                 There is no record with this key, no such dataset, or it is not shown to the caller. The answer is \
                 the same in each case.
                 """),
+        Entry(
+            2005, "sharing is paused",
+            causes: ["The owner has paused the dataset, or your agreement, for a time that it has announced."],
+            remedies: ["Try again after the pause. The description of the dataset has its end and its reason."],
+            hint: "try again after the pause, or ask the owner of the dataset",
+            overHTTP: "The owner has paused sharing. GET /v1/datasets shows until when, and why."),
     ]
 
     static let requestErrors = [

@@ -9,7 +9,7 @@ extension AdminService {
     func list(_ request: ListRequest, _ caller: AdminCaller) async throws(Failure) -> [Document] {
         let kind = try kind(request.kind)
         let catalogue = try await newestCatalogue(for: caller)
-        return catalogue.documents(of: kind)
+        return request.meta ? catalogue.documentsWithMeta(of: kind) : catalogue.documents(of: kind)
     }
 
     /// One object.
@@ -17,7 +17,8 @@ extension AdminService {
         let kind = try kind(request.kind)
         let code = request.code
         let catalogue = try await newestCatalogue(for: caller)
-        if let found = catalogue.document(of: kind, code: code) { return found }
+        let found = request.meta ? catalogue.documentWithMeta(of: kind, code: code) : catalogue.document(of: kind, code: code)
+        if let found { return found }
         let codes =
             switch kind {
             case .agency: catalogue.agencies.map(\.code)
@@ -26,6 +27,7 @@ extension AdminService {
             case .agreement: catalogue.agreements.map(\.code)
             case .issuer: catalogue.issuers.map(\.code)
             case .revocation: catalogue.revocations.map(\.name.description)
+            case .rules: catalogue.rules.map { [$0.code] } ?? []
             }
         throw Failure(.notFound, "there is no \(kind.name) \(code)\(NearestName.hint(code, among: codes))")
     }

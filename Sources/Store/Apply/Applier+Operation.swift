@@ -25,7 +25,7 @@ extension Applier {
     ) throws(StoreError) -> Verdict {
         let kind = AccessPlan.WriteKind(operation, in: bytes)
         let reach = target.plan.reach(of: kind)
-        guard reach != .nowhere else { return .refused(.denied) }
+        guard reach != .nowhere else { return .refused(target.plan.isPaused(write: kind) ? .paused : .denied) }
         let isBounded = reach == .byRecord
         // A writer whose right to put depends on the record learns by every put whether there is one.
         let mayAddAlone = isBounded && operation.kind == .put && operation.condition == .absent && !target.readsAll
@@ -129,7 +129,7 @@ extension Applier {
             if AccessPlan.showsEverybody(codes, level: target.level) { continue }
             let plan = plans.plan(
                 principal: target.plan.principal, dataset: list, in: catalogue, at: time, level: target.level)
-            guard let plan, plan.shows(record) else { return field.id }
+            guard let plan, plan.withoutDatasetPause.shows(record) else { return field.id }
         }
         return nil
     }

@@ -70,6 +70,7 @@ extension ReadView {
         guard cursor.time.isKept(at: state.time), catalogue.dataset(plan.dataset)?.keepsChanges == true,
             plan.terms.allSatisfy({ $0.from ?? cursor.time <= cursor.time })
         else { return false }
+        if let resumed = plan.pausing.resumed, cursor.time < resumed { return false }
         for object in [plan.dataset.rawValue, plan.principal.rawValue] + plan.terms.map(\.agreement.rawValue) {
             guard try Since.read(object, reader.transaction, databases) <= cursor.index else { return false }
         }

@@ -73,6 +73,8 @@ package struct Rejection: Equatable, Sendable {
         case catalogueChanged = 11
         /// After the batch, another record would have the values that this operation gives to unique fields.
         case duplicate = 12
+        /// Only a pause of the dataset or of an agreement forbids the operation.
+        case paused = 13
     }
 
     package var reason: Reason

@@ -20,19 +20,36 @@ struct DatasetPages {
     var trail: [(title: String, path: String)] { agencyTrail + [(name, dataset.path)] }
 
     /// Everything about the dataset, with its first records and its downloads.
-    func overview(_ listing: RecordListing) -> HTML {
+    ///
+    /// - Parameter listing: nil during a pause.
+    func overview(_ listing: RecordListing?) -> HTML {
         let about: [HTML] = (dataset.published.description(in: language) ?? "").split(separator: "\n").map {
             "<p>\(isolated: String($0))</p>"
         }
-        let command =
-            "curl -o \(dataset.published.code).csv \(site.url)\(Download.csv.path(of: dataset.published.code))"
+        var notices: [HTML] = []
+        if let pause = dataset.published.pause {
+            notices.append("<p class=\"notice\">\(words.pause(pause)) \(isolated: pause.reason)</p>")
+        } else if listing == nil {
+            notices.append("<p class=\"notice\">\(words.pausedText)</p>")
+        }
+        let records: [HTML] = listing.map { [firstRecords($0)] } ?? []
         return site.page(
             title: name, path: dataset.path, trail: agencyTrail, in: language,
             """
             <p class="kind">\(words.dataset)</p>
             <h1>\(isolated: name)</h1>
-            \(about)
-            \(facts(count: listing.total))
+            \(notices)\(about)
+            \(facts(count: listing?.total))
+            \(records)
+            <section><h2 id="fields">\(words.fields)</h2>
+            \(fields)</section>
+            """)
+    }
+
+    private func firstRecords(_ listing: RecordListing) -> HTML {
+        let command =
+            "curl -o \(dataset.published.code).csv \(site.url)\(Download.csv.path(of: dataset.published.code))"
+        return """
             <p class="screen"><a class="button" href="\(address)/records">\(words.browse)</a></p>
             <section class="screen"><h2 id="download">\(words.download)</h2>
             <p>\(words.downloadHint)</p>
@@ -42,17 +59,15 @@ struct DatasetPages {
             <section><h2 id="records">\(words.firstRecords)</h2>
             \(searchForm(listing.choice))
             \(table(listing))</section>
-            <section><h2 id="fields">\(words.fields)</h2>
-            \(fields)</section>
-            """)
+            """
     }
 
-    private func facts(count: RecordCount) -> HTML {
+    private func facts(count: RecordCount?) -> HTML {
         let dataset = self.dataset.published
         var facts: [(String, HTML)] = []
         let agency = "\(site.root(language))/agencies/\(dataset.publisher.code)"
         facts.append((words.publisher, "<a href=\"\(agency)\">\(isolated: dataset.publisher.name)</a>"))
-        facts.append((words.records, "\(words.count(count))"))
+        if let count { facts.append((words.records, "\(words.count(count))")) }
         if let time = dataset.figures?.changedAt {
             facts.append((words.changed, "\(Readable.time(time, in: language))"))
         }

@@ -26,6 +26,8 @@ package struct PublishedDataset: Equatable, Sendable {
     package var figures: DatasetSummary.Figures?
     /// The columns by which everybody can sort it, as `licence_date` or `fold(name)`.
     package var orders: [String] = []
+    /// Announced, or in force.
+    package var pause: DatasetSummary.Pause?
     /// The rights under which it was described.
     package var policy = LogIndex(0)
 
@@ -46,7 +48,8 @@ extension PublishedDataset {
             id: dataset.id, code: dataset.code, name: dataset.name, about: dataset.summary?.about ?? AboutDataset(),
             publisher: Publisher(code: dataset.owner, name: dataset.summary?.ownerName ?? dataset.owner),
             keyName: dataset.keyName, keyTitle: dataset.keyTitle, schema: dataset.schema,
-            figures: dataset.summary?.figures, orders: dataset.summary?.orders ?? [], policy: dataset.describedAt)
+            figures: dataset.summary?.figures, orders: dataset.summary?.orders ?? [], pause: dataset.summary?.pause,
+            policy: dataset.describedAt)
     }
 }
 

@@ -10,11 +10,22 @@ extension WebService {
         in language: Language
     ) async throws(Problem) -> WebResponse? {
         switch (path.first, path.count) {
+        case ("records", 1) where published.pause?.hasBegun == true,
+            ("values", 2) where published.pause?.hasBegun == true:
+            throw Problem(.node(.paused), hasToken: false)
         case (nil, _):
             let page = try await copy.page("\(language.path)/datasets/\(published.code)") { () throws(Problem) in
                 var (reader, pages) = try await open(published, copy, in: language)
+                guard published.pause?.hasBegun != true else { return pages.overview(nil).bytes }
                 let all = RecordChoice(of: reader.dataset)
-                return pages.overview(try await reader.listing(all, size: Limits.webShownRecords, filters: [])).bytes
+                do throws(Problem) {
+                    let listing = try await reader.listing(all, size: Limits.webShownRecords, filters: [])
+                    return pages.overview(listing).bytes
+                } catch {
+                    // The pause has begun since the copy was taken.
+                    guard error.number == WireError.paused.number else { throw error }
+                    return pages.overview(nil).bytes
+                }
             }
             return Self.document(Self.html, page)
         case ("api", 1): return Self.page(try await open(published, copy, in: language).pages.api)

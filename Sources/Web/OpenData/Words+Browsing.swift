@@ -1,4 +1,5 @@
 import Core
+import Records
 
 /// What the pages of records say.
 extension Words {
@@ -72,6 +73,17 @@ extension Words {
 
     // MARK: Refusals
 
+    var paused: String { say("Đang tạm ngừng cung cấp", "Paused") }
+    var pausedText: String {
+        say("Cơ quan cung cấp đang tạm ngừng cung cấp tập dữ liệu này.", "The publisher has paused this dataset.")
+    }
+    /// The reason follows.
+    func pause(_ pause: DatasetSummary.Pause) -> String {
+        let (from, until) = (Readable.time(pause.from, in: language), Readable.time(pause.until, in: language))
+        return say(
+            "Tạm ngừng cung cấp bản ghi từ \(from) đến \(until). Lý do:",
+            "Records are paused from \(from) until \(until). Reason:")
+    }
     var busy: String { say("Đang có quá nhiều lượt tìm kiếm", "Too many searches at the moment") }
     var busyText: String {
         say("Xin tải lại trang sau vài giây.", "Please reload the page in a few seconds.")

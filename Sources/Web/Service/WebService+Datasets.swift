@@ -1,6 +1,7 @@
 import Core
 import JSON
 import KhoClient
+import Records
 
 extension WebService {
     /// `GET /v1/datasets`
@@ -62,6 +63,14 @@ extension JSONText {
             beginArray()
             for order in orders { string(order) }
             endArray()
+        }
+        if let pause = dataset.summary?.pause {
+            name("pause")
+            begin()
+            member("from", TimestampText.write(pause.from))
+            member("until", TimestampText.write(pause.until))
+            member("reason", pause.reason)
+            end()
         }
         name("actions")
         beginArray()

@@ -3,11 +3,16 @@ import Core
 /// The request of `catalogue.list`.
 package struct ListRequest: AdminRequestBody {
     package var kind = ""
+    /// Whether objects come with their stamps and pauses, in the member `meta`. Older nodes ignore it.
+    package var meta = false
 
     package init() {}
-    package init(kind: String) { self.kind = kind }
+    package init(kind: String, meta: Bool = false) { (self.kind, self.meta) = (kind, meta) }
 
-    package mutating func codeMembers(_ coder: inout MemberCoder) { coder.text("kind", &kind) }
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.text("kind", &kind)
+        coder.flag("meta", &meta)
+    }
 }
 
 /// The request of `catalogue.show`.
@@ -15,15 +20,18 @@ package struct ShowRequest: AdminRequestBody {
     package var kind = ""
     /// `agency/system` for a principal.
     package var code = ""
+    /// As in `ListRequest`.
+    package var meta = false
 
     package init() {}
-    package init(kind: String, code: String) {
-        (self.kind, self.code) = (kind, code)
+    package init(kind: String, code: String, meta: Bool = false) {
+        (self.kind, self.code, self.meta) = (kind, code, meta)
     }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
         coder.text("kind", &kind)
         coder.text("code", &code)
+        coder.flag("meta", &meta)
     }
 }
 

@@ -56,7 +56,7 @@ extension [ObjectChange] {
             case .issuer: object.document["principal"] == nil ? 2 : 4
             case .dataset: object.document["kind"] == "codeList" ? 5 : 6
             case .agreement: 7
-            case .revocation: 8
+            case .revocation, .rules: 8
             }
         }
         self = (0...8).flatMap { wanted in

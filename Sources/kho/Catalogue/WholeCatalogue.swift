@@ -37,10 +37,9 @@ extension WholeCatalogue {
                 let documents = try await administration.call(.catalogueList, ListRequest(kind: kind.name))
                 objects += documents.map { ObjectChange(kind: kind, document: $0) }
             } catch {
-                // Nodes of the first release know neither kind.
-                guard [.issuer, .revocation].contains(kind), error.number == ErrorCode.invalidRequest.rawValue else {
-                    throw error
-                }
+                // Nodes of earlier releases do not know these kinds.
+                let newer: [ObjectKind] = [.issuer, .revocation, .rules]
+                guard newer.contains(kind), error.number == ErrorCode.invalidRequest.rawValue else { throw error }
             }
         }
         self.init(objects: objects)

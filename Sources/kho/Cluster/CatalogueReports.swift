@@ -15,7 +15,7 @@ enum CatalogueReports {
                 let ends = object["keys"]?.array?.compactMap { $0["until"]?.string } ?? []
                 members.append(.init("keyCount", .int(Int64(ends.count))))
                 members.append(.init("keysUntil", ends.max().map { .string($0) } ?? .null))
-            case .agency, .principal, .revocation: break
+            case .agency, .principal, .revocation, .rules: break
             }
             return .object(members)
         }
@@ -32,6 +32,14 @@ enum CatalogueReports {
         func text(_ name: String) -> String { document[name]?.string ?? "" }
         let title = document["keyTitle"] == nil ? "" : "\ntitle of the key: \(text("keyTitle"))"
         let changes = document["changes"] == true ? "\nchanges are kept for kho watch" : ""
+        var care = document["listed"] == true ? "\nlisted: every registered system can find it" : ""
+        for name in ["reviewed", "confirmed"] {
+            guard let stamp = document["meta"]?[name], let time = stamp["at"]?.string, let who = stamp["by"]?.string else { continue }
+            care += name == "reviewed" ? "\nreviewed at \(time) by \(who)" : "\nconfirmed at \(time) by \(who)"
+        }
+        if let pause = document["meta"]?["pause"], let from = pause["from"]?.string, let until = pause["until"]?.string {
+            care += "\npaused from \(from) until \(until)"
+        }
         let indexes = (document["indexes"]?.array ?? []).map { index in
             let (fields, unique) = (try? [String](document: index["fields"] ?? []), try? [String](document: index["unique"] ?? []))
             return "\nwith the index " + IndexCommand.line(fields: fields ?? [], unique: unique ?? [])
@@ -43,7 +51,7 @@ enum CatalogueReports {
                 .init("FIELD", "name"), .init("KIND", "kind"), .init("REQUIRED", "required"), .init("SENSITIVITY", "sensitivity"),
                 .init("CODE LIST", "codeList"), .init("TITLE", "title"),
             ],
-            heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))\(title)\(changes)\(builds)")
+            heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))\(title)\(changes)\(care)\(builds)")
     }
 
     /// What changes did: `{kind, code, effect, index}` each, with `place` where it came from a file.

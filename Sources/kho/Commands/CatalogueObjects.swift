@@ -16,7 +16,7 @@ extension CatalogueNoun {
 }
 
 extension ObjectKind {
-    var plural: String { self == .agency ? "agencies" : name + "s" }
+    var plural: String { self == .agency ? "agencies" : self == .rules ? name : name + "s" }
 }
 
 enum AgencyNoun: CatalogueNoun {
@@ -50,22 +50,26 @@ enum AgreementNoun: CatalogueNoun {
     private static let term: @Sendable (Document) -> String? = { agreement in
         guard let state = agreement["state"]?.string, ["proposed", "approved", "suspended"].contains(state) else { return nil }
         if agreement["term"] == "past" { return "expired" }
+        if agreement["paused"] == true, state == "approved" { return "paused" }
         return agreement["term"] == "future" && state == "approved" ? "not yet valid" : nil
     }
 
-    /// Agreements with the members `term` (`past`, `current` or `future`) and `inForce`, at a time of the log in milliseconds.
+    /// Agreements with the members `term` (`past`, `current` or `future`), `inForce` and, during a pause, `paused`, at a time of the log in milliseconds.
     static func withTerms(_ agreements: [Document], at now: Int64) -> [Document] {
         agreements.map { agreement in
             func time(_ name: String) -> Int64? { agreement[name]?.string.flatMap { TimestampText.parse($0) } }
             let term = (time("until") ?? .max) <= now ? "past" : (time("from") ?? .min) > now ? "future" : "current"
-            let isInForce = term == "current" && agreement["state"] == "approved"
-            return .object((agreement.members ?? []) + [.init("term", .string(term)), .init("inForce", .bool(isInForce))])
+            func pause(_ name: String) -> Int64? { agreement["meta"]?["pause"]?[name]?.string.flatMap { TimestampText.parse($0) } }
+            let isPaused = (pause("from") ?? .max) <= now && now < (pause("until") ?? .min)
+            let isInForce = term == "current" && agreement["state"] == "approved" && !isPaused
+            let paused: [Document.Member] = isPaused ? [.init("paused", true)] : []
+            return .object((agreement.members ?? []) + [.init("term", .string(term)), .init("inForce", .bool(isInForce))] + paused)
         }
     }
 
     /// The same at the cluster's time, which after an outage is days behind every clock. Asks the nodes only if a term depends on it.
     static func withTerms(_ agreements: [Document], _ administration: Administration) async throws(CommandError) -> [Document] {
-        guard agreements.contains(where: { $0["from"] != nil || $0["until"] != nil }) else { return withTerms(agreements, at: 0) }
+        guard agreements.contains(where: { $0["from"] != nil || $0["until"] != nil || $0["meta"]?["pause"] != nil }) else { return withTerms(agreements, at: 0) }
         let look = try await ClusterLook.take(administration)
         return withTerms(agreements, at: look.nodes.compactMap { $0.replica?.logTime }.max() ?? 0)
     }
@@ -87,7 +91,7 @@ struct ListObjects<Noun: CatalogueNoun>: AsyncParsableCommand {
 
     func run() async throws {
         let administration = try cluster.administration()
-        var objects = try await administration.call(.catalogueList, ListRequest(kind: Noun.kind.name))
+        var objects = try await administration.call(.catalogueList, ListRequest(kind: Noun.kind.name, meta: true))
         if Noun.kind == .principal { objects = try await ClientCertificates.ends(administration).added(to: objects) }
         if Noun.kind == .agreement { objects = try await AgreementNoun.withTerms(objects, administration) }
         output.print(CatalogueReports.list(objects, kind: Noun.kind, columns: Noun.columns))
@@ -98,7 +102,8 @@ struct ListObjects<Noun: CatalogueNoun>: AsyncParsableCommand {
 struct ShowObject<Noun: CatalogueNoun>: AsyncParsableCommand {
     static var configuration: CommandConfiguration {
         CommandConfiguration(
-            commandName: "show", abstract: "Show one \(Noun.kind.name).", discussion: "-o yaml prints it in the form that kho \(Noun.kind.name) apply reads.")
+            commandName: "show", abstract: Noun.kind == .rules ? "Show the rules." : "Show one \(Noun.kind.name).",
+            discussion: "-o yaml prints it in the form that kho \(Noun.kind.name) apply reads.")
     }
     @Argument(help: ArgumentHelp(Noun.kind == .principal ? "Principal, as AGENCY/SYSTEM." : "Code of the \(Noun.kind.name)."))
     var code: String
@@ -109,7 +114,7 @@ struct ShowObject<Noun: CatalogueNoun>: AsyncParsableCommand {
         let administration = try cluster.administration()
         var document: Document
         do throws(CommandError) {
-            document = try await administration.call(.catalogueShow, ShowRequest(kind: Noun.kind.name, code: code))
+            document = try await administration.call(.catalogueShow, ShowRequest(kind: Noun.kind.name, code: code, meta: output.output != .yaml))
         } catch {
             var error = error
             if error.number == ErrorCode.notFound.rawValue { error.remedy = "kho \(Noun.kind.name) list" }

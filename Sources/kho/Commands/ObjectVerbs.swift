@@ -8,7 +8,7 @@ struct DeleteObject<Noun: CatalogueNoun>: AsyncParsableCommand {
     static var configuration: CommandConfiguration {
         let kind = Noun.kind.name
         return CommandConfiguration(
-            commandName: "delete", abstract: "Delete one \(kind).",
+            commandName: "delete", abstract: Noun.kind == .rules ? "Delete the rules." : "Delete one \(kind).",
             discussion: """
                 \(condition) Asks for confirmation; without a terminal, --yes is needed.
                 """)
@@ -27,6 +27,7 @@ struct DeleteObject<Noun: CatalogueNoun>: AsyncParsableCommand {
         case .issuer:
             "An issuer can be deleted when no principal has an identity there; kho issuer deactivate bars its tokens at once."
         case .revocation: "A revocation cannot be deleted."
+        case .rules: "Without rules there are no deadlines, and nothing is published."
         }
     }
 
@@ -48,10 +49,11 @@ struct DeleteObject<Noun: CatalogueNoun>: AsyncParsableCommand {
             let outcome = try await run.preview(change)
             for line in outcome.lines.map(\.detail) where !line.isEmpty { StandardStreams.warn(.relayed(line)) }
             outcome.tellDeletionIsForgotten()
+            let article = Noun.kind == .rules ? "the" : [.principal, .dataset].contains(Noun.kind) ? "a" : "an"
             try Confirmation.ask(
                 "delete \(words: Noun.kind.name) \(code)",
                 act:
-                    "deleting \(words: [.principal, .dataset].contains(Noun.kind) ? "a" : "an") \(words: Noun.kind.name)",
+                    "deleting \(words: article) \(words: Noun.kind.name)",
                 remedy: "--yes to delete it, or --dry-run to see whether it can be deleted",
                 refusal: "nothing was deleted")
         }

@@ -1,0 +1,51 @@
+import Core
+
+// What verbs have left on an object. It is shown beside the object's document, and no document can set it.
+
+extension Dataset {
+    /// `{reviewed?, confirmed?, pause?}`; nil where it has none of them.
+    package var meta: Document? {
+        .meta([("reviewed", reviewed?.document), ("confirmed", confirmed?.document), ("pause", pauses.last?.document)])
+    }
+}
+
+extension Agreement {
+    /// `{proposed?, decided?, suspended?, pause?}`; nil where it has none of them.
+    package var meta: Document? {
+        .meta([
+            ("proposed", proposed?.document), ("decided", decided?.document), ("suspended", suspended?.document),
+            ("pause", pauses.last?.document),
+        ])
+    }
+}
+
+extension Catalogue {
+    /// What `documents(of:)` gives, each with the member `meta` where the object has something for it.
+    package func documentsWithMeta(of kind: ObjectKind) -> [Document] {
+        switch kind {
+        case .dataset: datasets.map { document(of: $0).with(meta: $0.meta) }
+        case .agreement: agreements.map { document(of: $0).with(meta: $0.meta) }
+        default: documents(of: kind)
+        }
+    }
+
+    /// The same of one object.
+    package func documentWithMeta(of kind: ObjectKind, code: String) -> Document? {
+        switch kind {
+        case .dataset: dataset(code: code).map { document(of: $0).with(meta: $0.meta) }
+        case .agreement: agreement(code: code).map { document(of: $0).with(meta: $0.meta) }
+        default: document(of: kind, code: code)
+        }
+    }
+}
+
+extension Document {
+    fileprivate static func meta(_ parts: [(String, Document?)]) -> Document? {
+        let members = parts.compactMap { name, value in value.map { Member(name, $0) } }
+        return members.isEmpty ? nil : .object(members)
+    }
+
+    fileprivate func with(meta: Document?) -> Document {
+        meta.map { .object((members ?? []) + [Member("meta", $0)]) } ?? self
+    }
+}
