@@ -68,9 +68,7 @@ struct World {
 
     /// The whole catalogue as the store would hold it.
     var dump: [[UInt8]] {
-        [catalogue.metaBytes] + catalogue.agencies.map { $0.encoded() } + catalogue.principals.map { $0.encoded() }
-            + catalogue.datasets.map { $0.encoded() } + catalogue.agreements.map { $0.encoded() } + catalogue.issuers.map { $0.encoded() }
-            + withdrawals.map { $0.encoded() }
+        entries.map(\.value)
     }
 
     var withdrawals: [Withdrawal] { catalogue.withdrawals.values.sorted { $0.number < $1.number } }
@@ -83,6 +81,7 @@ struct World {
         for dataset in catalogue.datasets { all.append((Catalogue.key(.dataset, dataset.id.rawValue), dataset.encoded())) }
         for agreement in catalogue.agreements { all.append((Catalogue.key(.agreement, agreement.id.rawValue), agreement.encoded())) }
         for issuer in catalogue.issuers { all.append((Catalogue.key(.issuer, issuer.id.rawValue), issuer.encoded())) }
+        if let rules = catalogue.rules { all.append((Catalogue.key(.rules, rules.number), rules.encoded())) }
         for withdrawal in withdrawals { all.append((withdrawal.key, withdrawal.encoded())) }
         return all
     }

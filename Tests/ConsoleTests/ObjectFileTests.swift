@@ -87,8 +87,8 @@ import Testing
     }
 
     @Test(arguments: [
-        ("code: a\n", "f:1: the object has no member \"kind\"; expected one of agency, principal, dataset, agreement, issuer, revocation, data, codeList, masterData"),
-        ("kind: agncy\n", "f:1: kind must be one of agency, principal, dataset, agreement, issuer, revocation, data, codeList, masterData; did you mean \"agency\"?"),
+        ("code: a\n", "f:1: the object has no member \"kind\"; expected one of agency, principal, dataset, agreement, issuer, revocation, rules, data, codeList, masterData"),
+        ("kind: agncy\n", "f:1: kind must be one of agency, principal, dataset, agreement, issuer, revocation, rules, data, codeList, masterData; did you mean \"agency\"?"),
         ("a\n", "f:1: expected an object with members"), ("", "f: the file contains no objects"), ("{\"kind\":\"agency\"", "f:1:1: the object is not closed"),
     ])
     func mistakesHaveTheirPlace(text: String, message: String) {

@@ -15,6 +15,8 @@ import Testing
                 "| \(code.rawValue) | `\(code.name)` | \(code.errorClass.rawValue) | \(code.retry.rawValue) | \(code.errorClass.httpStatus) | \(code.english) | \(code.vietnamese) |"
             #expect(text.contains(row), "docs/protocol.md lacks: \(row)")
         }
+        let paused = WireError.paused
+        #expect(text.contains("| \(paused.number) | `PAUSED` | 3 | 0 | 403 | \(paused.english) | \(paused.vietnamese) |"))
         let changed = WireError.catalogueChanged
         #expect(text.contains("| \(changed.number) | `CATALOGUE_CHANGED` | 5 | 0 | 409 | \(changed.english) | \(changed.vietnamese) |"))
         for (error, name, status) in [(WireError.noChanges, "NO_CHANGES", 400), (.noIndex, "NO_INDEX", 400), (.duplicate, "DUPLICATE", 409)] {
