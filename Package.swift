@@ -88,7 +88,7 @@ let package = Package(
         .target(
             name: "Node",
             dependencies: [
-                "Backup", "Configuration", "QueryService", "Tokens", "Reads", "Disclosures", "Wire", "Peers", "Admission", "Transport", "Replica", "SegmentLog", "Raft", "Store", "Access",
+                "Backup", "Configuration", "QueryService", "Stewardship", "Tokens", "Reads", "Disclosures", "Wire", "Peers", "Admission", "Transport", "Replica", "SegmentLog", "Raft", "Store", "Access",
                 "Catalogue", "Records", "Cryptography", "Prometheus", "JSON", "Core", "CKhoPlatform", "CZlib", log, http1,
             ] + nio,
             swiftSettings: common),
@@ -101,8 +101,10 @@ let package = Package(
             name: "KhoClient", dependencies: ["Wire", "Transport", "Records", "Core"] + nio, swiftSettings: common),
         .target(
             name: "QueryService",
-            dependencies: ["Tokens", "Reads", "Disclosures", "Wire", "TLSServer", "Transport", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"] + nio,
+            dependencies: ["Stewardship", "Tokens", "Reads", "Disclosures", "Wire", "TLSServer", "Transport", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"] + nio,
             swiftSettings: common),
+        // Listed datasets, agreements and their verbs, for both ports.
+        .target(name: "Stewardship", dependencies: ["Wire", "Replica", "Store", "Catalogue", "Records", "Core"], swiftSettings: common),
         // Tokens that say who asks.
         .target(name: "Tokens", dependencies: ["Catalogue", "Records", "Cryptography", "Core"], swiftSettings: common),
         .target(name: "Reads", dependencies: ["Wire", "Store", "Access", "Records", "Core"], swiftSettings: common),
@@ -262,6 +264,8 @@ let package = Package(
         .testTarget(
             name: "FilesTests", dependencies: ["TestSupport", "Files", "Configuration", "Wire", "Records", "JSON", "Core"], path: "Tests/FilesTests", exclude: ["Samples"],
             swiftSettings: common),
+        .testTarget(
+            name: "StewardshipTests", dependencies: ["Stewardship", "Wire", "Store", "Catalogue", "Records", "Core"], path: "Tests/StewardshipTests", swiftSettings: common),
         .testTarget(name: "TokensTests", dependencies: ["TestSupport", "Tokens", "Catalogue", "Cryptography", "Core"], path: "Tests/TokensTests", swiftSettings: common),
         .testTarget(
             name: "DisclosuresTests", dependencies: ["Disclosures", "SimulatedDisk", "Cryptography", "Core"], path: "Tests/DisclosuresTests", swiftSettings: common),

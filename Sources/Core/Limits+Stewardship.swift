@@ -12,4 +12,12 @@ extension Limits {
     package static let pastReferences = 64
     /// Letters of `about.source`.
     package static let sourceLetters = 1_000
+    /// Bytes of a STEWARD frame's body. Its document is taken apart on an event loop.
+    package static let stewardRequestBytes = 64 << 10
+    /// Bytes of one page of a steward method's answer: an eighth of a frame.
+    package static let stewardPageBytes = 1 << 20
+    /// Bytes of what is searched for in the listed datasets.
+    package static let catalogueWordsBytes = 600
+    /// Milliseconds between two changes of an agency's stewards on one node: each makes readers compile their plans.
+    package static let stewardChangeMilliseconds: UInt64 = 1_000
 }

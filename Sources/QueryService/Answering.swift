@@ -17,6 +17,8 @@ struct Answering {
     private(set) var party: PresentedHandles.Party?
     /// By which the party asks.
     private(set) var handle: UInt32 = 0
+    /// The request has gone to the stewards' desk, and is done when that has answered.
+    private(set) var isAway = false
     let connection: ClientConnection
     let worker: LoopWorker
     var settings: QuerySettings { worker.settings }
@@ -68,6 +70,7 @@ struct Answering {
         case .scanStep: stepScan(view, &plans)
         case let .watch(watch, isBrief): step(watch, isBrief: isBrief, view, &plans)
         case let .write(message): write(message, view, &plans)
+        case let .steward(call): isAway = steward(call, view)
         }
     }
 

@@ -36,6 +36,13 @@ extension ClientConnection {
         case .watch:
             let watch = WatchState(try Watch(from: &body), now: worker.settings.clock())
             submit(watch.message.preamble.handle, stream, .watch(watch, isBrief: true))
+        case .steward:
+            guard body.remaining <= Limits.stewardRequestBytes else {
+                return fail(stream, WireError(.tooLarge, detail: "a steward's request has at most \(Limits.stewardRequestBytes) bytes"))
+            }
+            let message = try StewardRequest(from: &body)
+            guard let method = StewardMethod(rawValue: message.method) else { return fail(stream, WireError(.unsupported)) }
+            submit(message.handle, stream, .steward(StewardCall(method: method, body: message.body, endUser: message.endUser)))
         case .put, .update, .delete, .batch:
             if body.remaining > Limits.lightRequestBytes, worker.mustHoldLargeWrite(of: body.remaining) {
                 worker.hold(opcode, stream: stream, body: try body.readSpan(body.remaining), from: self)

@@ -28,7 +28,7 @@ extension LoopWorker {
             guard let scan = item.connection.scans[request.stream] else { return true }
             return permits(scan.message.preamble.dataset, item, scope, view)
         // Who is who and what there is: of those hardly any change is on its way, and nobody asks often.
-        case .bind, .describe, .write, .openSession: return false
+        case .bind, .describe, .write, .openSession, .steward: return false
         }
     }
 

@@ -6,6 +6,7 @@ import Disclosures
 import NIOCore
 import Reads
 import Replica
+import Stewardship
 import Store
 import TLSServer
 import Tokens
@@ -24,6 +25,8 @@ final class LoopWorker: @unchecked Sendable {
     let store: StateStore
     let settings: QuerySettings
     let audit: @Sendable (QueryEvent) -> Void
+    let auditDurably: @Sendable (QueryEvent) async -> Bool
+    let desk: StewardDesk
     /// What all connections of the server occupy together.
     let occupancy: Occupancy
     // It calls nothing while it changes.
@@ -86,7 +89,7 @@ final class LoopWorker: @unchecked Sendable {
     init(
         eventLoop: any EventLoop, number: Int, replica: Replica, store: StateStore, settings: QuerySettings, occupancy: Occupancy,
         certificateEnds: CertificateEnds, disclosures: DisclosureLog, charges: DailyCharges, backlogBytes: Int,
-        audit: @escaping @Sendable (QueryEvent) -> Void
+        desk: StewardDesk, audit: @escaping @Sendable (QueryEvent) -> Void, auditDurably: @escaping @Sendable (QueryEvent) async -> Bool
     ) {
         self.eventLoop = eventLoop
         self.number = number
@@ -97,7 +100,7 @@ final class LoopWorker: @unchecked Sendable {
         polling = BusyPolling(on: eventLoop, microseconds: settings.busyPollMicroseconds)
         self.occupancy = occupancy
         self.certificateEnds = certificateEnds
-        self.audit = audit
+        (self.desk, self.audit, self.auditDurably) = (desk, audit, auditDurably)
         self.disclosures = disclosures
         turnLines = TurnLines(log: disclosures, charges: charges, wallClock: settings.wallClock)
         unsynced = UnsyncedLines(bytesMax: backlogBytes)
@@ -345,7 +348,7 @@ final class LoopWorker: @unchecked Sendable {
         if request.readsRecords { count(1, request.ground) }
         var answering = Answering(request: request, stream: request.stream, connection: connection, worker: self, basis: basis)
         answering.answer(view, &plans)
-        connection.done(request)
+        if !answering.isAway { connection.done(request) }
     }
 
     private func count(_ reads: Int, _ ground: Request.Ground) {

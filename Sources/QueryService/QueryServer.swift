@@ -6,6 +6,7 @@ import NIOCore
 import NIOPosix
 import Reads
 import Replica
+import Stewardship
 import Store
 import Synchronization
 import TLSServer
@@ -27,9 +28,11 @@ package final class QueryServer: Sendable {
     /// - Parameters:
     ///   - store: the replica's state.
     ///   - audit: called on event loops; must not block.
+    ///   - auditDurably: for a line that an answer waits for; false if it may not be on the disk. Nil tells `audit`.
     package init(
         settings: QuerySettings, group: any EventLoopGroup, replica: Replica, store: StateStore,
-        disclosures: DisclosureLog, audit: @escaping @Sendable (QueryEvent) -> Void
+        disclosures: DisclosureLog, audit: @escaping @Sendable (QueryEvent) -> Void,
+        auditDurably: (@Sendable (QueryEvent) async -> Bool)? = nil
     ) {
         self.settings = settings
         self.group = group
@@ -40,10 +43,17 @@ package final class QueryServer: Sendable {
         let certificateEnds = certificateEnds
         let charges = DailyCharges(earlier: disclosures.chargedAtOpening)
         let backlogBytes = settings.disclosureBacklogBytes / Array(group.makeIterator()).count
+        let desk = StewardDesk(store: store, replica: replica, clock: settings.clock)
+        let tell: @Sendable (QueryEvent) async -> Bool = { event in
+            if let auditDurably { return await auditDurably(event) }
+            audit(event)
+            return true
+        }
         workers = group.makeIterator().enumerated().map {
             LoopWorker(
                 eventLoop: $1, number: $0, replica: replica, store: store, settings: settings, occupancy: occupancy,
-                certificateEnds: certificateEnds, disclosures: disclosures, charges: charges, backlogBytes: backlogBytes, audit: audit)
+                certificateEnds: certificateEnds, disclosures: disclosures, charges: charges, backlogBytes: backlogBytes, desk: desk, audit: audit,
+                auditDurably: tell)
         }
     }
 

@@ -88,6 +88,8 @@ package enum QueryEvent: Hashable, Sendable {
     case misbehaved(certificate: String, code: UInt16, remote: String)
     /// A stored record does not fit its checksum.
     case damagedRecord(dataset: DatasetID)
+    /// A steward method that changes the catalogue was called, or one that reads was denied.
+    case stewardship(StewardLine)
 }
 
 /// The protocol's name in the TLS handshake.

@@ -25,6 +25,7 @@ final class Request {
         /// A write that the snapshot at hand did not allow: looked at again behind a barrier, since the right may be new.
         case write(WaitingWrite)
         case openSession
+        case steward(StewardCall)
     }
 
     /// 0 for GETs.
@@ -89,7 +90,7 @@ final class Request {
     var readsRecords: Bool {
         switch body {
         case .gets, .multiGet, .count, .countStep, .scan, .lookup, .scanStep, .watch: true
-        case .bind, .describe, .write, .openSession: false
+        case .bind, .describe, .write, .openSession, .steward: false
         }
     }
 
@@ -105,6 +106,7 @@ final class Request {
         case .watch: "watch"
         case let .write(write): "\(write.opcode)"
         case .openSession: "openSession"
+        case .steward: "steward"
         }
     }
 
@@ -119,6 +121,7 @@ extension Request.Body {
         case let .describe(message): message.preamble.dataset == DatasetID(0) && message.code.isEmpty
         case let .multiGet(message): message.count > 64
         case let .watch(_, isBrief): !isBrief
+        case let .steward(call): !call.method.changes
         case .bind, .gets, .lookup, .write, .openSession: false
         }
     }
@@ -133,7 +136,7 @@ extension Request.Body {
         case let .scan(message), let .lookup(message): consistency = message.preamble.consistency
         case let .countStep(state): consistency = state.message.preamble.consistency
         case let .scanStep(_, asked): consistency = asked
-        case .bind, .write, .openSession, .watch: return nil
+        case .bind, .write, .openSession, .watch, .steward: return nil
         }
         if case let .stale(age) = consistency { return age }
         return nil

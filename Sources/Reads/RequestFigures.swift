@@ -5,7 +5,7 @@ import Wire
 package struct RequestFigures: Sendable {
     /// What was asked.
     package enum Operation: UInt8, Sendable, CaseIterable {
-        case get, multiGet, scan, count, describe, bind, openSession, put, update, delete, batch, watch
+        case get, multiGet, scan, count, describe, bind, openSession, put, update, delete, batch, watch, steward
 
         /// Nil for what is no request of a client.
         package init?(_ opcode: Opcode) {
@@ -22,6 +22,7 @@ package struct RequestFigures: Sendable {
             case .delete: self = .delete
             case .batch: self = .batch
             case .watch: self = .watch
+            case .steward: self = .steward
             default: return nil
             }
         }
@@ -54,7 +55,7 @@ package struct RequestFigures: Sendable {
     }
 
     /// By operation: all that were answered, also with an error.
-    private var answers = InlineArray<12, Int>(repeating: 0)
+    private var answers = InlineArray<13, Int>(repeating: 0)
     /// By operation and failure.
     private var failures = [Int](repeating: 0, count: Operation.allCases.count * Failure.allCases.count)
 
@@ -136,7 +137,7 @@ package struct RequestFigures: Sendable {
         case .count: scans.add(nanoseconds: nanoseconds)
         case .put, .update, .delete, .batch: writes.add(nanoseconds: nanoseconds)
         // Each batch of a scan is timed by itself, and a WATCH without its wait.
-        case .get, .scan, .watch, .describe, .bind, .openSession: break
+        case .get, .scan, .watch, .describe, .bind, .openSession, .steward: break
         }
     }
 

@@ -26,6 +26,8 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
 
     /// Administration, on its own port.
     case adminRequest = 0x40
+    /// Listed datasets, agreements and their verbs, on the client port.
+    case steward = 0x41
 
     // Answers.
     case welcome = 0x81
@@ -41,6 +43,7 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
     case written = 0xA0
     case changes = 0xB0
     case adminReply = 0xC0
+    case stewardReply = 0xC1
     /// The node takes no new requests on this connection.
     case goAway = 0xE0
     case error = 0xFF
@@ -53,9 +56,9 @@ package enum Opcode: UInt8, Sendable, CaseIterable {
         switch self {
         case .hello, .ping: .connection
         case .cancel, .scanCredit: .control
-        case .bind, .openSession, .describe, .get, .multiGet, .scan, .count, .put, .update, .delete, .batch, .watch, .adminRequest: .request
+        case .bind, .openSession, .describe, .get, .multiGet, .scan, .count, .put, .update, .delete, .batch, .watch, .adminRequest, .steward: .request
         case .welcome, .bound, .pong, .session, .description, .record, .records, .scanBatch, .counted, .written, .changes, .adminReply,
-            .goAway, .error:
+            .stewardReply, .goAway, .error:
             .answer
         }
     }

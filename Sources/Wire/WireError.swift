@@ -77,7 +77,7 @@ public enum RetryAdvice: UInt8, Sendable, CaseIterable {
 ///     English string16 | Vietnamese string16 | path string16 | detail string16
 ///
 /// On stream 0 it concerns the connection, which then ends. The texts are the table's (`ErrorCode`), never made from values. `path`
-/// and `detail` are for administrators; on the client port `detail` only says why a certificate, a filter, a position or a logged read is refused.
+/// and `detail` are for administrators; on the client port they only say why a certificate, a filter, a position, a logged read or a steward's request is refused.
 public struct WireError: Error, Equatable, Sendable, CustomStringConvertible {
     /// Stable.
     public var number: UInt16

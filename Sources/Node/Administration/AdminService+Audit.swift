@@ -40,10 +40,13 @@ extension AdminService {
             answer = served.reply.body
         case .failure(let failure): outcome = "KHO-\(failure.error.number)"
         }
+        // A steward method has the same name and target from either port.
+        let inner = AdminMethod(rawValue: method) == .stewardship ? body["method"]?.string : nil
+        let steward = inner.flatMap { StewardMethod(rawValue: $0) }
         var line: [(String, Document)] = [
             ("principal", .string("\(caller.name.role)/\(caller.agency)/\(caller.system)")),
-            ("method", .string(method)),
-            ("target", .string(Self.target(body))),
+            ("method", .string(steward?.rawValue ?? method)),
+            ("target", .string(steward?.target(of: body["document"] ?? .null, answer: answer) ?? Self.target(body))),
         ]
         if let verb = Self.verb(body) { line.append(("verb", verb)) }
         // Other methods ignore the member.

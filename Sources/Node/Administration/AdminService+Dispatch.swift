@@ -67,6 +67,7 @@ extension AdminService {
         case .catalogueShow: return try await incoming.serve(.catalogueShow, by: show)
         case .catalogueApply: return try await incoming.serve(.catalogueApply, by: apply)
         case .catalogueChange: return try await incoming.serve(.catalogueChange, by: change)
+        case .stewardship: return try await incoming.serve(.stewardship, by: steward)
         case .accessExplain: return try await incoming.serve(.accessExplain, by: explain)
         case .tokenCheck: return try await incoming.serve(.tokenCheck, by: checkToken)
         case .indexList: return try await incoming.serve(.indexList, by: listIndexes)

@@ -125,7 +125,7 @@ private struct Scan {
     /// Adds the line to the page if it is an act of the time asked for. False if it is such a line and is damaged.
     mutating func take(_ line: UnsafeRawBufferPointer) -> Bool {
         // Most lines may be denials, which are not parsed. A text cannot hold these marks: its quotes are escaped.
-        let isAct = Self.has(line, "\"event\":\"administration\"")
+        let isAct = Self.has(line, "\"event\":\"administration\"") || Self.has(line, "\"event\":\"stewardship\"")
         guard isAct || Self.has(line, "\"event\":\"linesLost\"") else { return true }
         guard let document = try? JSONReader.document(Array(line), file: ""), let time = document["time"]?.string
         else { return false }

@@ -27,15 +27,26 @@ final class QueryAudit: Sendable {
     }
 
     /// From any thread; does not wait.
-    func take(_ event: QueryEvent) {
+    func take(_ event: QueryEvent) { if count(event) { write(event, count: nil) } }
+
+    /// Returns when the event is counted, or its line is on the disk. False if that is not sure. A change of the catalogue
+    /// always gets a line of its own.
+    func takeDurably(_ event: QueryEvent) async -> Bool {
+        guard event.isChange || count(event) else { return true }
+        let (name, members) = event.line
+        return (try? await audit.writeDurably(name, members)) != nil
+    }
+
+    /// Whether the event is to be a line now.
+    private func count(_ event: QueryEvent) -> Bool {
         let (isNew, schedules) = state.withLock { state in
             defer { state.isScheduled = true }
             let now = clock()
             state.refusedTokens.add(event, now: now)
             return (state.repeated.add(event, now: now), !state.isScheduled)
         }
-        if isNew { write(event, count: nil) }
         if schedules { schedule() }
+        return isNew
     }
 
     /// Tokens that were refused lately.
@@ -71,6 +82,18 @@ extension QueryEvent {
         text.flatMap { $0.isEmpty ? nil : [(name, .string($0))] } ?? []
     }
 
+    fileprivate var isChange: Bool { if case .stewardship(let line) = self { line.index != nil } else { false } }
+
+    /// With the members of an `administration` line, so that `AuditAct` reads both.
+    private static func members(of line: StewardLine) -> [(String, Document)] {
+        var members: [(String, Document)] = [("principal", .string(line.principal))]
+        members += member("gateway", line.gateway) + member("endUser", line.endUser)
+        members += [("method", .string(line.method)), ("target", .string(line.target))]
+        members.append(("outcome", .string(line.error.map { "KHO-\($0)" } ?? "done")))
+        members.append(("index", line.index.map { .int($0) } ?? .null))
+        return members + [("remote", .string(line.remote)), ("clusterID", .string(line.clusterID))]
+    }
+
     /// The line's event and members.
     fileprivate var line: (String, [(String, Document)]) {
         switch self {
@@ -101,6 +124,7 @@ extension QueryEvent {
                 "protocolError",
                 [("certificate", .string(certificate)), ("error", .string("KHO-\(code)")), ("remote", .string(remote))]
             )
+        case let .stewardship(line): ("stewardship", Self.members(of: line))
         case let .damagedRecord(dataset): ("damagedRecord", [("dataset", .int(Int64(dataset.rawValue)))])
         }
     }

@@ -68,6 +68,7 @@ extension QueryEvent {
         case let .denied(principal, _, _, _, _, _): principal
         case let .unauthenticated(certificate, _, _), let .misbehaved(certificate, _, _): certificate
         case let .refusedToken(gateway, _, _, _): gateway
+        case let .stewardship(line): line.principal
         case .damagedRecord: ""
         }
     }
@@ -84,7 +85,16 @@ extension QueryEvent {
         case let .refusedToken(gateway, issuer, rule, _):
             .refusedToken(gateway: gateway, issuer: issuer, rule: rule, remote: "")
         case let .misbehaved(certificate, code, _): .misbehaved(certificate: certificate, code: code, remote: "")
+        case let .stewardship(line): .stewardship(line.withoutRemote)
         case .damagedRecord: self
         }
+    }
+}
+
+extension StewardLine {
+    fileprivate var withoutRemote: StewardLine {
+        var line = self
+        line.remote = ""
+        return line
     }
 }

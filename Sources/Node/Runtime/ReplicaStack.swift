@@ -8,6 +8,7 @@ import QueryService
 import Raft
 import Replica
 import SegmentLog
+import Stewardship
 import Store
 import Transport
 
@@ -20,6 +21,8 @@ final class ReplicaStack: Sendable {
     let peers: PeerNetwork
     let query: QueryServer?
     let queryAudit: QueryAudit?
+    /// The administration port's.
+    let desk: StewardDesk
     let disclosures: DisclosureLog
     let disclosureUpkeep: DisclosureUpkeep
     private let indexBuilder: IndexBuilder
@@ -107,11 +110,13 @@ final class ReplicaStack: Sendable {
             settings.busyPollMicroseconds = bounds.busyPollMicroseconds
             let lines = QueryAudit(audit, loop: loops.peers.next())
             query = QueryServer(
-                settings: settings, group: loops.clients, replica: replica, store: store, disclosures: disclosures, audit: { lines.take($0) })
+                settings: settings, group: loops.clients, replica: replica, store: store, disclosures: disclosures, audit: { lines.take($0) },
+                auditDurably: { await lines.takeDurably($0) })
             queryAudit = lines
         } else {
             (query, queryAudit) = (nil, nil)
         }
+        desk = StewardDesk(store: store, replica: replica)
         indexBuilder = IndexBuilder(store: store, replica: replica, query: query, loops: Array(loops.clients.makeIterator()))
         self.store = store
         logger.info(

@@ -37,6 +37,7 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var catalogueShow: AdminCall<ShowRequest, Document> { .init(.catalogueShow) }
     package static var catalogueApply: AdminCall<ApplyRequest, ApplyAnswer> { .init(.catalogueApply) }
     package static var catalogueChange: AdminCall<ChangeRequest, ChangeAnswer> { .init(.catalogueChange) }
+    package static var stewardship: AdminCall<StewardshipRequest, Document> { .init(.stewardship) }
     package static var accessExplain: AdminCall<ExplainRequest, AccessExplanation> { .init(.accessExplain) }
     package static var tokenCheck: AdminCall<TokenCheckRequest, TokenCheckAnswer> { .init(.tokenCheck) }
 

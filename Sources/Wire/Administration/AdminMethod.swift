@@ -28,6 +28,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case catalogueShow = "catalogue.show"
     case catalogueApply = "catalogue.apply"
     case catalogueChange = "catalogue.change"
+    case stewardship
     case accessExplain = "access.explain"
     case tokenCheck = "token.check"
     case indexList = "index.list"
@@ -59,7 +60,8 @@ package enum AdminMethod: String, CaseIterable, Sendable {
         case .clusterForm, .clusterRescan, .memberAdd, .nodeBackupEnd:
             .changesIdempotently
         case .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup, .clusterGenesis, .clusterConfigure, .clusterUpgrade,
-            .memberPromote, .memberRemove, .memberReplace, .memberTransfer, .catalogueApply, .catalogueChange:
+            .memberPromote, .memberRemove, .memberReplace, .memberTransfer, .catalogueApply, .catalogueChange,
+            .stewardship:
             .changes
         }
     }
@@ -83,7 +85,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup,
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
             .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
-            .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage, .disclosureMarks,
+            .stewardship, .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage, .disclosureMarks,
             .disclosureVerify, .disclosureMark, .indexList, .indexExplain, .indexAdvise:
             false
         }

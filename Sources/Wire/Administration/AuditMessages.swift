@@ -51,7 +51,7 @@ package struct AuditPage: AdminObject {
     }
 }
 
-/// An `administration` line of an audit file (docs/disk-format.md).
+/// An `administration` or `stewardship` line of an audit file (docs/disk-format.md).
 package struct AuditAct: AdminObject {
     /// ISO 8601 in UTC with milliseconds, so the texts sort as the times do.
     package var time = ""
@@ -72,6 +72,11 @@ package struct AuditAct: AdminObject {
     package var remote = ""
     /// The id of the cluster whose log that is. Release 0.3.0 does not write it.
     package var clusterID: String?
+    /// Of a steward's act: who passed it on, and the person who acted.
+    package var gateway: String?
+    package var endUser: String?
+    /// Of a steward's request that changed nothing: how often it was repeated since its last line.
+    package var count: Int64?
 
     package init() {}
 
@@ -89,5 +94,8 @@ package struct AuditAct: AdminObject {
         coder.nullable("index", &index)
         coder.required("remote", &remote)
         coder.nullable("clusterID", &clusterID)
+        coder.optional("gateway", &gateway)
+        coder.optional("endUser", &endUser)
+        coder.optional("count", &count)
     }
 }

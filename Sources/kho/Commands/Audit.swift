@@ -97,7 +97,7 @@ extension AuditAct {
         case .catalogueApply, .catalogueChange: verb ?? "apply"
         case .nodeBackupPiece: "node backup (sent)"
         case .nodeBackupEnd: "node backup (\(verb ?? "ended"))"
-        case nil: method
+        case nil: StewardMethod(rawValue: method) == nil ? method : method.replacing(".", with: " ")
         default: method.replacing(".", with: " ")
         }
     }
@@ -107,7 +107,8 @@ extension AuditTrail {
     /// `kho audit`.
     var report: Report {
         let rows = acts.map { act -> Document in
-            let changes = (act.changes ?? []) + (act.level.map { ["level \($0)"] } ?? [])
+            var changes = (act.changes ?? []) + (act.level.map { ["level \($0)"] } ?? [])
+            if let count = act.count { changes.append("repeats: \(count)") }
             let shown: [Document.Member] = [
                 .init("by", .string(act.actor)),
                 .init("command", .string(act.command + (act.isDryRun ? " --dry-run" : ""))),

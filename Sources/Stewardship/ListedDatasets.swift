@@ -1,0 +1,50 @@
+import Catalogue
+import Core
+import Glibc
+import Records
+import Wire
+
+/// The method `catalogue`: what every registered system may know of listed datasets.
+struct ListedDatasets {
+    let catalogue: Catalogue
+
+    /// `{datasets, next?}`.
+    func page(_ query: CatalogueQuery, for asker: Asker, bytesMax: Int) throws(StewardError) -> Document {
+        guard asker != .anonymous else { throw .denied }
+        let question = query.words ?? ""
+        guard question.utf8.count <= Limits.catalogueWordsBytes else {
+            throw .invalid("words", "expected at most \(Limits.catalogueWordsBytes) bytes of text")
+        }
+        let words = Fold.text(question).utf8.split(separator: 0x20).map { String(decoding: $0, as: UTF8.self) }
+        let listed = Page.sorted(catalogue.datasets.filter(\.listed), after: query.after, code: \.code)
+        let found = listed.lazy.filter { words.isEmpty || has($0, words) }
+        return Page.document("datasets", Page.of(found, bytesMax: bytesMax, code: \.code, document: document))
+    }
+
+    /// Whether all folded words occur in what is shown of the dataset.
+    private func has(_ dataset: Dataset, _ words: [String]) -> Bool {
+        let about = dataset.about ?? AboutDataset()
+        var said = [dataset.code, dataset.name, ownerName(of: dataset)]
+        said += [about.nameEnglish, about.description, about.descriptionEnglish].compactMap { $0 }
+        said += about.keywords + dataset.schema.fields.map(\.title)
+        return Fold.text(said.joined(separator: " ")).withCString { text in
+            words.allSatisfy { strstr(text, $0) != nil }
+        }
+    }
+
+    private func ownerName(of dataset: Dataset) -> String { catalogue.agency(dataset.owner)?.name ?? "" }
+
+    /// Without a field's code list, which may be unlisted.
+    private func document(_ dataset: Dataset) -> Document {
+        let whole = catalogue.document(of: dataset)
+        var members = whole.members(named: ["code", "name", "owner"])
+        members.append(.init("ownerName", .string(ownerName(of: dataset))))
+        members += whole.members(named: ["class", "kind", "key", "keyTitle"])
+        members.append(.init("keySensitivity", .string(dataset.keySensitivity.name)))
+        members += whole.members(named: ["person", "about"])
+        let fields = (whole["fields"]?.array ?? []).map { field in
+            Document.object(field.members(named: ["name", "title", "kind", "sensitivity"]))
+        }
+        return .object(members + [.init("fields", .array(fields))])
+    }
+}

@@ -1,0 +1,28 @@
+import Catalogue
+import Core
+import Store
+import Wire
+
+/// The reading methods: functions of a snapshot and of who asks. Each judges the right itself.
+enum Readings {
+    /// - Parameter bytesMax: after so many bytes of elements a page ends.
+    static func answer(
+        _ method: StewardMethod, _ body: Document, for asker: Asker, bytesMax: Int, _ view: borrowing ReadView
+    ) throws(StewardError) -> Document {
+        switch method {
+        case .catalogue:
+            return try ListedDatasets(catalogue: view.catalogue).page(try request(body), for: asker, bytesMax: bytesMax)
+        case .agreements:
+            let seen = SeenAgreements(catalogue: view.catalogue, time: view.state.time, asker: asker)
+            return try seen.page(try request(body), bytesMax: bytesMax)
+        default: throw .refused(WireError(.unsupported))
+        }
+    }
+
+    /// Throws `INVALID_REQUEST` with the place of the fault.
+    static func request<Request: AdminValue>(_ body: Document) throws(StewardError) -> Request {
+        do throws(MalformedDocument) { return try Request(document: body) } catch {
+            throw .invalid(error.path, error.detail)
+        }
+    }
+}

@@ -1,0 +1,80 @@
+import Catalogue
+import Core
+import Wire
+
+/// The method `agreements`: agreements as their two parties and administrators see them.
+struct SeenAgreements {
+    let catalogue: Catalogue
+    let time: LogTime
+    let asker: Asker
+
+    private enum Side { case owner, consumer }
+
+    /// `{agreements, next?}`.
+    func page(_ query: AgreementQuery, bytesMax: Int) throws(StewardError) -> Document {
+        guard asker != .system, asker != .anonymous else { throw .denied }
+        let dataset = query.dataset.flatMap { catalogue.dataset(code: $0)?.id }
+        let seen = catalogue.agreements.filter { agreement in
+            query.code?.utf8.elementsEqual(agreement.code.utf8) != false
+                && (query.dataset == nil || agreement.dataset == dataset) && side(in: agreement) != nil
+        }
+        let sorted = Page.sorted(seen, after: query.after, code: \.code)
+        let page = Page.of(sorted, bytesMax: bytesMax, code: \.code) { document(of: $0) ?? .null }
+        return Page.document("agreements", page)
+    }
+
+    /// Nil if the asker does not see the agreement.
+    func document(of agreement: Agreement) -> Document? {
+        guard let side = side(in: agreement), let dataset = catalogue.dataset(agreement.dataset) else { return nil }
+        var members = catalogue.document(of: agreement).members(
+            named: Self.sharedMembers + (side == .owner ? ["where"] : []))
+        members.append(.init("owner", .string(catalogue.agency(dataset.owner)?.code ?? "")))
+        let stamps = [
+            ("proposed", agreement.proposed), ("decided", agreement.decided), ("suspended", agreement.suspended),
+        ]
+        for case (let name, let stamp?) in stamps { members.append(.init(name, shown(stamp).document)) }
+        var pauses = [("pause", agreement.pauses.pending(at: time))]
+        // A former consumer hears no news of the dataset.
+        if side == .owner || agreement.state == .approved {
+            pauses.append(("datasetPause", dataset.pauses.pending(at: time)))
+        }
+        for case (let name, var pause?) in pauses {
+            pause.announced = shown(pause.announced)
+            members.append(.init(name, pause.document))
+        }
+        return .object(members)
+    }
+
+    private static let sharedMembers = [
+        "code", "dataset", "consumer", "consumerAgency", "actions", "fields", "purpose", "from", "until",
+        "recordsADay", "reference", "state",
+    ]
+
+    /// Administrators see what owners see.
+    private func side(in agreement: Agreement) -> Side? {
+        guard case .steward(let agency) = asker else { return asker == .administrator ? .owner : nil }
+        guard let dataset = catalogue.dataset(agreement.dataset) else { return nil }
+        if dataset.owner == agency { return .owner }
+        let consumer: AgencyID? =
+            switch agreement.consumer {
+            case .agency(let id): id
+            case .principal(let id): catalogue.principal(id)?.agency
+            }
+        return consumer == agency && (dataset.listed || !Self.isDraft(agreement)) ? .consumer : nil
+    }
+
+    /// Whether an administrator has entered it and nobody has approved it. It must not tell of an unlisted dataset.
+    private static func isDraft(_ agreement: Agreement) -> Bool {
+        guard agreement.proposed?.isBySteward != true else { return false }
+        return agreement.state == .proposed || (agreement.decided.map { $0.act != .approve } ?? false)
+    }
+
+    /// An agency sees the names of its own staff alone.
+    private func shown(_ stamp: Stamp) -> Stamp {
+        guard case .steward(let agency) = asker else { return stamp }
+        var stamp = stamp
+        let own = (catalogue.agency(agency)?.code ?? "") + "/"
+        if !stamp.principal.utf8.starts(with: own.utf8) { stamp.endUser = nil }
+        return stamp
+    }
+}

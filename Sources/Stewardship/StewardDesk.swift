@@ -1,0 +1,128 @@
+import Catalogue
+import Core
+import Dispatch
+import Replica
+import Store
+import Synchronization
+import Wire
+
+/// Carries out steward methods from this node's state. The port must have passed a read barrier since the request came.
+package final class StewardDesk: Sendable {
+    private let store: StateStore
+    private let replica: Replica
+    private let clock: @Sendable () -> MonotonicTime
+    /// Two queues, so that no report delays a suspension. Each takes one processor at most.
+    private let reading = DispatchQueue(label: "kho-readings"), changing = DispatchQueue(label: "kho-changes")
+    private let throttle = Mutex(ChangeThrottle())
+    /// For each principal with a change in progress, its further changes that wait.
+    private let waiting = Mutex<[PrincipalID: ArraySlice<CheckedContinuation<Void, Never>>]>([:])
+
+    /// - Parameter clock: of the throttle.
+    package init(
+        store: StateStore, replica: Replica, clock: @escaping @Sendable () -> MonotonicTime = { MonotonicTime.now() }
+    ) {
+        (self.store, self.replica, self.clock) = (store, replica, clock)
+    }
+
+    /// The method's answer. That of a change has `index` if an entry was written.
+    ///
+    /// - Parameter bytesMax: of the largest frame that the caller takes.
+    package func answer(
+        _ method: StewardMethod, _ body: Document, from caller: StewardCaller, bytesMax: Int = Limits.frameBytes
+    ) async -> Result<Document, StewardError> {
+        guard let verb = Act.Verb(rawValue: method.rawValue) else {
+            return await look(on: reading, for: caller) { asker, view throws(StewardError) in
+                try Readings.answer(method, body, for: asker, bytesMax: bytesMax, view)
+            }
+        }
+        await enter(caller.principal)
+        defer { leave(caller.principal) }
+        do throws(StewardError) {
+            return .success(try await change(Act(verb: verb, document: body, endUser: caller.endUser), by: caller))
+        } catch { return .failure(error) }
+    }
+
+    // MARK: Changes
+
+    private func change(_ act: Act, by caller: StewardCaller) async throws(StewardError) -> Document {
+        let trial = try await look(on: changing, for: caller) { asker, view throws(StewardError) in
+            try Trial(act, by: caller.principal, as: asker, in: view.catalogue, after: view.state)
+        }.get()
+        var answer = trial.answer
+        if !trial.isUnchanged {
+            if let agency = trial.throttled, let wait = throttle.withLock({ $0.take(for: agency, now: clock()) }) {
+                throw .refused(WireError(.throttled, retryAfterMilliseconds: wait))
+            }
+            answer = try await propose(Command.act(act, actor: caller.principal).by(caller.bearer))
+        }
+        guard answer["kind"] == "agreement", let code = answer["code"]?.string else { return answer }
+        let seen: Result<Document?, StewardError> = await look(on: changing, for: caller) { asker, view in
+            let seen = SeenAgreements(catalogue: view.catalogue, time: view.state.time, asker: asker)
+            return view.catalogue.agreement(code: code).flatMap { seen.document(of: $0) }
+        }
+        // The change stands, whatever goes wrong with looking at it.
+        guard case .success(let agreement?) = seen else { return answer }
+        return .object((answer.members ?? []) + [.init("agreement", agreement)])
+    }
+
+    /// The outcome's document with the entry's index.
+    private func propose(_ command: Command) async throws(StewardError) -> Document {
+        let result = await withCheckedContinuation { continuation in
+            replica.propose(command.encoded()) { continuation.resume(returning: $0) }
+        }
+        switch result {
+        case .applied(.catalogueChanged(let answer)?, let position):
+            return .object((answer.members ?? []) + [.init("index", .int(Int64(position.index.rawValue)))])
+        case .applied(.rejected(let rejection)?, _): throw StewardError(rejection)
+        case .applied, .unknown: throw .refused(WireError(.outcomeUnknown, retryAfterMilliseconds: 200))
+        case .refused(.busy): throw .refused(WireError(.throttled, retryAfterMilliseconds: 50))
+        case .refused(.diskFull): throw .refused(WireError(.lowSpace, retryAfterMilliseconds: 1_000))
+        case .refused: throw .refused(WireError(.unavailable, retryAfterMilliseconds: 200))
+        }
+    }
+
+    /// Returns when no other change of the principal is in progress.
+    private func enter(_ principal: PrincipalID) async {
+        await withCheckedContinuation { (continuation: CheckedContinuation<Void, Never>) in
+            let isFirst = waiting.withLock { waiting in
+                guard waiting[principal]?.append(continuation) == nil else { return false }
+                waiting[principal] = []
+                return true
+            }
+            if isFirst { continuation.resume() }
+        }
+    }
+
+    private func leave(_ principal: PrincipalID) {
+        let next: CheckedContinuation<Void, Never>? = waiting.withLock { waiting in
+            if let next = waiting[principal]?.popFirst() { return next }
+            waiting[principal] = nil
+            return nil
+        }
+        next?.resume()
+    }
+
+    // MARK: Snapshots
+
+    /// Calls on the queue with the newest snapshot, and with what the caller is in it.
+    private func look<T: Sendable>(
+        on queue: DispatchQueue, for caller: StewardCaller,
+        _ body: @escaping @Sendable (Asker, borrowing ReadView) throws(StewardError) -> T
+    ) async -> Result<T, StewardError> {
+        await withCheckedContinuation { continuation in
+            queue.async { [self] in continuation.resume(returning: lookNow(for: caller, body)) }
+        }
+    }
+
+    private func lookNow<T>(
+        for caller: StewardCaller, _ body: (Asker, borrowing ReadView) throws(StewardError) -> T
+    ) -> Result<T, StewardError> {
+        do throws(StoreError) {
+            return try store.withReadView { view throws(StoreError) -> Result<T, StewardError> in
+                do throws(StewardError) {
+                    return .success(try body(try Asker(caller, in: view.catalogue, at: view.state.time), view))
+                } catch { return .failure(error) }
+            }
+        } catch { return .failure(.store(error)) }
+    }
+}

@@ -1,0 +1,51 @@
+import Catalogue
+import Core
+import Store
+import Wire
+
+/// What an act would do, found on a copy of the catalogue.
+struct Trial: Sendable {
+    let answer: Document
+    let isUnchanged: Bool
+    /// The agency whose turn the change takes; nil if it needs none.
+    let throttled: AgencyID?
+
+    /// Throws what the state machine would answer.
+    init(
+        _ act: Act, by principal: PrincipalID, as asker: Asker, in catalogue: Catalogue, after state: AppliedState
+    ) throws(StewardError) {
+        guard asker != .system, asker != .anonymous else { throw .denied }
+        var copy = catalogue
+        let result: ActResult
+        do throws(ActError) {
+            result = try copy.perform(act, by: principal, at: state.position.index.next, time: state.time)
+        } catch { throw StewardError(Rejection(error)) }
+        (answer, isUnchanged) = (result.answer, result.isUnchanged)
+        if case .steward(let agency) = asker, !Self.endsARight(act, in: catalogue, at: state.time) {
+            throttled = agency
+        } else {
+            throttled = nil
+        }
+    }
+
+    /// Whether the act takes away what is not taken away yet. That cannot be repeated without a throttled change.
+    private static func endsARight(_ act: Act, in catalogue: Catalogue, at time: LogTime) -> Bool {
+        guard act.takesAway, let code = act.document["code"]?.string else { return false }
+        switch StewardMethod(rawValue: act.verb.rawValue) {
+        case .pauseAgreement: return catalogue.agreement(code: code)?.pauses.pending(at: time) == nil
+        case .pauseDataset: return catalogue.dataset(code: code)?.pauses.pending(at: time) == nil
+        default: return true
+        }
+    }
+}
+
+extension StewardError {
+    /// The text of a refused act names only what its caller sees.
+    init(_ rejection: Rejection) {
+        switch rejection.reason {
+        case .unauthenticated: self = .unauthenticated
+        case .denied: self = .denied
+        default: self = .refused(WireError(.refused, path: rejection.path, detail: rejection.text))
+        }
+    }
+}

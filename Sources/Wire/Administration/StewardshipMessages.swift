@@ -1,0 +1,57 @@
+import Core
+
+/// The request of `stewardship`: what STEWARD asks on the client port.
+package struct StewardshipRequest: AdminRequestBody {
+    /// A `StewardMethod`, or one of a newer release.
+    package var method = ""
+    package var body = Document.null
+
+    package init() {}
+    package init(method: StewardMethod, body: Document = .null) { (self.method, self.body) = (method.rawValue, body) }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.text("method", &method)
+        coder.required("document", &body)
+    }
+
+    package var isReadOnly: Bool { StewardMethod(rawValue: method)?.changes == false }
+}
+
+/// The request of the steward method `catalogue`.
+package struct CatalogueQuery: AdminObject {
+    /// Only datasets that have all these words, whatever their capitals and tone marks.
+    package var words: String?
+    /// `next` of the previous page.
+    package var after: String?
+
+    package init() {}
+    package init(words: String, after: String? = nil) {
+        (self.words, self.after) = (words.isEmpty ? nil : words, after)
+    }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.optional("words", &words)
+        coder.optional("after", &after)
+    }
+}
+
+/// The request of the steward method `agreements`.
+package struct AgreementQuery: AdminObject {
+    /// Only the agreement of this code.
+    package var code: String?
+    /// Only those about the dataset of this code.
+    package var dataset: String?
+    /// `next` of the previous page.
+    package var after: String?
+
+    package init() {}
+    package init(code: String? = nil, dataset: String? = nil, after: String? = nil) {
+        (self.code, self.dataset, self.after) = (code, dataset, after)
+    }
+
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.optional("code", &code)
+        coder.optional("dataset", &dataset)
+        coder.optional("after", &after)
+    }
+}
