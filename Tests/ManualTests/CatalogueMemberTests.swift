@@ -9,6 +9,7 @@ import Testing
     private static let readers = [
         ("CatalogueChange.swift", ["Agency", "Principal"]), ("Catalogue+Datasets.swift", ["Dataset", "Field"]),
         ("Catalogue+About.swift", ["About"]), ("Catalogue+Agreements.swift", ["Agreement"]),
+        ("Catalogue+Rules.swift", ["Rules"]),
     ]
 
     @Test(arguments: readers)

@@ -1,0 +1,38 @@
+import Core
+import Records
+import TestSupport
+import Testing
+
+@testable import Web
+
+extension BrowsingTests {
+    @Test func aHarvestDuringAPauseKeepsTheDatasetAndItsPageSaysWhy() async throws {
+        let served = try #require(ServedCluster.current)
+        try served.apply(
+            "{kind: dataset, code: resting, owner: owner, class: open, "
+                + "fields: [{name: name, kind: string, sensitivity: public}]}")
+        let put = try await served.send(
+            "/v1/datasets/resting/records/a", as: served.token(of: "owner"), method: "PUT", body: #"{"name":"CANARY"}"#)
+        #expect(try await put.answer().status < 300)
+        let end = CalendarDate(day: LocalDay(at: WallClock.now()).rawValue + 2).text
+        try served.cluster.commandWhenReady(
+            ["dataset", "pause", "resting", "--urgent", "--until", end, "--reason", "<b>=1+2</b>"])
+        // An anonymous caller reads the query node's copy.
+        let deadline = MonotonicTime.now().adding(milliseconds: 30_000)
+        while try await served.get("/v1/datasets/resting/records/a", as: nil).status != 403 {
+            try #require(MonotonicTime.now() < deadline)
+            try await Task.sleep(for: .milliseconds(20))
+        }
+        try await served.get("/v1/datasets/resting/records", as: nil).expectRefusal(403, 2005, naming: "paused")
+
+        let visitor = try Visitor(served)
+        #expect(try await visitor.open("/mo/catalog.ttl").html.contains("/datasets/resting"))
+        let page = try await visitor.open("/mo/en/datasets/resting")
+        #expect(page.status == 200 && page.html.contains("Records are paused from"))
+        #expect(page.html.contains("&lt;b&gt;=1+2") && !page.html.contains("CANARY"))
+        for path in ["records", "record?key=a"] {
+            let page = try await visitor.open("/mo/en/datasets/resting/" + path)
+            #expect(page.status == 403 && page.html.contains("has paused this dataset"))
+        }
+    }
+}
