@@ -36,6 +36,12 @@ package struct OpenAPIService: Sendable {
             paths.append(Self.batchPath)
             schemas += Part.uploadSchemas + Self.batchSchemas(edition)
         }
+        // Without a token nobody is a registered system.
+        if tokenHeader != nil {
+            let stewardship = OpenAPIStewardship(edition: edition)
+            paths += stewardship.paths
+            schemas += stewardship.schemas
+        }
         for dataset in datasets {
             let own = dataset.schemas(edition), ownPaths = dataset.paths(isAlone: false)
             guard dataset.code != Part.anyCode else {

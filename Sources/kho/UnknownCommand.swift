@@ -62,6 +62,7 @@ enum UnknownCommand {
     static func error(in words: [String]) -> CommandError? {
         var path: [String] = []
         var commands = Kho.all
+        var takesWords = false
         for word in words {
             // `kho help` is the parser's own.
             guard !commands.isEmpty, !word.hasPrefix("-"), word != "help" else {
@@ -70,6 +71,7 @@ enum UnknownCommand {
             guard
                 let next = commands.first(where: { $0.name == word || $0.command.configuration.aliases.contains(word) })
             else {
+                if takesWords, NearestName.of(word, among: commands.map(\.name)) == nil { return nil }
                 let group = (["kho"] + path).joined(separator: " ")
                 return .usage(
                     "\(group) has no command \"\(word)\"",
@@ -77,6 +79,7 @@ enum UnknownCommand {
             }
             path.append(next.name)
             commands = subcommands(of: next.command)
+            takesWords = next.command.configuration.defaultSubcommand != nil
         }
         return nil
     }

@@ -15,6 +15,7 @@ final class ProgramUsage {
         let commandName: String
         let aliases: [String]?
         let subcommands: [Command]?
+        let defaultSubcommand: String?
         let arguments: [Argument]?
 
         func isCalled(_ name: String) -> Bool { commandName == name || aliases?.contains(name) == true }
@@ -87,7 +88,9 @@ final class ProgramUsage {
                 // The parser gives every program the command `help`.
                 let takesCommand = command.subcommands?.contains { $0.commandName != "help" } == true
                 let isName = word.allSatisfy { $0.isLowercase || $0 == "-" }
-                if isName, takesCommand { return "\(path) has no command \(word)" }
+                // The words after `kho catalogue` are those of a search.
+                let takesWords = command.defaultSubcommand == "find"
+                if isName, takesCommand, !takesWords { return "\(path) has no command \(word)" }
                 break
             }
             isValue = false

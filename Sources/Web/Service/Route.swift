@@ -15,6 +15,7 @@ package enum Route: Equatable, Sendable {
     case serviceOpenAPI
     /// Files whose records are to be written.
     case files(String)
+    case stewardship(StewardRoute)
 
     /// A dataset as a file, by the end of its name.
     package enum FileKind: String, Sendable, CaseIterable {
@@ -42,11 +43,12 @@ package enum Route: Equatable, Sendable {
             case "changes": self = .changes(dataset)
             case "files": self = .files(dataset)
             default:
-                guard parts[2].hasPrefix("records."), let kind = FileKind(rawValue: String(parts[2].dropFirst(8)))
-                else {
-                    return nil
+                if parts[2].hasPrefix("records."), let kind = FileKind(rawValue: String(parts[2].dropFirst(8))) {
+                    self = .file(dataset, kind)
+                } else {
+                    guard let route = StewardRoute(parts) else { return nil }
+                    self = .stewardship(route)
                 }
-                self = .file(dataset, kind)
             }
         case 4... where parts[0] == "datasets" && parts[2] == "records":
             // Proxies decode the %2F of a key.
@@ -54,7 +56,9 @@ package enum Route: Equatable, Sendable {
             // A slash at the end is a habit of callers, and must not name another record.
             guard parts.last != "" else { return nil }
             self = .record(parts[1], key: key)
-        default: return nil
+        default:
+            guard let route = StewardRoute(parts) else { return nil }
+            self = .stewardship(route)
         }
     }
 
@@ -65,6 +69,15 @@ package enum Route: Equatable, Sendable {
         case .file, .count: [.GET, .POST]
         case .record: [.GET, .PUT, .PATCH, .DELETE]
         case .query, .batch, .files: [.POST]
+        case let .stewardship(route): route.methods
+        }
+    }
+
+    /// Whether caches may keep what the anonymous caller gets by GET.
+    var mayBeKept: Bool {
+        switch self {
+        case .changes, .stewardship: false
+        default: true
         }
     }
 
@@ -77,6 +90,7 @@ package enum Route: Equatable, Sendable {
     var dataset: String {
         switch self {
         case .datasets, .batch, .serviceOpenAPI: ""
+        case let .stewardship(route): route.dataset
         case let .dataset(code), let .openAPI(code), let .records(code), let .file(code, _), let .record(code, _),
             let .count(code), let .query(code), let .files(code), let .changes(code):
             code

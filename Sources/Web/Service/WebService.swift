@@ -60,7 +60,7 @@ package final class WebService: Responder {
                 (response.note.principal, response.note.dataset) = (caller.principal, route.dataset)
                 response.lease = response.lease ?? lease
                 response.note.leaveOut(wait: wait, since: request.began)
-                decorate(&response, mayBeKept: caller.kind == .anonymous && method == .GET && !isFeed)
+                decorate(&response, mayBeKept: caller.kind == .anonymous && method == .GET && route.mayBeKept)
                 return response
             } catch {
                 var response = refuse(await blamed(error))
@@ -111,6 +111,7 @@ package final class WebService: Responder {
         case let .openAPI(code): try await openAPI(code, request, caller)
         case let .files(code): try await upload(code, request, caller)
         case let .file(code, kind): try await file(code, kind, request, caller)
+        case let .stewardship(route): try await stewardship(route, method, request, caller)
         }
     }
 

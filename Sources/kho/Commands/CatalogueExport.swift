@@ -8,7 +8,8 @@ import KhoClient
 /// `kho catalogue`
 struct CatalogueCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
-        commandName: "catalogue", abstract: "Work with the catalogue as a whole.", subcommands: [Export.self])
+        commandName: "catalogue", abstract: "Search the listed datasets, or export the whole catalogue.",
+        subcommands: [Find.self, Export.self], defaultSubcommand: Find.self)
 
     /// `kho catalogue export`
     struct Export: AsyncParsableCommand {

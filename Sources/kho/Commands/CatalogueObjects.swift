@@ -161,7 +161,7 @@ struct DatasetCommand: ParsableCommand {
         commandName: "dataset", abstract: "Manage datasets: owner, class and schema.",
         subcommands: [
             ListObjects<DatasetNoun>.self, ShowObject<DatasetNoun>.self, ApplyObjects<DatasetNoun>.self, DeleteObject<DatasetNoun>.self, DatasetOpenAPI.self,
-            DatasetInfer.self,
+            DatasetInfer.self, Review.self, Confirm.self, Pause.self,
         ])
 }
 
@@ -172,61 +172,4 @@ struct IssuerCommand: ParsableCommand {
             ListObjects<IssuerNoun>.self, ShowObject<IssuerNoun>.self, ApplyObjects<IssuerNoun>.self, Activate.self, Deactivate.self,
             DeleteObject<IssuerNoun>.self,
         ])
-}
-
-struct AgreementCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "agreement", abstract: "Manage agreements, which grant agencies access to datasets.",
-        subcommands: [
-            ListObjects<AgreementNoun>.self, ShowObject<AgreementNoun>.self, ApplyObjects<AgreementNoun>.self, Approve.self, Suspend.self, Revoke.self,
-            DeleteObject<AgreementNoun>.self,
-        ])
-
-    struct Approve: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Put an agreement into force.")
-        @OptionGroup var state: AgreementState
-        func run() async throws {
-            try await state.set(.approve)
-            await Grants(administration: try state.cluster.administration()).tell(ofAgreement: state.code)
-        }
-    }
-
-    struct Suspend: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Suspend an agreement until it is approved again.")
-        @OptionGroup var state: AgreementState
-        func run() async throws { try await state.set(.suspend) }
-    }
-
-    struct Revoke: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Revoke an agreement permanently.",
-            discussion: "Takes effect on all query nodes before the command returns: later reads show nothing that only this agreement allowed.")
-        @OptionGroup var state: AgreementState
-        func run() async throws { try await state.set(.revoke) }
-    }
-
-    struct AgreementState: ParsableArguments {
-        @Argument(help: "Agreement code.") var code: String
-        @Flag(help: "Show what would change; change nothing.") var dryRun = false
-        @OptionGroup var cluster: ClusterOptions
-        @OptionGroup var output: OutputOptions
-
-        func set(_ verb: ObjectChange.Verb) async throws {
-            let change = try ObjectChange.named(code, .agreement, verb)
-            let administration = try cluster.administration()
-            if dryRun {
-                // The refusal is to read and end as the command's own.
-                let run = ChangeRun(administration, told: { _, error in
-                    var error = error
-                    error.path = "code"
-                    return error.code == .refused ? CommandError(error, target: "agreement \(change.code)") : nil
-                })
-                try await run.carryOut(change, isDryRun: true, output)
-                return
-            }
-            let reply = try await administration.reply(.catalogueApply, change.request, target: "agreement \(code)")
-            for warning in reply.answer.object.warnings ?? [] { StandardStreams.warn(.relayed(warning)) }
-            output.print(CatalogueReports.applied([reply.document]))
-        }
-    }
 }

@@ -1,0 +1,103 @@
+import Core
+import JSON
+import KhoClient
+import Messages
+import NIOHTTP1
+import Records
+
+// The node judges rights and documents. Its answers are passed on, so members that a newer node adds arrive too.
+extension WebService {
+    /// `/v1/catalogue`, `/v1/agreements` and what is below it, the verbs of a dataset, `/v1/due` and `/v1/usage`.
+    func stewardship(
+        _ route: StewardRoute, _ method: HTTPMethod, _ request: WebRequest, _ caller: Caller
+    ) async throws(Problem) -> WebResponse {
+        let answer: Document
+        switch route {
+        case .catalogue:
+            let given = try request.parameters(["q", "after"])
+            let query = CatalogueQuery(words: given["q"] ?? "", after: given["after"])
+            answer = Self.page(try await caller.steward(.catalogue, query.document))
+        case .agreements where method == .GET:
+            let given = try request.parameters(["dataset", "after"])
+            let query = AgreementQuery(dataset: given["dataset"], after: given["after"])
+            answer = Self.page(try await caller.steward(.agreements, query.document))
+        case .agreements: answer = try await change(.propose, code: nil, request, caller)
+        case .agreement(let code):
+            _ = try request.parameters([])
+            let found = try await caller.steward(.agreements, AgreementQuery(code: code).document)
+            guard let agreement = found["agreements"]?.array?.first else {
+                throw Problem(.notFound, detail: "your agency has no such agreement: see /v1/agreements")
+            }
+            answer = agreement
+        case .agreementVerb(let code, let verb), .datasetVerb(let code, let verb):
+            answer = try await change(verb, code: code, request, caller)
+        case .due:
+            var query: [Document.Member] = []
+            if let within = try request.parameters(["within"])["within"] {
+                guard let days = Int64(within) else { throw .invalid("within must be a number of days") }
+                query.append(.init("within", .int(days)))
+            }
+            answer = try await caller.steward(.due, .object(query))
+        case .usage:
+            guard let month = try request.parameters(["month"])["month"] else {
+                throw .invalid("the parameter month is missing: a month such as 2026-11, or a year")
+            }
+            answer = try await caller.steward(.usage, ["month": .string(month)])
+        }
+        return WebResponse(type: "application/json", bytes: Array(JSONWriter.compact(answer).utf8))
+    }
+
+    /// Also a verb without members needs a JSON body: a form of another site cannot send that type, and a bus may know
+    /// its users by a cookie.
+    private func change(
+        _ verb: StewardMethod, code: String?, _ request: WebRequest, _ caller: Caller
+    ) async throws(Problem) -> Document {
+        _ = try request.parameters([])
+        let body = try JSONBody(request, known: verb.bodyMembers)
+        var members = code.map { [Document.Member("code", .string($0))] } ?? []
+        for name in verb.bodyMembers {
+            if let value = body[name] { members.append(.init(name, Self.plain(value))) }
+        }
+        return try await caller.steward(verb, .object(members), endUser: try request.context().endUser)
+    }
+
+    /// A value as the catalogue takes it: a whole number as such, a text in normalisation form C.
+    private static func plain(_ value: Document) -> Document {
+        if let text = value.string, !TextRules.isNFC(text) { return .string(TextRules.normalised(text)) }
+        return value.whole.map { .int($0) } ?? value
+    }
+
+    /// The cursor is called as the parameter that takes it. Elsewhere `next` is a URL.
+    private static func page(_ answer: Document) -> Document {
+        .object((answer.members ?? []).map { $0.name == "next" ? .init("after", $0.value) : $0 })
+    }
+}
+
+extension Caller {
+    /// Calls a method of stewardship.
+    func steward(_ method: StewardMethod, _ body: Document, endUser: String = "") async throws(Problem) -> Document {
+        do throws(KhoError) { return try await client.steward(method, body, endUser: endUser) } catch {
+            throw problem(error).explained(error, of: method)
+        }
+    }
+}
+
+extension Problem {
+    /// With the `detail` that a steward needs. These methods say in a refusal only what their caller may know.
+    func explained(_ error: KhoError, of method: StewardMethod) -> Problem {
+        let sentence: Message
+        switch error {
+        case .node(let refusal) where refusal.code == .denied: sentence = .relayed(method.denial)
+        case .node(let refusal)
+        where [.refused, .invalidRequest, .tooLarge, .throttled].contains(refusal.code) && !refusal.detail.isEmpty:
+            let detail = Message.relayed(refusal.detail)
+            sentence = refusal.path.isEmpty ? detail : "\(refusal.path): \(detail)"
+        case .outcomeUnknown: sentence = "check whether the change took effect; send the request again if not"
+        default: return self
+        }
+        var problem = self
+        let (english, vietnamese) = (sentence.description, Localization(.vietnamese).text(sentence))
+        (problem.detail, problem.detailVietnamese) = (english, vietnamese == english ? nil : vietnamese)
+        return problem
+    }
+}

@@ -1,0 +1,100 @@
+import ArgumentParser
+import Console
+import KhoClient
+import Messages
+import Records
+
+/// A verb of a steward or an administrator, with the members that its options give.
+struct StewardVerb {
+    let method: StewardMethod
+    private(set) var members: [Document.Member] = []
+
+    init(_ method: StewardMethod) { self.method = method }
+
+    /// The same with this member, if it has a value.
+    func with(_ name: String, _ value: Document?) -> StewardVerb {
+        var verb = self
+        if let value { verb.members.append(.init(name, value)) }
+        return verb
+    }
+
+    /// The same with this text in normalisation form C: some keyboards write accents apart from their letters.
+    func with(_ name: String, text: String?) -> StewardVerb {
+        with(name, text.map { .string(TextRules.isNFC($0) ? $0 : TextRules.normalised($0)) })
+    }
+
+    /// Uses the verb on each object in turn, and prints what became of those before the first failure.
+    ///
+    /// - Returns: the nodes' answers.
+    @discardableResult
+    func use(on codes: [String], _ port: StewardPort, _ output: OutputOptions) async throws(CommandError) -> [Document]
+    {
+        let kind = [.pauseDataset, .review, .confirm].contains(method) ? "dataset" : "agreement"
+        return try await Self.each(of: codes, output) { code throws(CommandError) in
+            try await port.call(
+                method, .object([.init("code", .string(code))] + members), target: "\(words: kind) \(code)")
+        }
+    }
+
+    /// Makes one change for each subject, and prints the answers as `kho apply` does.
+    @discardableResult
+    static func each<Subject>(
+        of subjects: [Subject], _ output: OutputOptions, _ change: (Subject) async throws(CommandError) -> Document
+    ) async throws(CommandError) -> [Document] {
+        var answers: [Document] = []
+        defer { if !answers.isEmpty { output.print(CatalogueReports.applied(answers)) } }
+        for subject in subjects {
+            do throws(CommandError) { answers.append(try await change(subject)) } catch {
+                throw error.after(answers.count, of: subjects.count)
+            }
+            for warning in answers.last?["warnings"]?.array ?? [] {
+                StandardStreams.warn(.relayed(warning.string ?? ""))
+            }
+        }
+        return answers
+    }
+}
+
+/// `--reason`, where it may be left out.
+struct ReasonOption: ParsableArguments {
+    @Option(help: ArgumentHelp("Why; it is kept with who did it and when.", valueName: "text"))
+    var reason: String?
+}
+
+/// `--reference`
+struct ReferenceOption: ParsableArguments {
+    @Option(
+        help: ArgumentHelp(
+            "For administrators: the number of the owner's letter. A new one is needed to change what a steward decided.",
+            valueName: "number"))
+    var reference: String?
+}
+
+/// What announces or cancels a pause.
+struct PauseOptions: ParsableArguments {
+    @Option(help: ArgumentHelp("First day of the pause in Vietnam, such as 2027-03-01, or a time.", valueName: "day"))
+    var from: String?
+    @Option(help: ArgumentHelp("Last day of the pause in Vietnam, or the time at which it ends.", valueName: "day"))
+    var until: String?
+    @OptionGroup var why: ReasonOption
+    @Flag(help: "Begin without the notice that the rules ask for; at once, if --from is left out.")
+    var urgent = false
+    @Flag(help: "End the pause that is announced or in force.")
+    var cancel = false
+    @OptionGroup var letter: ReferenceOption
+
+    func validate() throws {
+        if cancel {
+            guard from != nil || until != nil || urgent else { return }
+            throw ValidationError("--cancel takes no --from, --until or --urgent")
+        }
+        guard until == nil || why.reason == nil || (from == nil && !urgent) else { return }
+        throw ValidationError("a pause needs --until, --reason, and --from or --urgent")
+    }
+
+    func verb(_ method: StewardMethod) -> StewardVerb {
+        StewardVerb(method).with("from", text: from).with("until", text: until).with("reason", text: why.reason)
+            .with("urgent", urgent ? .bool(true) : nil).with("cancel", cancel ? .bool(true) : nil)
+            .with("reference", text: letter.reference)
+    }
+}

@@ -1,0 +1,106 @@
+import Console
+import Core
+import Cryptography
+import KhoClient
+import Messages
+
+/// Where the methods of stewardship are called: at the query nodes if the certificate is a consumer's, and at the
+/// administration ports otherwise. Each call has a connection of its own.
+struct StewardPort: Sendable {
+    private let access: ClusterAccess
+    /// Nil for a consumer.
+    let administration: Administration?
+
+    var isConsumer: Bool { administration == nil }
+
+    /// Reads the certificate and connects nothing. One that cannot be read is left to the first call to complain of.
+    init(_ access: ClusterAccess) throws(CommandError) {
+        self.access = access
+        administration = try access.isConsumer() ? nil : try access.administration()
+    }
+
+    /// Calls a method.
+    ///
+    /// - Parameters:
+    ///   - target: what an error is about.
+    ///   - told: says a node's error in the caller's words.
+    func call(
+        _ method: StewardMethod, _ body: Document = .null, target: Message? = nil,
+        told: (WireError) -> CommandError? = { _ in nil }
+    ) async throws(CommandError) -> Document {
+        func said(_ error: WireError) -> CommandError? {
+            if error.code == .unsupported { return .olderNodes("do this") }
+            if let own = told(error) { return own }
+            return error.code == .denied && isConsumer ? Self.denied(method, target: target) : nil
+        }
+        if let administration {
+            let request = StewardshipRequest(method: method, body: body)
+            return try await administration.reply(.stewardship, request, target: target, told: said).document
+        }
+        let client = try await access.client(toWrite: method.changes)
+        defer { client.close() }
+        do throws(KhoError) { return try await client.steward(method, body) } catch {
+            if case .node(let wire) = error, let own = said(wire) { throw own }
+            throw CommandError(error, target: target)
+        }
+    }
+
+    /// The same with the answer as its type.
+    func call<Answer: AdminValue>(
+        _ method: StewardMethod, _ body: Document = .null, as type: Answer.Type, target: Message? = nil,
+        told: (WireError) -> CommandError? = { _ in nil }
+    ) async throws(CommandError) -> Answer {
+        let document = try await call(method, body, target: target, told: told)
+        do throws(MalformedDocument) { return try Answer(document: document) } catch {
+            throw CommandError(KhoError.brokenAnswer("\(method.rawValue): \(error)"))
+        }
+    }
+
+    /// The listed datasets that have all of these words.
+    func listed(words: String) async throws(CommandError) -> [Document] {
+        try await all("datasets", of: .catalogue, words.isEmpty ? [] : [.init("words", .string(words))])
+    }
+
+    /// The agreements that the caller sees, or the one of them with this code.
+    func agreements(code: String? = nil) async throws(CommandError) -> [Document] {
+        try await all("agreements", of: .agreements, code.map { [.init("code", .string($0))] } ?? [])
+    }
+
+    /// The elements of a list that comes in pages.
+    private func all(
+        _ list: String, of method: StewardMethod, _ query: [Document.Member]
+    ) async throws(CommandError) -> [Document] {
+        var (elements, after) = ([Document](), [Document.Member]())
+        while true {
+            let page = try await call(method, .object(query + after))
+            elements += page[list]?.array ?? []
+            guard let next = page["next"], next.string != nil else { return elements }
+            after = [.init("after", next)]
+        }
+    }
+
+    private static func denied(_ method: StewardMethod, target: Message?) -> CommandError {
+        let remedy: Message =
+            switch method {
+            case .propose: "kho catalogue"
+            case .withdraw, .approve, .refuse, .suspend, .revoke, .pauseAgreement: "kho agreement list"
+            default: "kho context show"
+            }
+        var error = CommandError(
+            ErrorCode.denied.rawValue, .relayed(method.denial), remedy: remedy, status: .noPermission)
+        error.object = target
+        return error
+    }
+}
+
+extension ClusterAccess {
+    /// Whether the certificate can be read, and is a consumer's.
+    func isConsumer() throws(CommandError) -> Bool {
+        guard let path = try settings().certificate?.value, let text = try? FileAccess.text(path) else { return false }
+        return Certificate(pem: text).flatMap { CertificateInfo($0).name }?.role == "consumer"
+    }
+}
+
+extension ClusterOptions {
+    func stewardPort() throws(CommandError) -> StewardPort { try StewardPort(access) }
+}

@@ -1,0 +1,79 @@
+import ArgumentParser
+import Catalogue
+import Console
+import KhoClient
+import Messages
+
+/// `kho agreement`
+struct AgreementCommand: ParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "agreement", abstract: "Manage agreements, which grant agencies access to datasets.",
+        discussion: "A steward uses these commands for its agency, with its own certificate; apply and delete excepted.",
+        subcommands: [
+            List.self, Show.self, ApplyObjects<AgreementNoun>.self, Propose.self, Withdraw.self, Approve.self,
+            Refuse.self, Suspend.self, Pause.self, Revoke.self, DeleteObject<AgreementNoun>.self,
+        ])
+
+    /// `kho agreement list`
+    struct List: AsyncParsableCommand {
+        static var configuration: CommandConfiguration { ListObjects<AgreementNoun>.configuration }
+        @OptionGroup var all: ListObjects<AgreementNoun>
+
+        func run() async throws {
+            guard try all.cluster.access.isConsumer() else { return try await all.run() }
+            let agreements = try await all.cluster.stewardPort().agreements()
+            all.output.print(StewardReports.list(agreements))
+            agreements.flatMap(StewardReports.pauses).forEach(StandardStreams.note)
+        }
+    }
+
+    /// `kho agreement show`
+    struct Show: AsyncParsableCommand {
+        static var configuration: CommandConfiguration { ShowObject<AgreementNoun>.configuration }
+        @OptionGroup var one: ShowObject<AgreementNoun>
+
+        func run() async throws {
+            guard try one.cluster.access.isConsumer() else { return try await one.run() }
+            guard let agreement = try await one.cluster.stewardPort().agreements(code: one.code).first else {
+                throw CommandError(
+                    ErrorCode.notFound.rawValue, "your agency has no agreement \(one.code)",
+                    remedy: "kho agreement list")
+            }
+            one.output.print(CatalogueReports.show(agreement, kind: .agreement))
+        }
+    }
+
+    /// `kho agreement propose`
+    struct Propose: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Ask the owner of a listed dataset for access.",
+            discussion: """
+                The file describes an agreement without code and state. Kho gives it a code. It grants nothing until \
+                the owner approves it. The same file sent again makes no second proposal while the first is open or \
+                in force.
+                """)
+        @OptionGroup var files: ObjectFileOptions
+        @OptionGroup var cluster: ClusterOptions
+        @OptionGroup var output: OutputOptions
+
+        func run() async throws {
+            let requests = try files.file.flatMap { try ObjectFile.read($0) }
+            for request in requests { try Self.check(request) }
+            let port = try cluster.stewardPort()
+            try await StewardVerb.each(of: requests, output) { request throws(CommandError) in
+                do throws(CommandError) { return try await port.call(.propose, request.document) } catch {
+                    throw error.at(request.place)
+                }
+            }
+        }
+
+        static func check(_ request: WrittenObject) throws(CommandError) {
+            guard request.kind == .agreement else {
+                throw CommandError.badData("expected kind agreement, found \(request.kind.name)").at(request.place)
+            }
+            guard request.document["code"] != nil || request.document["state"] != nil else { return }
+            throw CommandError.badData("Kho gives a proposal its code and state; remove them from the file")
+                .at(request.place)
+        }
+    }
+}

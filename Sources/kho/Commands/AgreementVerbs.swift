@@ -1,0 +1,164 @@
+import ArgumentParser
+import Catalogue
+import Console
+import KhoClient
+import Messages
+
+// What is done with one agreement, by a steward or an administrator.
+extension AgreementCommand {
+    /// `kho agreement withdraw`
+    struct Withdraw: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "Take back a proposal that has no answer yet.")
+        @OptionGroup var why: ReasonOption
+        @OptionGroup var agreement: Subject
+
+        func run() async throws { try await agreement.use(StewardVerb(.withdraw).with("reason", text: why.reason)) }
+    }
+
+    /// `kho agreement approve`
+    struct Approve: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Put an agreement into force.",
+            discussion: "The options can only narrow the agreement. What it then grants is printed.")
+        @Option(help: ArgumentHelp("Grant only these of its fields, comma-separated.", valueName: "fields"))
+        var fields: String?
+        @Option(
+            name: .customLong("where"),
+            help: ArgumentHelp("Grant only the records that also meet this condition.", valueName: "condition"))
+        var condition: String?
+        @Option(help: ArgumentHelp("An earlier last day in Vietnam, such as 2027-12-31.", valueName: "day"))
+        var until: String?
+        @Option(
+            name: .customLong("records-a-day"),
+            help: ArgumentHelp("A lower daily limit of records with personal data.", valueName: "number"))
+        var recordsADay: Int64?
+        @OptionGroup var letter: ReferenceOption
+        @OptionGroup var state: State
+
+        var verb: StewardVerb {
+            let names = fields?.split(separator: ",").map { Document.string(String($0.filter { $0 != " " })) }
+            return StewardVerb(.approve).with("fields", names.map { .array($0) }).with("where", text: condition)
+                .with("until", text: until).with("recordsADay", recordsADay.map { .int($0) })
+                .with("reference", text: letter.reference)
+        }
+
+        func run() async throws {
+            // The parser would keep the last one, and so grant more than was meant.
+            for option in ["--fields", "--where"] where Kho.words.count(where: { $0.hasPrefix(option) }) > 1 {
+                throw CommandError.usage(
+                    "\(option) is given more than once", remedy: "join fields with commas, and conditions with AND")
+            }
+            if let agreement = try await state.set(.approve, verb)?["agreement"] {
+                Grants.lines(of: agreement).forEach(StandardStreams.note)
+            } else {
+                let administration = try state.agreement.cluster.administration()
+                await Grants(administration: administration).tell(ofAgreement: state.agreement.code)
+            }
+        }
+    }
+
+    /// `kho agreement refuse`
+    struct Refuse: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "Refuse a proposal. Its state is then revoked.")
+        @Option(help: ArgumentHelp("Why; the agency that asked reads it.", valueName: "text"))
+        var reason: String
+        @OptionGroup var agreement: Subject
+
+        func run() async throws { try await agreement.use(StewardVerb(.refuse).with("reason", text: reason)) }
+    }
+
+    /// `kho agreement suspend`
+    struct Suspend: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(abstract: "Suspend an agreement until it is approved again.")
+        @OptionGroup var state: State
+
+        func run() async throws { try await state.set(.suspend, StewardVerb(.suspend)) }
+    }
+
+    /// `kho agreement pause`
+    struct Pause: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Announce days on which an agreement grants nothing.",
+            discussion: "The pause begins and ends by itself. Another one replaces it.")
+        @OptionGroup var pause: PauseOptions
+        @OptionGroup var agreement: Subject
+
+        func run() async throws {
+            let answer = try await agreement.use(pause.verb(.pauseAgreement))
+            StewardReports.pauses(of: answer["agreement"] ?? .null).forEach(StandardStreams.note)
+        }
+    }
+
+    /// `kho agreement revoke`
+    struct Revoke: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Revoke an agreement permanently.",
+            discussion: """
+                Takes effect on all query nodes before the command returns: later reads show nothing that only this \
+                agreement allowed.
+                """)
+        @OptionGroup var state: State
+
+        func run() async throws { try await state.set(.revoke, StewardVerb(.revoke)) }
+    }
+
+    /// The agreement that a verb is about.
+    struct Subject: ParsableArguments {
+        @Argument(help: "Agreement code.") var code: String
+        @OptionGroup var cluster: ClusterOptions
+        @OptionGroup var output: OutputOptions
+
+        @discardableResult
+        func use(_ verb: StewardVerb) async throws(CommandError) -> Document {
+            try await verb.use(on: [code], try cluster.stewardPort(), output).first ?? .null
+        }
+    }
+
+    /// The same for the verbs that an administrator has at every level, and on nodes of every release.
+    struct State: ParsableArguments {
+        @OptionGroup var why: ReasonOption
+        @Flag(help: "Show what would change; change nothing.") var dryRun = false
+        @OptionGroup var agreement: Subject
+
+        /// - Returns: the answer to `verb`; nil if `plain` did the work, as it does for an administrator without options.
+        @discardableResult
+        func set(_ plain: ObjectChange.Verb, _ verb: StewardVerb) async throws(CommandError) -> Document? {
+            let isPlain = try !agreement.cluster.access.isConsumer() && verb.members.isEmpty
+            if isPlain, dryRun || why.reason == nil {
+                try await change(plain)
+                return nil
+            }
+            guard !dryRun else {
+                throw .usage(
+                    "--dry-run is for administrators, and takes no option that narrows or gives a reference",
+                    remedy: "kho agreement show \(shell: agreement.code)")
+            }
+            do throws(CommandError) { return try await agreement.use(verb.with("reason", text: why.reason)) } catch {
+                // Older nodes and lower levels keep no reason. That must not keep anybody from taking a right away.
+                var error = error
+                let isOfCluster = [ErrorCode.unsupported, .refused].contains { $0.rawValue == error.number }
+                if isPlain, isOfCluster, error.status == .failure { error.remedy = "the same command without --reason" }
+                throw error
+            }
+        }
+
+        private func change(_ verb: ObjectChange.Verb) async throws(CommandError) {
+            let (code, output) = (agreement.code, agreement.output)
+            let change = try ObjectChange.named(code, .agreement, verb)
+            let administration = try agreement.cluster.administration()
+            if dryRun {
+                // The refusal is to read and end as the command's own.
+                let run = ChangeRun(administration) { _, error in
+                    var error = error
+                    error.path = "code"
+                    return error.code == .refused ? CommandError(error, target: "agreement \(code)") : nil
+                }
+                try await run.carryOut(change, isDryRun: true, output)
+                return
+            }
+            let reply = try await administration.reply(.catalogueApply, change.request, target: "agreement \(code)")
+            for warning in reply.answer.object.warnings ?? [] { StandardStreams.warn(.relayed(warning)) }
+            output.print(CatalogueReports.applied([reply.document]))
+        }
+    }
+}

@@ -1,0 +1,50 @@
+import ArgumentParser
+import Console
+import KhoClient
+
+// What a dataset's owner does through its steward, or an administrator for it.
+extension DatasetCommand {
+    /// `kho dataset review`
+    struct Review: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Record that the catalogue describes datasets correctly.",
+            discussion: "The time until the next review counts from now. kho report due lists what is due.")
+        @OptionGroup var why: ReasonOption
+        @OptionGroup var datasets: Subjects
+
+        func run() async throws { try await datasets.use(StewardVerb(.review).with("reason", text: why.reason)) }
+    }
+
+    /// `kho dataset confirm`
+    struct Confirm: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Record that the records of datasets are current, although none has changed.",
+            discussion: "The time until the next renewal counts from now. kho report due lists what is due.")
+        @OptionGroup var why: ReasonOption
+        @OptionGroup var datasets: Subjects
+
+        func run() async throws { try await datasets.use(StewardVerb(.confirm).with("reason", text: why.reason)) }
+    }
+
+    /// `kho dataset pause`
+    struct Pause: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Announce days on which only the owner has access to datasets.",
+            discussion: "The pause begins and ends by itself. Another one replaces it.")
+        @OptionGroup var pause: PauseOptions
+        @OptionGroup var datasets: Subjects
+
+        func run() async throws { try await datasets.use(pause.verb(.pauseDataset)) }
+    }
+
+    /// The datasets that a verb is about.
+    struct Subjects: ParsableArguments {
+        @Argument(help: ArgumentHelp("Dataset codes.", valueName: "code")) var codes: [String]
+        @OptionGroup var cluster: ClusterOptions
+        @OptionGroup var output: OutputOptions
+
+        func use(_ verb: StewardVerb) async throws(CommandError) {
+            try await verb.use(on: codes, try cluster.stewardPort(), output)
+        }
+    }
+}
