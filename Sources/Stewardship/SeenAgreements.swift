@@ -29,13 +29,14 @@ struct SeenAgreements {
         var members = catalogue.document(of: agreement).members(
             named: Self.sharedMembers + (side == .owner ? ["where"] : []))
         members.append(.init("owner", .string(catalogue.agency(dataset.owner)?.code ?? "")))
+        members += standing(of: agreement, on: dataset)
         let stamps = [
             ("proposed", agreement.proposed), ("decided", agreement.decided), ("suspended", agreement.suspended),
         ]
         for case (let name, let stamp?) in stamps { members.append(.init(name, shown(stamp).document)) }
         var pauses = [("pause", agreement.pauses.pending(at: time))]
         // A former consumer hears no news of the dataset.
-        if side == .owner || agreement.state == .approved {
+        if side == .owner || (agreement.state == .approved && agreement.until.map { time < $0 } != false) {
             pauses.append(("datasetPause", dataset.pauses.pending(at: time)))
         }
         for case (let name, var pause?) in pauses {
@@ -43,6 +44,16 @@ struct SeenAgreements {
             members.append(.init(name, pause.document))
         }
         return .object(members)
+    }
+
+    /// By the log's time, which a steward cannot learn otherwise.
+    private func standing(of agreement: Agreement, on dataset: Dataset) -> [Document.Member] {
+        let isPast = agreement.until.map { $0 <= time } ?? false, isFuture = agreement.from.map { time < $0 } ?? false
+        let holds = agreement.state == .approved && !isPast && !isFuture
+        let isPaused = holds && (agreement.pauses.isInForce(at: time) || dataset.pauses.isInForce(at: time))
+        let term = isPast ? "past" : isFuture ? "future" : "current"
+        let members = [Document.Member("term", .string(term)), Document.Member("inForce", .bool(holds && !isPaused))]
+        return isPaused ? members + [.init("paused", true)] : members
     }
 
     private static let sharedMembers = [

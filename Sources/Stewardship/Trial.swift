@@ -21,21 +21,7 @@ struct Trial: Sendable {
             result = try copy.perform(act, by: principal, at: state.position.index.next, time: state.time)
         } catch { throw StewardError(Rejection(error)) }
         (answer, isUnchanged) = (result.answer, result.isUnchanged)
-        if case .steward(let agency) = asker, !Self.endsARight(act, in: catalogue, at: state.time) {
-            throttled = agency
-        } else {
-            throttled = nil
-        }
-    }
-
-    /// Whether the act takes away what is not taken away yet. That cannot be repeated without a throttled change.
-    private static func endsARight(_ act: Act, in catalogue: Catalogue, at time: LogTime) -> Bool {
-        guard act.takesAway, let code = act.document["code"]?.string else { return false }
-        switch StewardMethod(rawValue: act.verb.rawValue) {
-        case .pauseAgreement: return catalogue.agreement(code: code)?.pauses.pending(at: time) == nil
-        case .pauseDataset: return catalogue.dataset(code: code)?.pauses.pending(at: time) == nil
-        default: return true
-        }
+        if case .steward(let agency) = asker, !act.takesAway { throttled = agency } else { throttled = nil }
     }
 }
 

@@ -57,6 +57,11 @@ import Testing
         return row.split(separator: "  ").dropFirst(3).map { String($0.drop { $0 == " " }) }
     }
 
+    @Test func aStewardsActIsWordedAsItsCommand() {
+        let row = cells(.vietnamese, "agreement.approve") { ($0.target, $0.count) = ("agreement dataset", 3) }
+        #expect(row.prefix(2) == ["agreement approve", "thỏa thuận dataset"] && row.last == "số lần lặp lại: 3")
+    }
+
     @Test(arguments: [
         ("agency done + agency", "cơ quan done: + cơ quan"),
         ("principal a/b + principal SHOWS MORE", "chủ thể a/b: + chủ thể, MỞ RỘNG QUYỀN"),

@@ -11,6 +11,7 @@ enum Certificates {
         try all.issue("node", "URI:kho://\(World.cluster)/node/-/n1", "IP:127.0.0.1")
         for name in World.consumers + ["stranger"] { try all.issue(name, "URI:kho://\(World.cluster)/consumer/\(name)/sys") }
         try all.issue("elsewhere", "URI:kho://khac/consumer/stat/sys")
+        try all.issue("admin", "URI:kho://\(World.cluster)/administrator/ops/admin")
         for name in ["bus", "other"] { try all.issue(name, "URI:kho://\(World.cluster)/gateway/ops/\(name)") }
         // Their keys sign tokens.
         for name in ["signer", "next-signer"] { try all.issue(name, "DNS:\(name).example") }

@@ -102,6 +102,8 @@ struct AdminSamples {
             return .init(
                 .catalogueChange, [["changes": [change]], ["changes": [change], "dryRun": true]], answer,
                 answer.without("index"))
+        case .stewardship:
+            return .init(.stewardship, [["method": "dataset.review", "document": ["code": "d"]]], changed)
         case .accessExplain:
             let request: Document = ["as": "a/s", "dataset": "d", "key": "k", "action": "write"]
             return .init(

@@ -21,6 +21,17 @@ import Testing
         for (row, method) in zip(listed, expected) { #expect(row == method) }
     }
 
+    @Test func theSpecificationListsEveryStewardMethod() throws {
+        let root = Vectors.folder.deletingLastPathComponent().deletingLastPathComponent()
+        let text = try String(contentsOf: root.appendingPathComponent("docs/protocol.md"), encoding: .utf8)
+        let table = text.components(separatedBy: "\n").drop { !$0.hasPrefix("| steward method |") }
+            .prefix { $0.hasPrefix("|") }.dropFirst(2)
+        let listed = table.map { row in
+            row.components(separatedBy: "|")[1...2].map { $0.trimmingCharacters(in: .whitespaces) }
+        }
+        #expect(listed == StewardMethod.allCases.map { ["`\($0.rawValue)`", $0.changes ? "yes" : ""] })
+    }
+
     /// Names, order, and null against absent are those of release 0.3.0.
     @Test(arguments: AdminMethod.allCases)
     func requestsAndAnswersKeepTheirBytes(_ method: AdminMethod) throws {
@@ -30,7 +41,7 @@ import Testing
         for answer in samples.answers { #expect(try samples.recodeAnswer(answer).encoded() == answer.encoded()) }
     }
 
-    @Test(arguments: AdminMethod.allCases.filter { $0 != .catalogueShow })
+    @Test(arguments: AdminMethod.allCases.filter { $0 != .catalogueShow && $0 != .stewardship })
     func membersOfANewerReleaseAreIgnored(_ method: AdminMethod) throws {
         let samples = AdminSamples.of(method)
         for request in samples.requests { #expect(try samples.recodeRequest(request.with(["new": 1])) == request) }

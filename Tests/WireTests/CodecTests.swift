@@ -6,7 +6,7 @@ import Testing
 
 /// The messages, by the vectors of the codec, whose bytes were made by an implementation of the specification that shares nothing with this one.
 @Suite struct CodecTests {
-    static let files = ["connection", "read", "scan", "watch", "indexes", "write", "describe", "administration", "error"]
+    static let files = ["connection", "read", "scan", "watch", "indexes", "write", "describe", "administration", "steward", "error"]
 
     struct Vector {
         let description: String

@@ -207,6 +207,10 @@ func message(_ opcode: Opcode, _ v: JSON) throws -> any WireMessage {
         return Description(
             info: try info(), datasets: try v["datasets"].list.map(DatasetDescription.init(vector:)), more: try v["more"].truth)
     case .adminRequest: return AdminRequest(method: try v["method"].text, body: try v["body"].document)
+    case .steward:
+        return StewardRequest(
+            handle: UInt32(try v["handle"].number), endUser: try v["endUser"].text, method: try v["method"].text, body: try v["body"].document)
+    case .stewardReply: return StewardReply(body: try v["body"].document)
     case .adminReply: return AdminReply(body: try v["body"].document)
     case .error: return try WireError(vector: v)
     case .watch:
@@ -249,6 +253,8 @@ func decode(_ opcode: Opcode, _ body: [UInt8]) throws(DecodingError) -> any Wire
     case .describe: try Describe(decoding: body)
     case .description: try Description(decoding: body)
     case .adminRequest: try AdminRequest(decoding: body)
+    case .steward: try StewardRequest(decoding: body)
+    case .stewardReply: try StewardReply(decoding: body)
     case .adminReply: try AdminReply(decoding: body)
     case .error: try WireError(decoding: body)
     case .watch: try Watch(decoding: body)

@@ -17,7 +17,8 @@ enum AuditWording {
     /// `KIND CODE` or `6 objects` in the catalogue. Any other target is a name.
     static let target: @Sendable (_ row: Document, Localization) -> String = { row, localization in
         let text = row["target"]?.string ?? ""
-        guard row["method"]?.string?.hasPrefix("catalogue.") == true else { return text }
+        let method = row["method"]?.string ?? ""
+        guard method.hasPrefix("catalogue.") || StewardMethod(rawValue: method) != nil else { return text }
         let parts = words(of: text, atMost: 2)
         if parts.count == 2, Int(parts[0]) != nil, parts[1] == "objects" { return localization.sentence(text) }
         guard let kind = parts.first, ObjectKind(name: kind) != nil else { return text }
@@ -28,6 +29,7 @@ enum AuditWording {
     static let changes: @Sendable (_ row: Document, Localization) -> String = { row, localization in
         var texts = (row["changes"]?.array ?? []).compactMap(\.string).map { change($0, localization) }
         if case .int(let level)? = row["level"] { texts.append(localization.text("level \(String(level))")) }
+        if case .int(let count)? = row["count"] { texts.append(localization.text("repetitions: \(String(count))")) }
         return texts.joined(separator: "; ")
     }
 

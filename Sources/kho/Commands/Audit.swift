@@ -108,7 +108,7 @@ extension AuditTrail {
     var report: Report {
         let rows = acts.map { act -> Document in
             var changes = (act.changes ?? []) + (act.level.map { ["level \($0)"] } ?? [])
-            if let count = act.count { changes.append("repeats: \(count)") }
+            if let count = act.count { changes.append("repetitions: \(count)") }
             let shown: [Document.Member] = [
                 .init("by", .string(act.actor)),
                 .init("command", .string(act.command + (act.isDryRun ? " --dry-run" : ""))),

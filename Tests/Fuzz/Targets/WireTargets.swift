@@ -65,6 +65,8 @@ private func fuzzMessages(_ bytes: [UInt8]) throws {
             encode: { write in written { write.encode(into: &$0) } })
     case .watch: try stable(Watch.self, body)
     case .adminRequest: try stable(AdminRequest.self, body)
+    case .steward: try stable(StewardRequest.self, body)
+    case .stewardReply: try stable(StewardReply.self, body)
     case .welcome: try stable(Welcome.self, body)
     case .bound: try stable(Bound.self, body)
     case .pong: try stable(Pong.self, body)
@@ -116,6 +118,8 @@ private func wireSeeds() throws -> [[UInt8]] {
             Changes(
                 info: info, begins: true, rows: [.init(key: [65], record: [1]), .init(key: [66], record: nil)], isWhole: true, position: [1])),
         try frame(Scan(preamble: preamble, selection: Selection(filter: "fold(a) = 'x'"), token: [1], order: "b DESC")),
+        try frame(StewardRequest(handle: 1, endUser: "e", method: "agreement.approve", body: ["code": "a", "fields": ["b"], "recordsADay": 5])),
+        try frame(StewardReply(body: ["datasets": [["code": "d"]], "next": "d"])),
         try frame(Count(preamble: preamble, selection: Selection(), group: "a")),
         try frame(Counted(info: info, records: 3, groups: [Value.null, .bool(true), .string("x")].map { .init(value: $0, records: 1) })),
     ]
