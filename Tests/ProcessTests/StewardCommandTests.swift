@@ -1,0 +1,175 @@
+import Core
+import Harness
+import JSON
+import Testing
+
+extension ProcessTests {
+    /// A cluster begins at level 2, where the released verbs must go on working, and is then upgraded.
+    @Test func stewardsTakeARequestFromTheSearchToAPause() async throws {
+        let members = try await Members(storage: 1, founders: 1, older: ["n1", "n2"])
+        defer { members.end() }
+        let office = try StewardsOffice(members.cluster)
+        for name in ["n2", "n1"] {
+            #expect(members.cluster.stop(name) == 0)
+            try members.cluster.start(name)
+        }
+        try await Self.patience("level 2") { (try? await members.call("cluster.upgrade", ["level": 2])) != nil }
+        try office.belowLevel3()
+        try await members.succeed(["cluster", "upgrade", "--yes"])
+        try office.prepare()
+        let code = try office.findAndPropose()
+        try office.narrowAndRead(code)
+        try office.suspendAndPause(code)
+        try office.refuseAndWithdraw()
+        #expect(members.cluster.stop("n2") == 0)
+        try office.kho("agreement", "suspend", code, as: "owner", status: 69, says: "no node answers")
+    }
+}
+
+/// The steps of that test. `owner` and `tax` are stewards, and `clerk` is a system of the owner that is none.
+@Processes private struct StewardsOffice {
+    let cluster: LocalCluster
+
+    init(_ cluster: LocalCluster) throws {
+        self.cluster = cluster
+        for (agency, system) in [("so", "owner"), ("so", "clerk"), ("thue", "tax")] {
+            try cluster.makeConsumer(agency: agency, system: system, name: system)
+        }
+    }
+
+    /// Runs `kho`, and expects a status and a text on its standard error.
+    @discardableResult
+    func kho(
+        _ words: String..., as identity: String = "admin", status: Int32 = 0, says text: String? = nil,
+        at line: SourceLocation = #_sourceLocation
+    ) throws -> CommandResult {
+        let untranslated = UntranslatedSentences(in: cluster.folder)
+        let environment = cluster.environment(as: identity).merging(untranslated.environment) { $1 }
+        let result = try ChildProcess.run(cluster.kho, words, environment: environment)
+        untranslated.check()
+        #expect(result.status == status, "\(words): \(result.errors)", sourceLocation: line)
+        if let text { #expect(result.errors.contains(text), "\(words): \(result.errors)", sourceLocation: line) }
+        return result
+    }
+
+    private func file(_ text: String) throws -> String {
+        try Files.write(text + "\n", to: cluster.folder + "/stewards.yaml")
+        return cluster.folder + "/stewards.yaml"
+    }
+
+    private func request(_ dataset: String = "ho", purpose: String = "Thuế") throws -> String {
+        try file(
+            "{kind: agreement, dataset: \(dataset), consumer: thue/tax, actions: [get, scan], "
+                + "fields: [name, capital], purpose: \(purpose)}")
+    }
+
+    /// The only object of a command that changes one.
+    private func object(_ result: CommandResult) throws -> Document {
+        try #require(JSONReader.document(Array(result.output.utf8), file: "kho")["objects"]?.array?.first)
+    }
+
+    func belowLevel3() throws {
+        let fields = ["name", "commune", "capital"].map { "{name: \($0), kind: string, sensitivity: internal}" }
+        let dataset = "kind: data, owner: so, class: sharedOnRequest, fields: [\(fields.joined(separator: ", "))]"
+        let objects = """
+            - {kind: agency, code: so}
+            - {kind: agency, code: thue}
+            - {kind: principal, agency: so, code: owner}
+            - {kind: principal, agency: so, code: clerk}
+            - {kind: principal, agency: thue, code: tax}
+            - {code: ho, name: Hộ kinh doanh, \(dataset)}
+            - {code: kin, name: Hộ kinh doanh kín, \(dataset)}
+            - {kind: agreement, code: old, dataset: ho, consumer: thue/tax, actions: [get], fields: [name], purpose: p}
+            """
+        try kho("apply", "-f", file(objects))
+        try kho("agreement", "suspend", "old", "--reason", "r", status: 1, says: "the same command without --reason")
+        let suspended = try object(kho("agreement", "suspend", "old", "-o", "json"))
+        #expect(suspended.members?.map(\.name) == ["kind", "code", "effect", "index"])
+        try kho("agreement", "approve", "old", says: "granted fields: name\n")
+        #expect(try kho("agreement", "revoke", "old", "--dry-run").output.contains("nothing was applied"))
+        try kho("dataset", "review", "ho", status: 1, says: "kho cluster upgrade")
+        try kho("agreement", "revoke", "old")
+    }
+
+    func prepare() throws {
+        let objects = """
+            - {kind: principal, agency: so, code: owner, steward: true}
+            - {kind: principal, agency: thue, code: tax, steward: true}
+            - {kind: data, code: ho, listed: true, about: {description: "Mô tả"}}
+            - {kind: rules, code: tinh, notice: 7 working days}
+            """
+        try kho("apply", "-f", file(objects))
+        try cluster.commandWhenReady(["put", "ho", "1", "name=An", "commune=a", "capital=5"], as: "owner")
+        try kho("put", "ho", "2", "name=Binh", "commune=b", "capital=6", as: "owner")
+    }
+
+    /// - Returns: the proposal's code.
+    func findAndPropose() throws -> String {
+        let found = try kho("catalogue", "KINH", "doanh", as: "tax").output
+        #expect(found.contains("Mô tả") && found.contains("capital") && !found.contains("kín"), "\(found)")
+        #expect(try kho("catalogue").output == found)
+        try kho("catalogue", "kin", "khac", as: "clerk", says: "no listed dataset has")
+
+        let unlisted = try kho("agreement", "propose", "-f", request("kin"), as: "tax", status: 77)
+        try kho("agreement", "propose", "-f", request("none"), as: "tax", status: 77, says: unlisted.errors)
+        let first = try object(kho("agreement", "propose", "-f", request(), "-o", "json", as: "tax"))
+        let again = try object(kho("agreement", "propose", "-f", request(), "-o", "json", as: "tax"))
+        #expect(first["effect"] == "created" && again["effect"] == "unchanged" && again["code"] == first["code"])
+        try kho("get", "ho", "1", as: "tax", status: 65)
+        return try #require(first["code"]?.string)
+    }
+
+    func narrowAndRead(_ code: String) throws {
+        for caller in ["tax", "clerk"] {
+            try kho("agreement", "approve", code, as: caller, status: 77, says: "you are not a steward of the agency")
+        }
+        try kho("agreement", "list", as: "clerk", status: 77, says: "only a steward")
+        try kho("agreement", "approve", code, "--fields", "commune", as: "owner", status: 65, says: "cannot add a field")
+        try kho("agreement", "approve", code, "--where", "a", "--where", "b", as: "owner", status: 64)
+        try kho("agreement", "approve", code, "--dry-run", as: "owner", status: 64, says: "is for administrators")
+        try kho(
+            "agreement", "approve", code, "--fields", "name", "--where", "commune = 'a'", as: "owner",
+            says: "granted fields: name\nkho: records where commune = 'a'\n")
+        let rows = try kho("scan", "ho", "-o", "csv", as: "tax").output.split(whereSeparator: \.isNewline)
+        #expect(rows == ["key,name", "1,An"])
+        #expect(try kho("agreement", "show", code, as: "owner").output.contains("commune = 'a'"))
+        #expect(try !kho("agreement", "show", code, "-o", "json", as: "tax").output.contains("commune"))
+        try kho("agreement", "show", "none", as: "tax", status: 1, says: "your agency has no agreement none")
+    }
+
+    func suspendAndPause(_ code: String) throws {
+        try kho("agreement", "suspend", code, "--reason", "Chờ hồ sơ", as: "owner")
+        #expect(try object(kho("agreement", "suspend", code, "-o", "json", as: "owner"))["effect"] == "unchanged")
+        try kho("get", "ho", "1", as: "tax", status: 65)
+        #expect(try kho("agreement", "list", as: "tax").output.contains("Chờ hồ sơ"))
+        try kho("agreement", "approve", code, status: 65, says: "--reference")
+        try kho("agreement", "approve", code, "--reference", "12/CV", says: "granted fields: name\n")
+
+        let today = CalendarDate(day: Int32((WallClock.now() + 7 * 3_600_000) / 86_400_000)).text
+        let (until, reason) = ("--until=2099-12-31", "--reason=Bảo trì")
+        try kho("agreement", "pause", code, "--from", today, until, reason, as: "owner", status: 65, says: "notice")
+        try kho("agreement", "pause", code, "--urgent", until, reason, as: "owner", says: "has a pause from")
+        try kho("get", "ho", "1", as: "tax", status: 77, says: "KHO-2005")
+        #expect(try kho("agreement", "list", as: "tax", says: "\"Bảo trì\"").output.contains("  paused  "))
+        try kho("agreement", "pause", code, "--cancel", as: "owner")
+        try kho("get", "ho", "1", as: "tax")
+
+        try kho("dataset", "pause", "ho", "--urgent", until, reason)
+        try kho("get", "ho", "1", as: "tax", status: 77, says: "KHO-2005")
+        try kho("get", "ho", "1", as: "owner")
+        let partly = try kho("dataset", "review", "ho", "none", as: "owner", status: 77, says: "dataset none: ")
+        #expect(partly.output.contains("updated"))
+    }
+
+    func refuseAndWithdraw() throws {
+        func propose(_ purpose: String) throws -> String {
+            let file = try request(purpose: purpose)
+            return try #require(object(kho("agreement", "propose", "-f", file, "-o", "json"))["code"]?.string)
+        }
+        let (refused, withdrawn) = (try propose("a"), try propose("b"))
+        try kho("agreement", "refuse", refused, "--reason", "Thiếu căn cứ", as: "owner")
+        try kho("agreement", "withdraw", withdrawn, as: "tax")
+        try kho("agreement", "approve", withdrawn, as: "owner", status: 65, says: "stays revoked")
+        #expect(try kho("agreement", "list", as: "tax").output.contains("Thiếu căn cứ"))
+    }
+}
