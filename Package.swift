@@ -245,15 +245,15 @@ let package = Package(
             path: "Tests/ConformanceTests", exclude: ["kho-steps"], swiftSettings: common),
         .testTarget(name: "KhoTests", dependencies: ["kho", "Console", "Reports", "Messages", "Files", "KhoClient", "Records", "JSON", "Core", arguments], path: "Tests/KhoTests", swiftSettings: common),
         .testTarget(
-            name: "ConsoleTests", dependencies: ["Console", "Reports", "Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core"], path: "Tests/ConsoleTests",
+            name: "ConsoleTests", dependencies: ["Console", "Reports", "Wire", "Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core"], path: "Tests/ConsoleTests",
             swiftSettings: common),
         .testTarget(
-            name: "ReportsTests", dependencies: ["Reports", "Messages", "Files", "Wire", "Records", "Core"], path: "Tests/ReportsTests", swiftSettings: common),
+            name: "ReportsTests", dependencies: ["TestSupport", "Reports", "Messages", "Files", "Wire", "Records", "Core"], path: "Tests/ReportsTests", swiftSettings: common),
         .testTarget(name: "MessagesTests", dependencies: ["Messages", "Files", "Records", "Core"], path: "Tests/MessagesTests", swiftSettings: common),
         .testTarget(
             name: "NodeTests",
             dependencies: [
-                "TestSupport", "Node", "Backup", "Reads", "Disclosures", "Replica", "Raft", "Harness", "Wire", "Transport", "Store", "Cryptography", "Configuration", "Core", .product(name: "NIOPosix", package: "swift-nio"),
+                "TestSupport", "Node", "Backup", "Reads", "Disclosures", "Replica", "Raft", "Harness", "Wire", "Transport", "Store", "Catalogue", "Records", "Cryptography", "Configuration", "Core", .product(name: "NIOPosix", package: "swift-nio"),
                 .product(name: "NIOEmbedded", package: "swift-nio"),
             ], path: "Tests/NodeTests",
             swiftSettings: common),

@@ -2,8 +2,8 @@ import Core
 import LMDB
 import Records
 
-/// What a new schema asks of the records that are there: how many hold a value of a field that goes, lack one that they must
-/// have, or hold one that is not in its code list.
+/// What a new schema or an inspection asks of the records that are there: how many hold a value of a field, lack one, or
+/// hold one that is not in its code list. Questions in the order of their fields cost one pass over a record.
 package struct RecordQuestions: Sendable {
     package enum Question: Sendable, Equatable {
         case hasValue(FieldID)
@@ -17,6 +17,10 @@ package struct RecordQuestions: Sendable {
     package var writtenAfter = LogIndex(0)
     /// Records for which the answer is yes, for each question.
     package private(set) var counts: [UInt64]
+    /// Records that count, by the year in Vietnam of their last write.
+    package private(set) var years: [Int: UInt64] = [:]
+    /// The last write of any of them.
+    package private(set) var newest: LogTime?
     /// The last record that was looked at.
     private var last: [UInt8]?
 
@@ -25,22 +29,21 @@ package struct RecordQuestions: Sendable {
         counts = questions.map { _ in 0 }
     }
 
-    /// Records that one snapshot is looked at for: a longer look keeps LMDB from using pages again.
-    private static let portion = 50_000
-
     /// Goes through the dataset, some hundred nanoseconds a record, in snapshots that follow each other. Blocks for the disk.
     package mutating func ask(_ store: StateStore) throws(StoreError) {
-        var goesOn = true
-        while goesOn {
-            var next = self
-            goesOn = try store.withReadView { view throws(StoreError) in
-                try next.look(view.reader.transaction, view.databases)
-            }
-            self = next
-        }
+        while try askNext(store) {}
     }
 
-    /// False at the dataset's end.
+    /// Looks at the next `Limits.questionRecords` in one snapshot; false at the dataset's end.
+    package mutating func askNext(_ store: StateStore) throws(StoreError) -> Bool {
+        var next = self
+        let goesOn = try store.withReadView { view throws(StoreError) in
+            try next.look(view.reader.transaction, view.databases)
+        }
+        self = next
+        return goesOn
+    }
+
     private mutating func look(
         _ transaction: borrowing ReadTransaction, _ databases: Databases
     ) throws(StoreError) -> Bool {
@@ -54,34 +57,45 @@ package struct RecordQuestions: Sendable {
                 start.write(UInt8(0))
             }
             var more = try cursor.seek(start.bytes.span.bytes)
-            for _ in 0..<Self.portion {
+            for left in (0..<Limits.questionRecords).reversed() {
                 guard more, cursor.key.withUnsafeBytes({ DatasetID(ofStored: $0) }) == dataset else { return false }
                 let record = try RecordView(cursor.value)
                 if record.modifiedAt > writtenAfter {
-                    for (place, question) in questions.enumerated() {
-                        let slot: RecordView.Slot?
-                        switch question {
-                        case let .hasValue(field), let .hasNone(field), let .isNotListed(field, _):
-                            slot = record.slot(of: field)
-                        }
-                        let hasValue = slot.map { !$0.isNull } ?? false
-                        switch question {
-                        case .hasValue: counts[place] += hasValue ? 1 : 0
-                        case .hasNone: counts[place] += hasValue ? 0 : 1
-                        case let .isNotListed(_, list):
-                            guard let slot, hasValue else { continue }
-                            let code = record.content(slot)
-                            let isKey = (1...Limits.recordKeyBytes).contains(code.byteCount)
-                            if try !isKey || transaction.get(databases.records, list.rawValue, code) == nil {
-                                counts[place] += 1
-                            }
-                        }
-                    }
+                    count(writtenAt: record.modifiedTime)
+                    try answer(about: record, transaction, databases)
                 }
-                last = cursor.key.withUnsafeBytes { Array($0.dropFirst(4)) }
+                if left == 0 { last = cursor.key.withUnsafeBytes { Array($0.dropFirst(4)) } }
                 more = try cursor.next()
             }
             return true
         } catch let error as LMDBError { throw .environment(error) } catch { throw .corruptRecord(dataset: dataset) }
+    }
+
+    private mutating func count(writtenAt time: LogTime) {
+        years[CalendarDate(day: LocalDay(at: time.milliseconds).rawValue).components.year, default: 0] += 1
+        newest = max(newest ?? time, time)
+    }
+
+    private mutating func answer(
+        about record: RecordView, _ transaction: borrowing ReadTransaction, _ databases: Databases
+    ) throws(LMDBError) {
+        var table = record.start
+        var (found, slot): (FieldID?, RecordView.Slot?) = (nil, nil)
+        for (place, question) in questions.enumerated() {
+            switch question {
+            case let .hasValue(field), let .hasNone(field), let .isNotListed(field, _):
+                if found != field { (found, slot) = (field, record.slot(of: field, from: &table)) }
+            }
+            let hasValue = slot.map { !$0.isNull } ?? false
+            switch question {
+            case .hasValue: counts[place] += hasValue ? 1 : 0
+            case .hasNone: counts[place] += hasValue ? 0 : 1
+            case let .isNotListed(_, list):
+                guard let slot, hasValue else { continue }
+                let code = record.content(slot)
+                let isKey = (1...Limits.recordKeyBytes).contains(code.byteCount)
+                if try !isKey || transaction.get(databases.records, list.rawValue, code) == nil { counts[place] += 1 }
+            }
+        }
     }
 }

@@ -101,6 +101,7 @@ import Wire
 
     private static let looks: [(method: String, body: Document)] = [
         ("node.status", .null), ("cluster.figures", .null), ("cluster.rescan", ["begin": true]), ("member.list", .null),
+        ("dataset.quality", ["dataset": "d"]),
         ("index.list", .null), ("index.advise", .null), ("index.explain", ["as": "ops/sys", "dataset": "d"]), ("catalogue.list", ["kind": "agency"]),
         ("catalogue.show", ["kind": "agency", "code": "ops"]), ("access.explain", ["as": "ops/sys", "dataset": "d"]),
     ]

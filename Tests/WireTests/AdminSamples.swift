@@ -125,6 +125,15 @@ struct AdminSamples {
             return .init(
                 .indexExplain, [["as": "a/s", "dataset": "d", "where": "a = 1", "order": "a", "by": "b"]],
                 ["dataset": "d", "action": "scan", "refused": .null, "indexes": [index], "needs": ["a"]])
+        case .datasetQuality:
+            let quality: Document = [
+                "dataset": "d", "name": "D", "owner": "a", "ownerName": "A", "time": 5, "index": 9, "records": 3,
+                "changedAt": 4, "lacks": ["contact"], "years": [["year": 2_026, "records": 3]],
+                "fields": [["name": "f", "title": "F", "required": true, "empty": 1, "codeList": "l", "notInList": 2]],
+            ]
+            return .init(
+                .datasetQuality, [["dataset": "d"], ["dataset": "d", "job": 7]], ["job": 7, "examined": 2],
+                ["job": 7, "examined": 3, "quality": quality])
         case .indexAdvise:
             let row: Document = ["dataset": "d", "question": "SCAN", "requests": 1, "microseconds": 2, "needs": ["a"]]
             return .init(.indexAdvise, [.null], [row])

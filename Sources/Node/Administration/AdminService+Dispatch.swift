@@ -73,6 +73,7 @@ extension AdminService {
         case .indexList: return try await incoming.serve(.indexList, by: listIndexes)
         case .indexExplain: return try await incoming.serve(.indexExplain, by: explainQuestion)
         case .indexAdvise: return try await incoming.serve(.indexAdvise, by: costlyQuestions)
+        case .datasetQuality: return try await incoming.serve(.datasetQuality, by: quality)
         case .disclosureSearch: return try await incoming.serve(.disclosureSearch, by: searchLog)
         case .disclosureUsage: return try await incoming.serve(.disclosureUsage, by: usage)
         case .disclosureMarks: return try await incoming.serve(.disclosureMarks, by: marks)

@@ -11,6 +11,7 @@ struct AdminService: Sendable {
     let monitor = NodeMonitor()
     let restartReservation = RestartReservation()
     let disclosureJob = DisclosureJob()
+    let qualityJobs = QualityJobs()
 
     /// An error with the detail that an administrator may read.
     struct Failure: Error {

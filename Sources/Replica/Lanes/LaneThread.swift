@@ -3,7 +3,7 @@ import Core
 import Glibc
 
 /// A thread of its own for work that blocks; never an event loop, never the cooperative pool.
-final class LaneThread: Sendable {
+package final class LaneThread: Sendable {
     private let thread: pthread_t
 
     private final class Body: Sendable {
@@ -16,7 +16,7 @@ final class LaneThread: Sendable {
     }
 
     /// Starts it. `name`: at most 15 bytes are shown by the system's tools.
-    init(_ name: String, _ run: @escaping @Sendable () -> Void) {
+    package init(_ name: String, _ run: @escaping @Sendable () -> Void) {
         var thread = pthread_t()
         let body = Unmanaged.passRetained(Body(name, run))
         let code = pthread_create(&thread, nil, { argument in
@@ -31,5 +31,5 @@ final class LaneThread: Sendable {
     }
 
     /// Waits for its end. Once.
-    func join() { pthread_join(thread, nil) }
+    package func join() { pthread_join(thread, nil) }
 }

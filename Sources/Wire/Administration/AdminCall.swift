@@ -44,6 +44,7 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var indexList: AdminCall<IndexListRequest, [IndexFigures]> { .init(.indexList) }
     package static var indexExplain: AdminCall<IndexQuestion, IndexExplanation> { .init(.indexExplain) }
     package static var indexAdvise: AdminCall<NoBody, [CostlyQuestion]> { .init(.indexAdvise) }
+    package static var datasetQuality: AdminCall<QualityRequest, QualityStep> { .init(.datasetQuality) }
 
     package static var disclosureSearch: AdminCall<LogSearchRequest, LogPiece> { .init(.disclosureSearch) }
     package static var disclosureUsage: AdminCall<UsageRequest, [UsageSum]> { .init(.disclosureUsage) }

@@ -34,6 +34,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case indexList = "index.list"
     case indexExplain = "index.explain"
     case indexAdvise = "index.advise"
+    case datasetQuality = "dataset.quality"
     case disclosureSearch = "disclosure.search"
     case disclosureUsage = "disclosure.usage"
     case disclosureMarks = "disclosure.marks"
@@ -52,7 +53,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     private var effect: Effect {
         switch self {
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeAudit, .clusterFigures, .memberList, .catalogueList,
-            .catalogueShow, .tokenCheck, .nodePosition, .disclosureUsage, .disclosureMarks, .disclosureVerify,
+            .datasetQuality, .catalogueShow, .tokenCheck, .nodePosition, .disclosureUsage, .disclosureMarks, .disclosureVerify,
             .disclosureMark, .indexList, .indexExplain, .indexAdvise:
             .reads
         case .nodeBackupPiece, .accessExplain, .disclosureSearch:

@@ -1,0 +1,106 @@
+import Core
+import Records
+import Wire
+
+/// Finds missing values and codes that are not in their lists, in the batches of a scan.
+///
+/// For each batch the caller asks for `unknownCodes`, looks them up, tells the result to `learn`, and calls `add`. So
+/// a code is looked up after its record was read, and one that has just joined its list is no fault.
+package struct FaultSearch {
+    /// What is asked of one field.
+    package struct Rule: Equatable, Sendable {
+        package var field: FieldID
+        /// The fault of a record without a value; nil if that is none.
+        package var whenEmpty: Kind?
+        /// A list of which the caller sees every key.
+        package var list: DatasetID?
+
+        package init(field: FieldID, whenEmpty: Kind?, list: DatasetID?) {
+            (self.field, self.whenEmpty, self.list) = (field, whenEmpty, list)
+        }
+    }
+
+    /// The raw value is its name in JSON and CSV.
+    package enum Kind: String, Sendable { case required, empty, notInList }
+
+    /// One fault of one record.
+    package struct Fault: Equatable, Sendable {
+        package var key: [UInt8]
+        package var field: FieldID
+        package var kind: Kind
+    }
+
+    /// A value, and the list that should have it as a key.
+    package struct Code: Hashable, Sendable {
+        package var list: DatasetID
+        package var key: [UInt8]
+    }
+
+    /// The first `Limits.listedFaults`, in the order of the scan.
+    package private(set) var faults: [Fault] = []
+    package private(set) var faultCount = 0
+    package private(set) var records = 0
+    private let rules: [Rule]
+    private var isListed: [Code: Bool] = [:]
+
+    package init(rules: [Rule]) { self.rules = rules }
+
+    /// The codes of these rows that have to be looked up, by list, each once.
+    package mutating func unknownCodes(in rows: [ScanBatch.Row]) throws(RecordError) -> [DatasetID: [[UInt8]]] {
+        if isListed.count > Limits.rememberedCodes { isListed.removeAll(keepingCapacity: true) }
+        var unknown: Set<Code> = []
+        for row in rows {
+            try look(at: row) { _, content in
+                if case .code(let code) = content, code.isKey, isListed[code] == nil { unknown.insert(code) }
+            }
+        }
+        return Dictionary(grouping: unknown, by: \.list).mapValues { $0.map(\.key) }
+    }
+
+    /// Takes the result of a look into a list.
+    package mutating func learn(_ key: [UInt8], isIn list: DatasetID, _ isThere: Bool) {
+        isListed[Code(list: list, key: key)] = isThere
+    }
+
+    /// Takes a batch. A withheld value is no fault, and neither is a code that was not looked up.
+    package mutating func add(_ rows: [ScanBatch.Row]) throws(RecordError) {
+        var found: [Fault] = []
+        for row in rows {
+            try look(at: row) { rule, content in
+                let kind: Kind? =
+                    switch content {
+                    case .nothing: rule.whenEmpty
+                    case .code(let code): !code.isKey || isListed[code] == false ? .notInList : nil
+                    }
+                if let kind { found.append(Fault(key: row.key, field: rule.field, kind: kind)) }
+            }
+        }
+        records += rows.count
+        faultCount += found.count
+        faults += found.prefix(Limits.listedFaults - faults.count)
+    }
+
+    private enum Content {
+        case nothing
+        case code(Code)
+    }
+
+    private func look(at row: ScanBatch.Row, _ body: (Rule, Content) -> Void) throws(RecordError) {
+        let bytes = row.record
+        let record = try RecordView(bytes.span.bytes)
+        var table = record.start
+        for rule in rules {
+            guard let slot = record.slot(of: rule.field, from: &table), !slot.isNull else {
+                body(rule, .nothing)
+                continue
+            }
+            guard let list = rule.list, slot.length >= 0 else { continue }
+            body(rule, .code(Code(list: list, key: Array(bytes[slot.offset..<slot.offset + Int(slot.length)]))))
+        }
+    }
+}
+
+extension FaultSearch.Code {
+    /// Whether any list can have it.
+    fileprivate var isKey: Bool { (1...Limits.recordKeyBytes).contains(key.count) }
+}

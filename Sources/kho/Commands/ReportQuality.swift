@@ -1,0 +1,105 @@
+import ArgumentParser
+import Configuration
+import Console
+import Core
+import KhoClient
+import Messages
+
+extension ReportCommand {
+    /// `kho report quality`
+    struct Quality: AsyncParsableCommand {
+        static let configuration = CommandConfiguration(
+            abstract: "Count empty fields and codes that are not in their lists.",
+            discussion: """
+                A storage node reads every record once, at the lowest priority. The report has counts, and no key or \
+                value. The owner finds the records with kho dataset check.
+                """)
+        @Argument(help: ArgumentHelp("Dataset codes (default: all).", valueName: "dataset"))
+        var datasets: [String] = []
+        @Option(help: ArgumentHelp("Only the datasets of this agency.", valueName: "code"))
+        var agency: String?
+        @OptionGroup var report: ReportOptions
+        @OptionGroup var cluster: ClusterOptions
+
+        func run() async throws {
+            let output = try report.open(try cluster.settings())
+            let administration = try cluster.administration()
+            let codes = try await chosen(administration)
+            let look = try await ClusterLook.take(administration)
+            // Each step has the whole time limit.
+            let node = administration.limited(to: cluster.timeout.duration).only(try Self.storageNode(of: look))
+            let state = try await node.call(.clusterFigures).now
+            let total = state.datasets.filter { codes.contains($0.code) }.reduce(0) { $0 + Int($1.records) }
+            var progress = Progress(
+                ProgressState(title: "quality", total: total, unit: "records"), on: Terminal.current())
+            var (found, done) = ([DatasetQuality](), 0)
+            do throws(CommandError) {
+                defer { progress.finish(done) }
+                for code in codes {
+                    let quality = try await Self.inspect(code, at: node) { progress.update(done + $0) }
+                    done += Int(quality.records)
+                    found.append(quality)
+                }
+            }
+            let result = QualityReport(
+                datasets: found, time: found.last?.time ?? WallClock.now(),
+                index: found.last?.index ?? state.appliedIndex)
+            try output.write(result.document, data: result.data(as: report.output.output))
+        }
+
+        /// The codes, by owner.
+        private func chosen(_ administration: Administration) async throws(CommandError) -> [String] {
+            let all = try await administration.call(.catalogueList, ListRequest(kind: "dataset")).map {
+                (owner: $0["owner"]?.string ?? "", code: $0["code"]?.string ?? "")
+            }
+            if let agency {
+                let known = try await administration.call(.catalogueList, ListRequest(kind: "agency"))
+                    .compactMap { $0["code"]?.string }
+                guard known.contains(agency) else {
+                    let message = Message("there is no agency \(agency)").suggesting(agency, among: known)
+                    throw CommandError(ErrorCode.notFound.rawValue, message, remedy: "kho agency list")
+                }
+            }
+            for code in datasets {
+                guard let owner = all.first(where: { $0.code == code })?.owner else {
+                    let message = Message("there is no dataset \(code)").suggesting(code, among: all.map(\.code))
+                    throw CommandError(ErrorCode.notFound.rawValue, message, remedy: "kho dataset list")
+                }
+                if let agency, owner != agency { throw .usage("dataset \(code) does not belong to agency \(agency)") }
+            }
+            return all.filter { (agency ?? $0.owner) == $0.owner && (datasets.isEmpty || datasets.contains($0.code)) }
+                .sorted { $0 < $1 }.map(\.code)
+        }
+
+        /// Best one that neither leads nor serves clients.
+        private static func storageNode(of look: ClusterLook) throws(CommandError) -> Endpoint {
+            func load(_ node: ClusterLook.Node) -> Int {
+                (node.servesClients ? 2 : 0) + (node.answer?.isLeader == true ? 1 : 0)
+            }
+            let fit = look.nodes.filter { $0.isVoter && $0.replica != nil && $0.answer?.damage == nil }
+            guard let endpoint = fit.min(by: { load($0) < load($1) })?.endpoint else {
+                throw CommandError(
+                    ErrorCode.unavailable.rawValue, "no storage node answers", remedy: "kho cluster status",
+                    status: .unreachable)
+            }
+            return endpoint
+        }
+
+        private static func inspect(
+            _ code: String, at node: Administration, progress: (Int) -> Void
+        ) async throws(CommandError) -> DatasetQuality {
+            var request = QualityRequest(dataset: code)
+            while true {
+                let step = try await node.call(.datasetQuality, request) { error in
+                    guard error.code == .unsupported else { return nil }
+                    return CommandError(
+                        error.number, "the node that answered is too old to inspect quality",
+                        remedy: "kho cluster status")
+                }
+                progress(Int(step.examined))
+                if let quality = step.quality { return quality }
+                request.job = step.job
+            }
+        }
+    }
+}
