@@ -11,6 +11,7 @@ import Testing
     /// The pages, in the order in which they run.
     static let pages = [
         "docs/catalogue.md", "docs/disclosures.md", "docs/clients.md", "docs/changes.md", "docs/indexes.md",
+        "docs/stewardship.md",
     ]
 
     /// The blocks of other pages that start `kho-http` and make a token for it, each by a text that it contains.
