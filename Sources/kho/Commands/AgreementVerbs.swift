@@ -48,12 +48,14 @@ extension AgreementCommand {
                 throw CommandError.usage(
                     "\(option) is given more than once", remedy: "join fields with commas, and conditions with AND")
             }
-            if let agreement = try await state.set(.approve, verb)?["agreement"] {
-                Grants.lines(of: agreement).forEach(StandardStreams.note)
-            } else {
-                let administration = try state.agreement.cluster.administration()
-                await Grants(administration: administration).tell(ofAgreement: state.agreement.code)
+            let code = state.agreement.code
+            guard let answer = try await state.set(.approve, verb) else {
+                return await Grants(administration: try state.agreement.cluster.administration()).tell(ofAgreement: code)
             }
+            guard let agreement = answer["agreement"] else {
+                return StandardStreams.warn("the rights could not be read; kho agreement show \(code)")
+            }
+            Grants.lines(of: agreement).forEach(StandardStreams.note)
         }
     }
 
