@@ -22,6 +22,9 @@ import Wire
             let act = try #require(acts.last)
             #expect(act.method == "dataset.review" && act.target == "dataset dan" && act.outcome == "done")
             #expect(act.index != nil && act.index == answer["index"]?.int)
+            try await node.succeed(
+                "stewardship", request(.pauseDataset, ["code": "dan", "cancel": true, "reference": "12/CV"]))
+            #expect(try AuditPage(document: try await node.succeed("node.audit")).acts.last?.reference == "12/CV")
             let later = try await node.answer("stewardship", ["method": "later", "document": .null])
             #expect(later == .failure(WireError(.unsupported, detail: "no such method: later")))
         }

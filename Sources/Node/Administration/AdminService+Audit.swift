@@ -49,6 +49,10 @@ extension AdminService {
             ("target", .string(steward?.target(of: body["document"] ?? .null, answer: answer) ?? Self.target(body))),
         ]
         if let verb = Self.verb(body) { line.append(("verb", verb)) }
+        // A dataset does not keep the letter on which its pause was changed.
+        if steward != nil, let reference = body["document"]?["reference"]?.string {
+            line.append(("reference", .string(reference.shortened(toBytes: Limits.reasonBytes))))
+        }
         // Other methods ignore the member.
         let hasDryRun = [.catalogueChange, .nodeRestart].contains(AdminMethod(rawValue: method))
         if hasDryRun, body["dryRun"] == true { line.append(("dryRun", true)) }

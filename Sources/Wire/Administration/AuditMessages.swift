@@ -72,6 +72,8 @@ package struct AuditAct: AdminObject {
     package var remote = ""
     /// The id of the cluster whose log that is. Release 0.3.0 does not write it.
     package var clusterID: String?
+    /// The letter that an administrator names in a steward method.
+    package var reference: String?
     /// Of a steward's act: who passed it on, and the person who acted.
     package var gateway: String?
     package var endUser: String?
@@ -94,6 +96,7 @@ package struct AuditAct: AdminObject {
         coder.nullable("index", &index)
         coder.required("remote", &remote)
         coder.nullable("clusterID", &clusterID)
+        coder.optional("reference", &reference)
         coder.optional("gateway", &gateway)
         coder.optional("endUser", &endUser)
         coder.optional("count", &count)
