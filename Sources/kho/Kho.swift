@@ -43,6 +43,7 @@ struct Kho: ParsableCommand {
         ("Record", [
             ("get", GetCommand.self), ("scan", ScanCommand.self), ("count", CountCommand.self), ("put", PutCommand.self), ("update", UpdateCommand.self),
             ("delete", DeleteCommand.self), ("import", ImportCommand.self), ("export", ExportCommand.self), ("watch", WatchCommand.self),
+            ("person", PersonCommand.self),
         ]),
         ("Tool", [("context", ContextCommand.self), ("demo", DemoCommand.self), ("version", VersionCommand.self)]),
     ]

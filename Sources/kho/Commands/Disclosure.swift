@@ -29,12 +29,13 @@ struct DisclosureCommand: ParsableCommand {
         var timeout = TimeSpan(milliseconds: 10_000)
         @OptionGroup var context: ContextOptions
 
-        func logs() async throws(CommandError) -> ClusterLogs {
+        var access: ClusterAccess {
             let endpoints = ReachOptions.split(adminEndpoints)
             let reach = Reach(adminEndpoints: endpoints, certificate: cert, key: certKey, ca: ca)
-            let access = ClusterAccess(reach: reach, contextName: context.context, timeout: timeout)
-            return try await ClusterLogs(try access.administration())
+            return ClusterAccess(reach: reach, contextName: context.context, timeout: timeout)
         }
+
+        func logs() async throws(CommandError) -> ClusterLogs { try await ClusterLogs(try access.administration()) }
     }
 
     /// The parser would keep the last value alone, and the answer would look as if nobody had read the others.
@@ -72,10 +73,14 @@ struct DisclosureCommand: ParsableCommand {
         var files: String?
         @Flag(help: "Write CSV for a spreadsheet: with a byte order mark, and no text as a formula.")
         var bom = false
+        @Flag(help: "Write what the person of --person may be told: no end user, case or unlisted dataset.")
+        var forPerson = false
+        @OptionGroup var report: ReportOptions
         @OptionGroup var nodes: Nodes
-        @OptionGroup var output: OutputOptions
 
         func run() async throws {
+            try checkForPerson()
+            let output = report.output
             guard !bom || output.output == .csv else {
                 throw CommandError.usage("--bom is for CSV", remedy: "the command with -o csv")
             }
@@ -93,6 +98,7 @@ struct DisclosureCommand: ParsableCommand {
                 throw CommandError.usage(
                     "--\(error.path): \(Message.relayed(error.detail))", remedy: "kho disclosure search --help")
             }
+            guard !forPerson else { return try await answerPerson(request, query) }
             var pages = DisclosurePages(format: output.output, showsKeys: files != nil, isForSpreadsheet: bom)
             let gaps: [LogGap]
             if let files {
@@ -115,6 +121,11 @@ struct DisclosureCommand: ParsableCommand {
                     "--person finds only reads made while a dataset named its person; for others give --dataset and --key"
                 )
             }
+            try Self.check(gaps)
+        }
+
+        /// Throws if the search has not seen everything.
+        static func check(_ gaps: [LogGap]) throws(CommandError) {
             guard !gaps.isEmpty else { return }
             throw CommandError.checkFailed(
                 "the list may be incomplete", details: gaps.map(\.message),
@@ -264,7 +275,7 @@ struct DisclosureCommand: ParsableCommand {
         ArgumentHelp("Read a copy of the log in this folder instead of the nodes' files.", valueName: "folder")
     }
 
-    private static func folder(_ path: String) throws(CommandError) -> LogFolder {
+    static func folder(_ path: String) throws(CommandError) -> LogFolder {
         let folder: LogFolder
         let remedy: Message = "name a copy of a node's folder of disclosures with --files"
         do throws(DiskError) { folder = try LogFolder(path) } catch {
@@ -279,7 +290,7 @@ struct DisclosureCommand: ParsableCommand {
 
 extension LogWalk {
     /// Walks to the end in this process.
-    fileprivate func run(at place: String, _ take: ([Document]) -> Void) -> [LogGap] {
+    func run(at place: String, _ take: ([Document]) -> Void) -> [LogGap] {
         var gaps: [LogGap] = []
         while true {
             let step = step()

@@ -1,0 +1,57 @@
+import Console
+import Core
+import Disclosures
+import KhoClient
+import Messages
+import Records
+
+/// `kho disclosure search --for-person`
+extension DisclosureCommand.Search {
+    /// Throws unless the options suit each other. A selection would make the answer look whole, and one by consumer
+    /// would tell who an unnamed agency is.
+    func checkForPerson() throws(CommandError) {
+        guard forPerson else {
+            guard report.file == nil, report.language == nil else {
+                throw .usage("--file and --language need --for-person", remedy: "kho disclosure search --help")
+            }
+            return
+        }
+        guard person != nil else { throw .usage("--for-person needs --person", remedy: "kho disclosure search --help") }
+        let others = ["--dataset": dataset, "--key": key, "--consumer": consumer, "--agreement": agreement, "--id": id]
+        let given = others.compactMap { $1 == nil ? nil : $0 } + (bom ? ["--bom"] : [])
+        if let option = given.min() {
+            throw .usage("--for-person does not take \(option)", remedy: "kho disclosure search --help")
+        }
+    }
+
+    /// Writes the answer to the person, and tells the administrator what it lacks.
+    func answerPerson(_ request: LogSearchRequest, _ query: LogQuery) async throws(CommandError) {
+        let person = try PersonNumber(person ?? "")
+        let copy = try files.map(DisclosureCommand.folder)
+        let output = try report.open(try nodes.access.settings(), isPrivate: true)
+        let logs = try await nodes.logs()
+        func list(_ kind: String) async throws(CommandError) -> [Document] {
+            try await logs.call(.catalogueList, ListRequest(kind: kind))
+        }
+        var shown = ShownData(
+            person: person, datasets: try await list("dataset"), agencies: try await list("agency"),
+            principals: try await list("principal"), rules: try await list("rules"))
+        var gaps: [LogGap]
+        if let copy {
+            gaps = LogSearch(query, in: copy, showsAll: false, marked: nil).run(at: copy.path) { shown.take($0) }
+            gaps.append(LogGap(node: copy.path, reason: "a copy has the reads of one node"))
+        } else {
+            gaps = try await logs.search(request) { shown.take($0) }
+        }
+        let period = (request.since.flatMap(CalendarDate.init(text:)), request.until.flatMap(CalendarDate.init(text:)))
+        let document = shown.document(
+            period: period, unsearched: copy == nil ? Set(gaps.map(\.node)).sorted() : [], isOfCopy: copy != nil,
+            at: WallClock.now())
+        try output.write(document, data: shown.report(gaps: gaps))
+        for (code, count) in shown.unlisted.sorted(by: { $0.key < $1.key }) {
+            StandardStreams.warn("dataset \(code) is not listed; lines that are left out of the answer: \(count)")
+            StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
+        }
+        try Self.check(gaps)
+    }
+}

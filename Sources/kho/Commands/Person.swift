@@ -1,0 +1,46 @@
+import ArgumentParser
+import Console
+import Core
+import KhoClient
+
+/// `kho person`
+struct PersonCommand: AsyncParsableCommand {
+    static let configuration = CommandConfiguration(
+        commandName: "person", abstract: "Collect the records about one person, to answer that person's request.",
+        discussion: """
+            Reads each dataset that names persons, with your own rights. The reads are logged with the case number. \
+            A dataset that you cannot read in full is named, and the exit status is then 2.
+
+            Read the answer before you hand it over: a record may name other people.
+            """)
+    @Argument(help: "The person's number.") var number: String
+    @Option(
+        name: .customLong("case"),
+        help: ArgumentHelp("Case number of the request, for the disclosure log.", valueName: "number"))
+    var caseNumber: String
+    @Option(help: ArgumentHelp("Purpose of the request, for the disclosure log.", valueName: "text"))
+    var purpose = ""
+    @OptionGroup var report: ReportOptions
+    @OptionGroup var cluster: ClusterOptions
+
+    func run() async throws {
+        let person = try PersonNumber(number)
+        guard !caseNumber.allSatisfy(\.isWhitespace) else { throw CommandError.usage("--case is empty") }
+        guard max(caseNumber.utf8.count, purpose.utf8.count) <= Limits.disclosureTextBytes else {
+            throw CommandError.usage("--case and --purpose have at most \(Limits.disclosureTextBytes) bytes each")
+        }
+        let output = try report.open(try cluster.settings(), isPrivate: true)
+        let client = try await cluster.client()
+        defer { client.close() }
+        let port = try cluster.stewardPort()
+        defer { port.close() }
+        let listed = try await port.listed(words: "")
+        let visible: [DatasetDescription]
+        do throws(KhoError) { visible = try await client.describe() } catch { throw CommandError(error) }
+
+        var held = HeldData(person: person, caseNumber: caseNumber, visible: visible, listed: listed)
+        await held.read(by: client, ReadOptions(context: RequestContext(purpose: purpose, caseNumber: caseNumber)))
+        try output.write(held.document(at: WallClock.now()), data: held.report)
+        if let failure = held.failure { throw failure }
+    }
+}

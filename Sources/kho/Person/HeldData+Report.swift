@@ -1,0 +1,112 @@
+import Console
+import Core
+import KhoClient
+import Messages
+import Reports
+
+extension HeldData.Gap {
+    /// For programs.
+    var name: String {
+        switch self {
+        case .noRight: "noRight"
+        case .numberHidden: "numberHidden"
+        case .partlyHidden: "partlyHidden"
+        case .paused: "paused"
+        case .dailyLimit: "dailyLimit"
+        case .tooManyRecords: "tooManyRecords"
+        case .changed: "changed"
+        case .failed: "failed"
+        }
+    }
+
+    /// For the person. It has no address or name of a node.
+    var message: Message {
+        switch self {
+        case .noRight: "not searched: this office has no right to search it"
+        case .numberHidden: "not searched: this office may not see persons' numbers in it"
+        case .partlyHidden: "searched in part: this office may not see all fields or all records"
+        case .paused: "not searched in full: its sharing is paused"
+        case .dailyLimit: "not searched in full: this office has reached its daily limit"
+        case .tooManyRecords: "searched in part: more than \(Limits.personRecords) records have this number"
+        case .changed: "searched in part: the dataset or the rights to it changed during the search"
+        case .failed(let number, _): "not searched in full: error \(ErrorGuide.name(of: number))"
+        }
+    }
+}
+
+extension HeldData {
+    /// The answer to the person. Its first section says of each dataset whether it was read in full.
+    func document(at time: Int64) -> ReportDocument {
+        var notes: [Message] = ["Person's number: \(person.text)", "Case number: \(caseNumber)"]
+        if !sources.allSatisfy({ $0.gap == nil }) {
+            notes.append("Not every dataset below was searched in full. Ask the owners of those for the rest.")
+        }
+        if !doubtful.isEmpty { notes.append("Some datasets outside the published catalogue could not be searched.") }
+        notes.append("This answer covers the datasets below. Data that is kept elsewhere is not in it.")
+        let rows = sources.map { source -> [ReportCell] in
+            let isUnread = source.gap != nil && source.gap != .partlyHidden && source.records.isEmpty
+            return [
+                .text(source.name), .text(source.ownerName), source.contact.map(ReportCell.text) ?? .empty,
+                // No 0 where nobody has looked.
+                isUnread ? .empty : .count(Int64(source.records.count)),
+                source.gap.map { .alert($0.message) } ?? .message("searched in full"),
+            ]
+        }
+        let summary = ReportSection(
+            title: "Datasets with data on persons", columns: ["dataset", "owning agency", "contact", "records", "result"],
+            rows: rows)
+        return ReportDocument(
+            title: isComplete ? "Data held on a person" : "Data held on a person (incomplete)", time: time,
+            logIndex: nil, notes: notes, sections: [summary] + sources.compactMap(\.section))
+    }
+
+    /// The same for programs. CSV has the datasets without their records.
+    var report: Report {
+        let body: Document = [
+            "person": .string(person.text), "case": .string(caseNumber), "complete": .bool(isComplete),
+            "datasets": .array(sources.map(\.document)), "doubtful": .array(doubtful.map(Document.string)),
+        ]
+        return Report(
+            schema: "kho.person/1", body: body, rows: "datasets",
+            columns: ["dataset", "name", "ownerName", "contact", "found", "gap"].map { .named($0, $0) })
+    }
+
+    /// The command's end if the answer is incomplete.
+    var failure: CommandError? {
+        guard !isComplete else { return nil }
+        var details = sources.compactMap { source -> Message? in
+            if case .failed(_, let reason) = source.gap { return "\(source.code): \(reason)" }
+            return source.gap.map { "\(source.code): \($0.message)" }
+        }
+        details += doubtful.map { "\($0): it is not listed and hides something, so it may have data on persons" }
+        if sources.isEmpty { details.append("no listed or visible dataset has the member person") }
+        return .checkFailed(
+            "the answer is incomplete", details: details,
+            remedy: "pass the request on to the owners of these datasets, or ask them for an agreement")
+    }
+}
+
+extension HeldData.Source {
+    /// Each record with a row for each field; nil without records.
+    fileprivate var section: ReportSection? {
+        guard let dataset = description, !records.isEmpty else { return nil }
+        let groups = records.map { record in
+            ReportSection.Group(
+                title: .verbatim("\(dataset.keyTitle ?? dataset.keyName): \(RecordRows.text(of: record.key))"),
+                rows: dataset.schema.fields.map { field in
+                    [.text(field.title.isEmpty ? field.name : field.title), ReportCell(record[field.id] ?? .null)]
+                })
+        }
+        let notes: [Message] = gap == nil ? [] : ["This dataset may hold more than is shown here."]
+        return ReportSection(title: .verbatim(name), notes: notes, columns: ["field", "value"], groups: groups)
+    }
+
+    fileprivate var document: Document {
+        let rows = description.map { RecordRows(dataset: $0, fields: $0.schema.fields) }
+        return [
+            "dataset": .string(code), "name": .string(name), "ownerName": .string(ownerName),
+            "contact": contact.map(Document.string) ?? .null, "gap": gap.map { .string($0.name) } ?? .null,
+            "found": .int(Int64(records.count)), "records": .array(records.compactMap { rows?.document(of: $0) }),
+        ]
+    }
+}

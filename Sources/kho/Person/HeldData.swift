@@ -1,0 +1,135 @@
+import Console
+import Core
+import KhoClient
+import Messages
+
+extension Limits {
+    /// Records of one person that `kho person` takes from one dataset. More are a placeholder that many records share.
+    static let personRecords = 10_000
+}
+
+/// What the datasets hold on one person, as far as one caller's rights show it.
+struct HeldData {
+    /// Why a dataset was not read in full.
+    enum Gap: Equatable {
+        case noRight
+        /// The caller does not see the field that has the number.
+        case numberHidden
+        /// The caller's rights hide fields or records.
+        case partlyHidden
+        case paused
+        case dailyLimit
+        case tooManyRecords
+        /// The dataset or the rights changed between its description and the end of the read.
+        case changed
+        case failed(number: UInt16, Message)
+
+        init(_ error: KhoError) {
+            let failure = CommandError(error)
+            switch failure.number {
+            case WireError.paused.number: self = .paused
+            case WireError.limitReached.number: self = .dailyLimit
+            case ErrorCode.denied.rawValue: self = .noRight
+            default: self = .failed(number: failure.number, failure.headline)
+            }
+        }
+    }
+
+    /// A dataset that names persons.
+    struct Source {
+        var code: String
+        var name: String
+        var ownerName: String
+        var contact: String?
+        /// As the caller sees it; nil if it sees nothing.
+        var description: DatasetDescription?
+        var records: [Record] = []
+        var gap: Gap?
+    }
+
+    let person: PersonNumber
+    let caseNumber: String
+    /// By code.
+    var sources: [Source]
+    /// Codes of unlisted datasets that hide something from the caller, and so perhaps that they name persons.
+    let doubtful: [String]
+
+    var isComplete: Bool { !sources.isEmpty && doubtful.isEmpty && sources.allSatisfy { $0.gap == nil } }
+
+    /// Finds the datasets to read, and the gaps that follow from the rights alone.
+    ///
+    /// - Parameters:
+    ///   - visible: the datasets that the caller sees.
+    ///   - listed: the listed datasets, as the method `catalogue` has them.
+    init(person: PersonNumber, caseNumber: String, visible: [DatasetDescription], listed: [Document]) {
+        (self.person, self.caseNumber) = (person, caseNumber)
+        var sources: [String: Source] = [:]
+        for entry in listed where entry["person"]?.string != nil {
+            let code = entry["code"]?.string ?? ""
+            sources[code] = Source(
+                code: code, name: entry["name"]?.string ?? code, ownerName: entry["ownerName"]?.string ?? "",
+                contact: entry["about"]?["contact"]?.string, gap: .noRight)
+        }
+        for dataset in visible where dataset.summary?.person != nil || sources[dataset.code] != nil {
+            sources[dataset.code] = Source(
+                code: dataset.code, name: dataset.name, ownerName: dataset.summary?.ownerName ?? dataset.owner,
+                contact: dataset.summary?.about?.contact, description: dataset, gap: Self.gap(of: dataset))
+        }
+        self.sources = sources.values.sorted { $0.code < $1.code }
+        let known = Set(listed.compactMap { $0["code"]?.string }).union(sources.keys)
+        doubtful = visible.filter { !known.contains($0.code) && Self.hidesSomething($0) }.map(\.code).sorted()
+    }
+
+    /// A node tells a dataset's figures only to a caller that sees every field of every record.
+    private static func hidesSomething(_ dataset: DatasetDescription) -> Bool { dataset.summary?.figures == nil }
+
+    private static func gap(of dataset: DatasetDescription) -> Gap? {
+        guard dataset.summary?.person != nil else { return .numberHidden }
+        return hidesSomething(dataset) ? .partlyHidden : nil
+    }
+
+    /// Reads the person's records, one dataset after the other. A failure is a gap, and keeps what was read before it.
+    mutating func read(by client: KhoClient, _ options: ReadOptions) async {
+        for place in sources.indices {
+            guard let dataset = sources[place].description, dataset.summary?.person != nil else { continue }
+            do throws(KhoError) {
+                try await Self.read(person, of: dataset, into: &sources[place], by: client, options)
+                // Rights that have shrunk meanwhile hide records without an error.
+                sources[place].confirm(by: try await client.describe(dataset.id))
+            } catch {
+                sources[place].gap = Gap(error)
+            }
+        }
+    }
+
+    private static func read(
+        _ person: PersonNumber, of dataset: DatasetDescription, into source: inout Source, by client: KhoClient,
+        _ options: ReadOptions
+    ) async throws(KhoError) {
+        guard let field = dataset.schema.field(named: dataset.summary?.person ?? "") else {
+            // The keys are the numbers.
+            let reply = try await client.get(Array(person.text.utf8), from: dataset.id, options)
+            source.records = reply.value.map { [$0] } ?? []
+            return
+        }
+        let selection = Selection(filter: person.filter(on: field))
+        let scan = client.scan(dataset.id, selection, limit: UInt32(Limits.personRecords + 1), options)
+        var records = scan.makeAsyncIterator()
+        while let record = try await records.next() {
+            guard source.records.count < Limits.personRecords else {
+                source.gap = .tooManyRecords
+                return
+            }
+            source.records.append(record)
+        }
+    }
+}
+
+extension HeldData.Source {
+    /// Keeps a read complete only if the description after it shows the same fields and hides nothing.
+    mutating func confirm(by later: DatasetDescription?) {
+        guard gap == nil else { return }
+        let isSame = later?.schema == description?.schema && later?.summary?.person == description?.summary?.person
+        if !isSame || later?.summary?.figures == nil { gap = .changed }
+    }
+}

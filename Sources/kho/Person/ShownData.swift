@@ -1,0 +1,141 @@
+import Console
+import Core
+import Messages
+import Records
+import Reports
+
+/// Who was shown one person's data, as that person may be told.
+///
+/// Lines that are alike for the person are one entry, so memory grows with days and readers, and not with reads.
+struct ShownData {
+    /// What the person is told of a line. It has nothing else, so that neither the number nor the order of the entries
+    /// tells unnamed agencies apart.
+    struct Entry: Hashable {
+        /// False if somebody only searched by the number, or found nothing under it.
+        var isShown: Bool
+        var day: Int32
+        var dataset: String
+        /// Nil, like `system` and `purpose`, for an agency that is not named.
+        var agency: String?
+        var system: String?
+        var fields: [String]
+        var purpose: String?
+
+        fileprivate var order: [String] {
+            [CalendarDate(day: day).text, dataset, agency ?? "", system ?? "", purpose ?? ""] + fields
+        }
+    }
+
+    let person: PersonNumber
+    /// The listed datasets' documents by code; names by `AGENCY` and `AGENCY/SYSTEM`, without the unnamed agencies.
+    private var datasets: [String: Document] = [:]
+    private var names: [String: String] = [:]
+    private var found: Set<Entry> = []
+    /// Lines that stay out of the answer, counted by the codes of their unlisted or deleted datasets.
+    private(set) var unlisted: [String: Int] = [:]
+
+    /// Takes the catalogue's documents of each kind.
+    init(person: PersonNumber, datasets: [Document], agencies: [Document], principals: [Document], rules: [Document]) {
+        self.person = person
+        for dataset in datasets where dataset["listed"] == true {
+            self.datasets[dataset["code"]?.string ?? ""] = dataset
+        }
+        for agency in agencies { names[agency["code"]?.string ?? ""] = agency["name"]?.string }
+        for code in rules.flatMap({ $0["unnamed"]?.array ?? [] }) { names[code.string ?? ""] = nil }
+        for system in principals {
+            names["\(system["agency"]?.string ?? "")/\(system["code"]?.string ?? "")"] = system["name"]?.string
+        }
+    }
+
+    /// Takes rows of a search for the person. Administrators' searches and explanations show no record, and are left out.
+    mutating func take(_ rows: [Document]) {
+        for row in rows where row["event"] == "read" || row["event"] == "asked" {
+            let code = row["dataset"]?.string ?? ""
+            guard let dataset = datasets[code], let time = row["time"]?.string.flatMap(TimestampText.parse) else {
+                unlisted[code, default: 0] += 1
+                continue
+            }
+            var entry = Entry(
+                isShown: row["event"] == "read" && row["records"] != 0, day: LocalDay(at: time).rawValue,
+                dataset: dataset["name"]?.string ?? code, fields: Self.titles(row["fields"]?.array ?? [], of: dataset))
+            let path = (row["principal"]?.string ?? "").split(separator: "/").dropFirst().map(String.init)
+            // An agency that was deleted may have been an unnamed one.
+            if path.count == 2, let agency = names[path[0]] {
+                (entry.agency, entry.system) = (agency, names[path.joined(separator: "/")] ?? path[1])
+                entry.purpose = row["purpose"]?.string
+            }
+            found.insert(entry)
+        }
+    }
+
+    /// A line without fields is of a personal key.
+    private static func titles(_ fields: [Document], of dataset: Document) -> [String] {
+        guard !fields.isEmpty else { return [dataset["keyTitle"]?.string ?? dataset["key"]?.string ?? ""] }
+        return fields.map { name in
+            dataset["fields"]?.array?.first { $0["name"] == name }?["title"]?.string ?? name.string ?? ""
+        }
+    }
+
+    /// By day, then by what they say.
+    var entries: [Entry] {
+        found.map { ($0.order + [$0.isShown ? "1" : "0"], $0) }.sorted { $0.0.lexicographicallyPrecedes($1.0) }.map(\.1)
+    }
+
+    /// The answer to the person.
+    ///
+    /// - Parameters:
+    ///   - period: the first and the last day that were asked for.
+    ///   - unsearched: the nodes whose logs were not searched in full.
+    ///   - isOfCopy: only a copy of one node's log was searched.
+    func document(
+        period: (since: CalendarDate?, until: CalendarDate?), unsearched: [String], isOfCopy: Bool, at time: Int64
+    ) -> ReportDocument {
+        var notes: [Message] = ["Person's number: \(person.text)"]
+        if let day = period.since { notes.append("Reads before \(day.text) are left out.") }
+        if let day = period.until { notes.append("Reads after \(day.text) are left out.") }
+        notes += unsearched.map { "The log of the node \($0) could not be searched in full, so reads may be missing." }
+        if isOfCopy { notes.append("Only a copy of one node's log was searched, so reads may be missing.") }
+        notes.append(
+            "This answer covers the datasets of the published catalogue, from when each began to log persons' numbers.")
+        let entries = entries
+        func section(_ title: Message, isShown: Bool) -> ReportSection {
+            ReportSection(
+                title: title, columns: ["day", "agency", "system", "dataset", "personal fields", "purpose"],
+                rows: entries.filter { $0.isShown == isShown }.map(\.cells))
+        }
+        let isComplete = unsearched.isEmpty && !isOfCopy
+        return ReportDocument(
+            title: isComplete ? "Who was shown a person's data" : "Who was shown a person's data (incomplete)",
+            time: time, logIndex: nil, notes: notes,
+            sections: [section("Data that was shown", isShown: true), section("Searches by the number", isShown: false)])
+    }
+
+    /// The same for programs.
+    func report(gaps: [LogGap]) -> Report {
+        let members: [Document.Member] = [
+            .init("person", .string(person.text)), .init("lines", .array(entries.map(\.document))),
+        ]
+        return Report(
+            schema: "kho.disclosure.person/1", body: .object(members + gaps.members), rows: "lines",
+            columns: ["day", "shown", "agency", "system", "dataset", "fields", "purpose"].map { .named($0, $0) })
+    }
+}
+
+extension ShownData.Entry {
+    fileprivate var cells: [ReportCell] {
+        [
+            .day(CalendarDate(day: day)), agency.map(ReportCell.text) ?? .message(.word("another agency")),
+            system.map(ReportCell.text) ?? .empty, .text(dataset), .text(fields.joined(separator: ", ")),
+            purpose.map(ReportCell.text) ?? .empty,
+        ]
+    }
+
+    fileprivate var document: Document {
+        func text(_ value: String?) -> Document { value.map(Document.string) ?? .null }
+        return [
+            "day": .string(CalendarDate(day: day).text), "shown": .bool(isShown), "agency": text(agency),
+            "system": text(system), "dataset": .string(dataset), "fields": .array(fields.map(Document.string)),
+            "purpose": text(purpose),
+        ]
+    }
+}

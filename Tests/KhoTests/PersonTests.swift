@@ -1,0 +1,101 @@
+import Console
+import KhoClient
+import Messages
+import Testing
+
+@testable import kho
+
+/// What the answers to a person say, given what the nodes have told. `ProcessTests` has them with a cluster.
+@Suite struct PersonTests {
+    private static let field = FieldDefinition(id: FieldID(1), name: "number", kind: .string, sensitivity: .personal)
+    private let english = Localization(.english)
+
+    private func dataset(_ code: String, namesPerson: Bool = true, isWhole: Bool = true) -> DatasetDescription {
+        var summary = DatasetSummary(ownerName: "Sở", figures: isWhole ? .init(records: 1, digest: 1) : nil)
+        if namesPerson { summary.person = Self.field.name }
+        return DatasetDescription(
+            id: DatasetID(1), code: code, name: "Name of " + code, owner: "so", keyName: "key",
+            sharing: .sharedOnRequest, actions: [.get, .scan, .count],
+            schema: Schema(version: 1, fields: [Self.field]), summary: summary)
+    }
+
+    private func held(_ visible: [DatasetDescription], listed: [Document] = []) throws -> HeldData {
+        HeldData(person: try PersonNumber("1"), caseNumber: "HS-1", visible: visible, listed: listed)
+    }
+
+    @Test(arguments: ["1' OR number <> '", "'", "''", "'\u{301}", "$principal.x", "a\nb", "\\'", "NULL", "007"])
+    func aNumberIsAValueOfTheFilterAndNeverItsText(_ typed: String) throws {
+        let filter = try PersonNumber(typed).filter(on: Self.field)
+        let parsed = try Condition.parse(filter: filter) { $0 == "number" ? Self.field : nil }
+        #expect(parsed == Condition(.compare(Self.field.id, .equal, .literal(.string(typed)))))
+    }
+
+    @Test func aNumberIsTrimmedComposedAndBounded() throws {
+        #expect(try PersonNumber("\u{FEFF} a\u{301}1\u{A0}\n").text.utf8.elementsEqual("á1".utf8))
+        #expect(try PersonNumber(String(repeating: "1", count: Limits.recordKeyBytes)).text.count == 507)
+        for typed in ["", " \u{200B}", String(repeating: "1", count: Limits.recordKeyBytes + 1)] {
+            #expect(throws: CommandError.self) { try PersonNumber(typed) }
+        }
+    }
+
+    @Test func anAnswerOfNoDatasetIsIncomplete() throws {
+        let none = try held([dataset("codes", namesPerson: false)])
+        #expect(none.sources.isEmpty && none.failure?.status == .checkFailed)
+        #expect(try held([dataset("codes", namesPerson: false), dataset("people")]).failure == nil)
+    }
+
+    @Test func anUnlistedDatasetThatMayHideItsPersonIsNamedToTheOfficeAlone() throws {
+        let visible = [dataset("people"), dataset("secret", namesPerson: false, isWhole: false)]
+        let doubted = try held(visible)
+        #expect(doubted.failure?.description.contains("secret") == true)
+        let text = doubted.document(at: 0).text(in: english)
+        #expect(text.contains("(incomplete)") && !text.contains("secret"))
+        #expect(try held(visible, listed: [["code": "secret"]]).isComplete)
+    }
+
+    @Test func aReadIsIncompleteIfTheRightsOrFieldsChangeUnderIt() throws {
+        var renamed = dataset("people")
+        renamed.schema = Schema(version: 2, fields: [Self.field])
+        let cases: [(DatasetDescription?, HeldData.Gap?)] = [
+            (dataset("people"), nil), (nil, .changed), (dataset("people", isWhole: false), .changed),
+            (dataset("people", namesPerson: false), .changed), (renamed, .changed),
+        ]
+        for (later, gap) in cases {
+            var source = try #require(try held([dataset("people")]).sources.first)
+            source.confirm(by: later)
+            #expect(source.gap == gap)
+        }
+    }
+
+    @Test func aFailedReadShowsNoCountAndNoAddress() throws {
+        var data = try held([dataset("people")])
+        data.sources[0].gap = HeldData.Gap(.unreachable(["10.0.0.1:7400: refused"]))
+        let document = data.document(at: 0)
+        #expect(document.sections[0].groups[0].rows[0][3] == .empty)
+        #expect(document.text(in: english).contains("KHO-8007") && !document.text(in: english).contains("10.0.0.1"))
+    }
+
+    private func shown(_ lines: [(principal: String, purpose: String)]) throws -> ShownData {
+        var shown = ShownData(
+            person: try PersonNumber("1"), datasets: [["code": "people", "name": "Dân", "listed": true, "key": "id"]],
+            agencies: [["code": "a", "name": "A"], ["code": "y", "name": "Y"], ["code": "z", "name": "Z"]],
+            principals: [], rules: [["unnamed": ["y", "z"]]])
+        shown.take(
+            lines.map {
+                [
+                    "time": "2026-11-30T17:00:00.000Z", "event": "read", "dataset": "people", "records": 1,
+                    "principal": .string("consumer/" + $0.principal), "purpose": .string($0.purpose), "fields": [],
+                ]
+            })
+        return shown
+    }
+
+    @Test func unnamedAndDeletedAgenciesCannotBeToldApartOrCounted() throws {
+        let one = try shown([("a/app", "thuế"), ("y/app", "điều tra")])
+        let many = try shown([("z/other", "x"), ("gone/app", "y"), ("y/app", "z"), ("a/app", "thuế")])
+        #expect(one.entries == many.entries)
+        #expect(one.entries.map(\.agency) == [nil, "A"] && one.entries.map(\.purpose) == [nil, "thuế"])
+        // It is the next day in Vietnam, and the key is what was shown.
+        #expect(one.entries.allSatisfy { CalendarDate(day: $0.day).text == "2026-12-01" && $0.fields == ["id"] })
+    }
+}
