@@ -14,7 +14,7 @@ struct DemoCommand: AsyncParsableCommand {
         commandName: "demo", abstract: "Run a demonstration cluster on this machine.",
         discussion: """
             Starts three storage nodes and a query node with TLS, loads a code list and generated business households, queries them for several agencies over \
-            one connection, kills the leader, and lets a copy follow a change. The cluster then runs until Ctrl-C; its files are deleted at the end. Exit status 1 if a check fails.
+            one connection, kills the leader, lets a copy follow a change, and has a commune ask for data. The cluster then runs until Ctrl-C; its files are deleted at the end. Exit status 1 if a check fails.
             """)
 
     @Flag(help: "Exit after the checks instead of waiting for Ctrl-C.")
@@ -38,8 +38,8 @@ struct DemoCommand: AsyncParsableCommand {
             if !once {
                 stage.mayBeInterrupted()
                 try DemoPrompt(
-                    cluster: cluster, report: report, key: script.own.taxCode, otherKey: script.other.taxCode, district: script.catalogue.district.code,
-                    moved: script.moving, web: web
+                    cluster: cluster, report: report, key: script.own.taxCode, otherKey: script.other.taxCode, person: script.own.personalID,
+                    district: script.catalogue.district.code, moved: script.moving, web: web
                 ).show()
                 while true { try await Task.sleep(nanoseconds: 3_600_000_000_000) }
             }
@@ -104,6 +104,7 @@ struct DemoScript {
         let failover = try await DemoFailover(cluster: cluster, report: report, more: all[count...]).run()
         try await verify(all[..<(count + failover.written)], without: failover.killed)
         try await followChanges()
+        try await requestSharing(of: all[..<(count + failover.written)])
         let web = try await serve()
         report.say()
         report.heading("\(report.checks) checks passed in \(DemoReport.seconds(report.seconds * 1_000)).")

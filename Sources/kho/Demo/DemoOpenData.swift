@@ -38,7 +38,14 @@ extension DemoCatalogue {
             ]),
     ]
 
-    /// The administrative units with a description, with code lists for filters, and with indexes that sort.
+    static let aboutUnits: Document = [
+        "nameEnglish": "Administrative units",
+        "description": "Danh mục tỉnh, huyện và xã của Việt Nam, với mã của Tổng cục Thống kê.",
+        "descriptionEnglish": "Vietnam's provinces, districts and communes with their official codes.",
+        "keywords": ["xã", "phường", "huyện"], "frequency": "irregular",
+    ]
+
+    /// The administrative units with code lists for filters, and with indexes that sort.
     fileprivate var browsableUnits: Document {
         let units = changes.first { $0.kind == "dataset" && $0.document["code"] == .string(Self.units) }?.document
         var lists = ["parent_code": Self.units]
@@ -47,15 +54,9 @@ extension DemoCatalogue {
             guard let list = lists[field["name"]?.string ?? ""] else { return field }
             return .object((field.members ?? []) + [.init("codeList", .string(list))])
         }
-        let about: Document = [
-            "nameEnglish": "Administrative units",
-            "description": "Danh mục tỉnh, huyện và xã của Việt Nam, với mã của Tổng cục Thống kê.",
-            "descriptionEnglish": "Vietnam's provinces, districts and communes with their official codes.",
-            "keywords": ["xã", "phường", "huyện"], "frequency": "irregular",
-        ]
         let indexes: Document = [["fields": ["fold(name)"]], ["fields": ["parent_code"]]]
         let kept = (units?.members ?? []).filter { $0.name != "fields" }
-        return .object(kept + [.init("fields", .array(fields)), .init("about", about), .init("indexes", indexes)])
+        return .object(kept + [.init("fields", .array(fields)), .init("indexes", indexes)])
     }
 }
 

@@ -10,6 +10,8 @@ struct DemoPrompt {
     let key: String
     /// A record of another district.
     let otherKey: String
+    /// The number of the owner of `key`.
+    let person: String
     let district: String
     /// As it was before it moved out of that district.
     let moved: BusinessHouseholds.Household
@@ -19,7 +21,7 @@ struct DemoPrompt {
     /// Writes a file for each identity that says where the cluster is and who asks, and shows commands that use them.
     func show() throws {
         let local = cluster.local
-        for identity in ["admin", DemoCatalogue.taxCopy.identity] + DemoCatalogue.parties.map(\.identity) {
+        for identity in ["admin", DemoCatalogue.taxCopy.identity, DemoCatalogue.commune.identity] + DemoCatalogue.parties.map(\.identity) {
             var variables = local.environment(as: identity)
             variables["NO_COLOR"] = nil
             variables["HOME"] = nil
@@ -42,6 +44,10 @@ struct DemoPrompt {
             ". \(folder)/publisher.env; kho count \(households) --where \"district = '\(district)'\"",
             ". \(folder)/\(DemoCatalogue.taxCopy.identity).env; kho watch \(households) --position \(folder)/copy.position --from-now --follow",
             ". \(folder)/publisher.env; kho update \(households) \(moved.taxCode) district=\(district) commune=\(moved.commune)",
+            ". \(folder)/\(DemoCatalogue.commune.identity).env; kho catalogue; kho agreement list",
+            ". \(folder)/admin.env; kho report due; kho report catalogue -f \(folder)/catalogue.html",
+            ". \(folder)/publisher.env; kho person \(person) --case HS-118",
+            ". \(folder)/admin.env; kho disclosure search --person \(person) --for-person",
             "kill -9 \(local.storageNodes.compactMap { local.pid($0.name) }.last ?? 0)   # a storage node; then kho cluster status again",
         ] { report.show("   " + command) }
     }
