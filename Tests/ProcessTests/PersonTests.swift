@@ -34,9 +34,11 @@ extension ProcessTests {
                 listed: \(code != "unlisted")\nabout: {contact: so@example.org}\n\(fields)
                 """)
             guard let right else { continue }
-            objects.append("kind: agreement\ncode: vp-\(code)\ndataset: \(code)\nconsumer: vp/app\npurpose: P\n\(right)")
+            objects.append(
+                "kind: agreement\ncode: vp-\(code)\ndataset: \(code)\nconsumer: vp/app\npurpose: P\n\(right)")
         }
-        objects.append("kind: agreement\ncode: ca-dan\ndataset: dan\nconsumer: cong-an/app\npurpose: INQUIRY\n\(whole)")
+        objects.append(
+            "kind: agreement\ncode: ca-dan\ndataset: dan\nconsumer: cong-an/app\npurpose: INQUIRY\n\(whole)")
         return objects.joined(separator: "\n---\n")
     }
 
@@ -76,7 +78,8 @@ extension ProcessTests {
         // The owner reads everything, and a number is never a part of the filter's text.
         let all = try ask(" N1 ", as: "so")
         #expect(try all.status == 0 && json(all)["complete"] == true, "\(all.errors)")
-        #expect(try each("found", of: json(all)).keys.sorted() == ["closed", "dan", "narrow", "rows", "the", "unlisted"])
+        let holders = try each("found", of: json(all)).keys.sorted()
+        #expect(holders == ["closed", "dan", "narrow", "rows", "the", "unlisted"])
         #expect(try each("found", of: json(ask("x' OR number <> 'x", as: "so"))) == [:])
 
         // The office has the same gaps for somebody with records and for somebody without.

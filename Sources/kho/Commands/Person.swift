@@ -32,9 +32,7 @@ struct PersonCommand: AsyncParsableCommand {
         let output = try report.open(try cluster.settings(), isPrivate: true)
         let client = try await cluster.client()
         defer { client.close() }
-        let port = try cluster.stewardPort()
-        defer { port.close() }
-        let listed = try await port.listed(words: "")
+        let listed = try await cluster.stewardPort().listed(words: "")
         let visible: [DatasetDescription]
         do throws(KhoError) { visible = try await client.describe() } catch { throw CommandError(error) }
 

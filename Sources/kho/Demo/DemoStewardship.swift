@@ -17,11 +17,12 @@ extension DemoCatalogue {
             ("principal", ["code": .string(party.system), "agency": .string(party.agency), "steward": true])
         }
         let households: Document = [
-            "nameEnglish": "Business households", "description": "Các hộ kinh doanh đã đăng ký trên địa bàn tỉnh.",
+            "nameEnglish": "Business households", "description": "Các hộ kinh doanh đã đăng ký trong tỉnh.",
             "source": "Hồ sơ đăng ký hộ kinh doanh", "frequency": "daily", "contact": "dkkd@example.org",
         ]
         return [
-            ("rules", rules), ("agency", ["code": .string(Self.commune.agency), "name": .string(Self.commune.agencyName)]),
+            ("rules", rules),
+            ("agency", ["code": .string(Self.commune.agency), "name": .string(Self.commune.agencyName)]),
             ("dataset", ["code": .string(Self.households), "listed": true, "about": households]),
             ("dataset", ["code": .string(Self.units), "listed": true, "about": Self.aboutUnits]),
         ] + stewards
@@ -29,12 +30,13 @@ extension DemoCatalogue {
 }
 
 extension DemoScript {
-    /// A commune finds the households in the catalogue and asks for them. Their owner gives less, and the commune reads.
+    /// A commune finds the households in the catalogue and asks for them. Their owner approves less.
     ///
     /// - Parameter households: all that were written. One has moved since.
     func requestSharing(of households: ArraySlice<BusinessHouseholds.Household>) async throws {
         let (party, dataset) = (DemoCatalogue.commune, DemoCatalogue.households)
-        let (commune, listed, before) = try await report.step("Stewardship: rules with deadlines, and listed datasets") {
+        var title = "Stewardship: rules with deadlines, and listed datasets"
+        let (commune, listed, before) = try await report.step(title) {
             try cluster.local.makeConsumer(agency: party.agency, system: party.system, name: party.identity)
             for (kind, document) in catalogue.stewardship {
                 _ = try await cluster.administration.call(.catalogueApply, ApplyRequest(kind: kind, object: document))
@@ -48,7 +50,8 @@ extension DemoScript {
             listed == [DemoCatalogue.units, dataset] && before == nil, expected: "two datasets, found \(listed)")
 
         let condition = "commune = '\(own.commune)'"
-        let (proposed, first) = try await report.step("A request: the commune's steward proposes, the owner's narrows it") {
+        title = "A request: the commune's steward proposes, the owner's narrows it"
+        let (proposed, first) = try await report.step(title) {
             let proposal = try await commune.steward(
                 .propose,
                 [

@@ -53,8 +53,8 @@ extension HeldData {
             ]
         }
         let summary = ReportSection(
-            title: "Datasets with data on persons", columns: ["dataset", "owning agency", "contact", "records", "result"],
-            rows: rows)
+            title: "Datasets with data on persons",
+            columns: ["dataset", "owning agency", "contact", "records", "result"], rows: rows)
         return ReportDocument(
             title: isComplete ? "Data held on a person" : "Data held on a person (incomplete)", time: time,
             logIndex: nil, notes: notes, sections: [summary] + sources.compactMap(\.section))

@@ -47,7 +47,7 @@ struct ShownData {
         }
     }
 
-    /// Takes rows of a search for the person. Administrators' searches and explanations show no record, and are left out.
+    /// Takes rows of a search for the person. Administrators' searches and explanations are left out.
     mutating func take(_ rows: [Document]) {
         for row in rows where row["event"] == "read" || row["event"] == "asked" {
             let code = row["dataset"]?.string ?? ""
@@ -107,7 +107,9 @@ struct ShownData {
         return ReportDocument(
             title: isComplete ? "Who was shown a person's data" : "Who was shown a person's data (incomplete)",
             time: time, logIndex: nil, notes: notes,
-            sections: [section("Data that was shown", isShown: true), section("Searches by the number", isShown: false)])
+            sections: [
+                section("Data that was shown", isShown: true), section("Searches by the number", isShown: false),
+            ])
     }
 
     /// The same for programs.
