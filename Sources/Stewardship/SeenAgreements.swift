@@ -74,10 +74,12 @@ struct SeenAgreements {
         return consumer == agency && (dataset.listed || !Self.isDraft(agreement)) ? .consumer : nil
     }
 
-    /// Whether an administrator has entered it and nobody has approved it. It must not tell of an unlisted dataset.
+    /// Whether it may be an administrator's proposal that nobody has approved. That must not tell of an unlisted dataset.
+    /// Once such a proposal is revoked, its stamps no longer say whether it was ever in force.
     private static func isDraft(_ agreement: Agreement) -> Bool {
-        guard agreement.proposed?.isBySteward != true else { return false }
-        return agreement.state == .proposed || (agreement.decided.map { $0.act != .approve } ?? false)
+        guard agreement.proposed?.isBySteward != true, agreement.state != .approved else { return false }
+        if agreement.state == .proposed || agreement.decided?.act == .refuse { return true }
+        return agreement.proposed != nil && agreement.decided?.act != .approve
     }
 
     /// An agency sees the names of its own staff alone.

@@ -58,7 +58,8 @@ import Testing
                     try await all.world.fill(7)
                     try await all.world.change(
                         .dataset, ["code": "mat", "owner": "own", "class": "sharedOnRequest", "fields": fields])
-                    for (code, consumer, state) in [("m1", "tax/sys", "approved"), ("m2", "stat/sys", "proposed")] {
+                    let drafts = ["m2", "m3", "m4", "m5"].map { ($0, "stat/sys", "proposed") }
+                    for (code, consumer, state) in drafts + [("m1", "tax/sys", "approved")] {
                         try await all.world.change(
                             .agreement,
                             [
@@ -66,6 +67,8 @@ import Testing
                                 "actions": ["get"], "fields": ["name"], "purpose": "p", "state": .string(state),
                             ])
                     }
+                    for code: Document in ["m3", "m4"] { try await all.world.change(.agreement, ["code": code], .suspend) }
+                    for code: Document in ["m4", "m5"] { try await all.world.change(.agreement, ["code": code], .revoke) }
                 }
                 let raw = try await RawClient(all.world, as: "stat")
                 defer { raw.close() }
@@ -103,6 +106,10 @@ import Testing
             #expect(consumers.encoded().firstRange(of: Array("$principal".utf8)) == nil)
             #expect(codes(try await all.stat.steward(.agreements, ["code": "tax-own"]), "agreements") == [])
             #expect(codes(try await all.stat.steward(.agreements, ["dataset": "houses"]), "agreements") == ["stat-all"])
+            // The consumer reads why, also where the dataset is unlisted.
+            try await all.world.change(.dataset, ["code": "houses", "listed": false])
+            _ = try await all.own.steward(.revoke, ["code": "stat-all", "reason": "hết hạn"])
+            #expect(try await all.stat.steward(.agreements)["agreements"]?.array?.first?["decided"]?["reason"] == "hết hạn")
         }
     }
 
