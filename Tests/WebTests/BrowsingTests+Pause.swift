@@ -23,7 +23,9 @@ extension BrowsingTests {
             try #require(MonotonicTime.now() < deadline)
             try await Task.sleep(for: .milliseconds(20))
         }
-        try await served.get("/v1/datasets/resting/records", as: nil).expectRefusal(403, 2005, naming: "paused")
+        let refusal = try await served.get("/v1/datasets/resting/records", as: nil)
+        #expect(refusal.status == 403 && refusal["code"] == "KHO-2005")
+        #expect(try await served.get("/v1/datasets/resting", as: nil)["pause"]?["reason"] == "<b>=1+2</b>")
 
         let visitor = try Visitor(served)
         #expect(try await visitor.open("/mo/catalog.ttl").html.contains("/datasets/resting"))
