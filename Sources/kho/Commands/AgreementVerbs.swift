@@ -44,9 +44,11 @@ extension AgreementCommand {
 
         func run() async throws {
             // The parser would keep the last one, and so grant more than was meant.
-            for option in ["--fields", "--where"] where Kho.words.count(where: { $0.hasPrefix(option) }) > 1 {
+            for option in ["--fields", "--where", "--until", "--records-a-day"]
+            where Kho.words.count(where: { $0.hasPrefix(option) }) > 1 {
                 throw CommandError.usage(
-                    "\(option) is given more than once", remedy: "join fields with commas, and conditions with AND")
+                    "\(option) is given more than once",
+                    remedy: "give each option once; join fields with commas, and conditions with AND")
             }
             let code = state.agreement.code
             guard let answer = try await state.set(.approve, verb) else {
