@@ -53,8 +53,8 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     private var effect: Effect {
         switch self {
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeAudit, .clusterFigures, .memberList, .catalogueList,
-            .datasetQuality, .catalogueShow, .tokenCheck, .nodePosition, .disclosureUsage, .disclosureMarks, .disclosureVerify,
-            .disclosureMark, .indexList, .indexExplain, .indexAdvise:
+            .catalogueShow, .tokenCheck, .nodePosition, .disclosureUsage, .disclosureMarks, .disclosureVerify,
+            .disclosureMark, .indexList, .indexExplain, .indexAdvise, .datasetQuality:
             .reads
         case .nodeBackupPiece, .accessExplain, .disclosureSearch:
             .discloses
@@ -87,7 +87,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
             .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
             .stewardship, .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage, .disclosureMarks,
-            .disclosureVerify, .disclosureMark, .indexList, .indexExplain, .indexAdvise:
+            .disclosureVerify, .disclosureMark, .indexList, .indexExplain, .indexAdvise, .datasetQuality:
             false
         }
     }

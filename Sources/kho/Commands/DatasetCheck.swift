@@ -29,12 +29,15 @@ struct DatasetCheck: AsyncParsableCommand {
         let client = try await cluster.client()
         defer { client.close() }
         let dataset = try await client.dataset(named: dataset)
-        let wanted = empty == nil ? [] : try dataset.fields(named: empty).map(\.id)
+        let wanted = empty == nil ? [] : try dataset.fields(named: empty)
+        if let field = wanted.first(where: { dataset.writeOnly.contains($0.id) }) {
+            throw CommandError.usage("--empty names \(field.name), which you may write but not read")
+        }
         let fields = dataset.schema.fields.filter { !dataset.writeOnly.contains($0.id) }
         let lists = try await Self.wholeLists(Set(fields.compactMap(\.codeList)), client)
         let rules = fields.map { field in
             FaultSearch.Rule(
-                field: field.id, whenEmpty: field.required ? .required : wanted.contains(field.id) ? .empty : nil,
+                field: field.id, whenEmpty: field.required ? .required : wanted.contains(field) ? .empty : nil,
                 list: field.codeList.flatMap { lists.contains($0) ? $0 : nil })
         }.filter { $0.whenEmpty != nil || $0.list != nil }
         var result = FaultReport(
@@ -54,9 +57,9 @@ struct DatasetCheck: AsyncParsableCommand {
     }
 
     /// Whether the caller can look up every key of this code list. Its class shows them all, or else nothing is hidden.
-    static func showsEveryKey(_ list: DatasetDescription, at time: Int64) -> Bool {
+    private static func showsEveryKey(_ list: DatasetDescription) -> Bool {
         if list.summary?.figures != nil { return list.actions.contains(.get) }
-        let isPaused = list.summary?.pause.map { $0.from <= time } ?? false
+        let isPaused = list.summary?.pause?.hasBegun == true
         return list.actions.contains(.get) && list.sharing != .sharedOnRequest && !isPaused
     }
 
@@ -67,7 +70,7 @@ struct DatasetCheck: AsyncParsableCommand {
         do throws(KhoError) {
             for id in lists {
                 guard let list = try await client.describe(id) else { continue }
-                if showsEveryKey(list, at: WallClock.now()) { whole.insert(id) }
+                if showsEveryKey(list) { whole.insert(id) }
             }
         } catch { throw CommandError(error) }
         return whole

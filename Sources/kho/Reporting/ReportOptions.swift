@@ -1,5 +1,6 @@
 import ArgumentParser
 import Console
+import Core
 import Files
 import Messages
 import Reports
@@ -49,9 +50,21 @@ struct ReportOutput {
         }
         if options.output != .table {
             options.print(data)
+            if options.output == .csv { warnOfFormulas(in: data) }
         } else if file == nil {
             StandardStreams.write(document.text(on: Terminal.current(), in: localization))
         }
+    }
+
+    private func warnOfFormulas(in data: Report) {
+        let rows = data.rows.flatMap { data.body[$0]?.array } ?? []
+        let texts = rows.flatMap { $0.members ?? [] }.compactMap(\.value.string)
+        let count = texts.count(where: CSVWriter.isFormula)
+        guard count > 0 else { return }
+        let number = HumanText.grouped(count)
+        StandardStreams.warn(
+            "texts that a spreadsheet would take for formulas, as they begin with =, +, - or @: \(number)")
+        StandardStreams.note("for a spreadsheet write a workbook with -f FILE.xlsx")
     }
 
     private func bytes(of document: ReportDocument, for path: String) throws(CommandError) -> [UInt8] {
