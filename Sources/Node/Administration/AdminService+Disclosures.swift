@@ -47,13 +47,7 @@ extension AdminService {
         }
         var sums: [UsageKey: ReadCounts] = [:]
         for row in rows { sums[row.key, default: ReadCounts()] += row.counts }
-        return sums.sorted { $0.key < $1.key }.map { key, counts in
-            var sum = UsageSum()
-            (sum.owner, sum.dataset, sum.principal) = (key.owner, key.dataset, key.principal)
-            (sum.requests, sum.records) = (Int64(clamping: counts.requests), Int64(clamping: counts.records))
-            (sum.keysNotFound, sum.downloads) = (Int64(clamping: counts.notFound), Int64(clamping: counts.downloads))
-            return sum
-        }
+        return sums.sorted { $0.key < $1.key }.map { UsageSum($0.key, $0.value) }
     }
 
     /// A page of one log's marks. It goes on from `log/file/bytes`.

@@ -30,6 +30,15 @@ package struct UsageList: AdminObject {
     }
 }
 
+extension UsageSum {
+    package init(_ key: UsageKey, _ counts: ReadCounts) {
+        self.init()
+        (owner, dataset, principal) = (key.owner, key.dataset, key.principal)
+        (requests, records) = (Int64(clamping: counts.requests), Int64(clamping: counts.records))
+        (keysNotFound, downloads) = (Int64(clamping: counts.notFound), Int64(clamping: counts.downloads))
+    }
+}
+
 /// The answer of `sharing`: the statistics of one month.
 package struct SharingFigures: AdminObject {
     /// The log time of the state, in milliseconds since 1970.

@@ -1,0 +1,45 @@
+import Catalogue
+import Core
+import Records
+import Wire
+
+extension Annex {
+    /// The page of the scope's listed datasets whose codes follow `after`.
+    ///
+    /// - Parameter bytesMax: of its datasets; it has one at least.
+    init(of scope: FigureScope, after: String?, bytesMax: Int) {
+        self.init()
+        let all = scope.datasets
+        var room = bytesMax
+        for dataset in all where dataset.listed && (after ?? "").utf8.lexicographicallyPrecedes(dataset.code.utf8) {
+            let entry = Entry(dataset, in: scope)
+            room -= entry.document.encoded().count
+            guard room >= 0 || datasets.isEmpty else {
+                next = datasets.last?.code
+                break
+            }
+            datasets.append(entry)
+        }
+        if !scope.isPublished, after == nil { unlisted = all.filter { !$0.listed }.map(\.code) }
+    }
+}
+
+extension Annex.Entry {
+    fileprivate init(_ dataset: Dataset, in scope: FigureScope) {
+        self.init()
+        let about = dataset.about
+        (code, name, nameEnglish, reach) = (dataset.code, dataset.name, about?.nameEnglish, dataset.reach)
+        if let agency = scope.catalogue.agency(dataset.owner), scope.names(agency: agency.code) {
+            (owner, ownerName) = (agency.code, agency.name)
+        }
+        (description, descriptionEnglish) = (about?.description, about?.descriptionEnglish)
+        (source, frequency) = (about?.source, about?.frequency?.rawValue)
+        reviewed = dataset.reviewed.map { LocalDay(at: $0.time.milliseconds).dateText }
+        fields = [Annex.Field(name: dataset.keyName, title: dataset.keyTitle ?? "", reach: reach)]
+        for field in dataset.schema.fields {
+            let isShown = dataset.sharing.showsUpTo.map { field.sensitivity <= $0 } ?? false
+            fields.append(Annex.Field(name: field.name, title: field.title, reach: isShown ? reach : .sharedOnRequest))
+        }
+        if scope.isPublished { fields.removeAll { $0.reach != .open } }
+    }
+}

@@ -1,0 +1,86 @@
+import Catalogue
+import Core
+import Wire
+
+extension DueList {
+    /// The duties for the scope's datasets at a log time. Without rules there are none.
+    ///
+    /// - Parameters:
+    ///   - changes: when each dataset was last changed, where that is kept.
+    ///   - within: days before its end from which a term is listed.
+    init(of scope: FigureScope, at time: LogTime, changes: [DatasetID: LogTime], within: Int64) {
+        self.init()
+        self.time = time.milliseconds
+        guard let rules = scope.catalogue.rules else { return }
+        hasRules = true
+        let deadlines = Deadlines(rules: rules, time: time, within: within)
+        let agreements = Dictionary(grouping: scope.catalogue.agreements, by: \.dataset)
+        for dataset in scope.datasets {
+            var duty = Duty()
+            let owner = scope.catalogue.agency(dataset.owner)
+            (duty.agency, duty.agencyName) = (owner?.code ?? "", owner?.name ?? "")
+            (duty.dataset, duty.datasetName, duty.contact) = (dataset.code, dataset.name, dataset.about?.contact)
+            duties += deadlines.duties(of: dataset, changedAt: changes[dataset.id], like: duty)
+            for agreement in agreements[dataset.id] ?? [] {
+                let consumer = agreement.consumerCodes(in: scope.catalogue)
+                duty.agreement = agreement.code
+                duty.consumer = consumer.map { $0.agency + ($0.system.map { "/" + $0 } ?? "") }
+                duties += deadlines.duties(of: agreement, like: duty)
+            }
+        }
+        duties.sort { a, b in
+            (a.agency, a.day ?? "", a.dataset, a.agreement ?? "", a.kind.rawValue)
+                < (b.agency, b.day ?? "", b.dataset, b.agreement ?? "", b.kind.rawValue)
+        }
+    }
+}
+
+/// The rules, applied at one time.
+private struct Deadlines {
+    let rules: Rules
+    let time: LogTime
+    let within: Int64
+
+    private var today: LocalDay { LocalDay(at: time.milliseconds) }
+
+    func duties(of dataset: Dataset, changedAt: LogTime?, like blank: Duty) -> [Duty] {
+        var duties: [Duty] = []
+        if let period = rules.review {
+            let day = dataset.reviewed.map { rules.day(period, after: LocalDay(at: $0.time.milliseconds)) }
+            duties.append(duty(.review, by: day, like: blank))
+        }
+        if rules.renewalDay(of: dataset, after: today) != nil {
+            // A time from before `about` was removed has not moved since.
+            let changedAt = dataset.about == nil ? nil : changedAt
+            let last = [changedAt, dataset.confirmed?.time].compactMap { $0 }.max()
+            let day = last.flatMap { rules.renewalDay(of: dataset, after: LocalDay(at: $0.milliseconds)) }
+            var renewal = duty(.renewal, by: day, like: blank)
+            renewal.isChangeUnknown = changedAt == nil
+            duties.append(renewal)
+        }
+        return duties
+    }
+
+    func duties(of agreement: Agreement, like blank: Duty) -> [Duty] {
+        var duties: [Duty] = []
+        if agreement.state == .proposed, rules.answer != nil {
+            let day = agreement.proposed.flatMap { rules.answerDay(ofProposalAt: $0.time) }
+            duties.append(duty(.answer, by: day, like: blank))
+        }
+        if agreement.isInTerm(at: time), !agreement.isOwnersDecision, agreement.reference == nil {
+            duties.append(duty(.decision, by: nil, like: blank))
+        }
+        if agreement.state == .approved, let until = agreement.until, time < until {
+            let last = LocalDay(at: until.milliseconds - 1)
+            if Int64(last.rawValue) - Int64(today.rawValue) <= within { duties.append(duty(.end, by: last, like: blank)) }
+        }
+        return duties
+    }
+
+    /// A duty without a day is due at once, and overdue.
+    private func duty(_ kind: Duty.Kind, by day: LocalDay?, like blank: Duty) -> Duty {
+        var duty = blank
+        (duty.kind, duty.day, duty.isOverdue) = (kind, day?.dateText, day.map { $0 < today } ?? true)
+        return duty
+    }
+}

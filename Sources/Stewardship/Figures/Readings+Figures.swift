@@ -1,0 +1,106 @@
+import Catalogue
+import Core
+import Store
+import Wire
+
+/// The methods that reports are made from.
+extension Readings {
+    static func due(_ request: DueRequest, for asker: Asker, _ view: borrowing ReadView) throws(StewardError) -> DueList {
+        let scope = try FigureScope(asker, agency: request.agency, forStewards: true, in: view.catalogue)
+        let within = request.within ?? Limits.termWarningDays
+        guard (0...Limits.termWarningDaysMax).contains(within) else {
+            throw .invalid("within", "expected 0 to \(Limits.termWarningDaysMax) days")
+        }
+        var changes: [DatasetID: LogTime] = [:]
+        do throws(StoreError) {
+            for (dataset, figures) in try view.figures() { changes[dataset] = figures.changedAt }
+        } catch { throw .store(error) }
+        var due = DueList(of: scope, at: view.state.time, changes: changes, within: within)
+        due.index = view.appliedIndex
+        return due
+    }
+
+    static func usage(
+        _ request: MonthRequest, for asker: Asker, _ view: borrowing ReadView
+    ) throws(StewardError) -> UsageList {
+        let counts = try FigureScope(asker, agency: request.agency, forStewards: true, in: view.catalogue).usageFilter()
+        let month = CalendarMonth(text: request.month)
+        guard let months = month.map({ [$0] }) ?? CalendarMonth(text: request.month + "-12")?.last(12) else {
+            throw .invalid("month", "expected a month such as 2026-11, or a year")
+        }
+        try requireLog(view.catalogue)
+        var sums: [UsageKey: ReadCounts] = [:]
+        for month in months {
+            for row in try view.usage(in: month) where counts(row.key) { sums[row.key, default: .init()] += row.counts }
+        }
+        var list = UsageList()
+        (list.month, list.usage) = (request.month, sums.sorted { $0.key < $1.key }.map { UsageSum($0.key, $0.value) })
+        return list
+    }
+
+    static func annex(
+        _ request: AnnexRequest, for asker: Asker, bytesMax: Int, _ view: borrowing ReadView
+    ) throws(StewardError) -> Annex {
+        let scope = try FigureScope.of(.catalogue, for: asker, agency: request.agency, in: view.catalogue)
+        var annex = Annex(of: scope, after: request.after, bytesMax: bytesMax)
+        // The index counts the writes to all datasets.
+        (annex.time, annex.index) = (view.state.time.milliseconds, scope.isPublished ? nil : view.appliedIndex)
+        return annex
+    }
+
+    static func sharing(
+        _ request: MonthRequest, for asker: Asker, _ view: borrowing ReadView
+    ) throws(StewardError) -> SharingFigures {
+        let scope = try FigureScope.of(.statistics, for: asker, agency: request.agency, in: view.catalogue)
+        guard let month = CalendarMonth(text: request.month) else {
+            throw .invalid("month", "expected a month such as 2026-11")
+        }
+        let time = view.state.time
+        guard !scope.isPublished || closedMonths(at: time).contains(month) else { throw .denied }
+        try requireLog(view.catalogue)
+        var figures = try SharingFigures(of: scope, in: month, at: time) { month throws(StewardError) in
+            try view.usage(in: month)
+        }
+        figures.index = scope.isPublished ? nil : view.appliedIndex
+        guard month.times.upperBound <= time else { return figures }
+        do throws(StoreError) { figures.marks = try view.hashOfMarks(in: month.times) } catch { throw .store(error) }
+        return figures
+    }
+
+    /// The months begin with the first in which a published dataset was read: earlier ones may be from before the log.
+    static func published(_ view: borrowing ReadView) throws(StewardError) -> Publication {
+        var publication = Publication()
+        publication.hasCatalogue = FigureScope(publishing: .catalogue, in: view.catalogue) != nil
+        guard let counts = FigureScope(publishing: .statistics, in: view.catalogue)?.usageFilter() else {
+            return publication
+        }
+        var months = closedMonths(at: view.state.time)[...]
+        while let first = months.first, try !view.usage(in: first).contains(where: { counts($0.key) }) {
+            months.removeFirst()
+        }
+        publication.months = months.reversed().map(\.text)
+        return publication
+    }
+
+    /// Those that may be published, the oldest first.
+    private static func closedMonths(at time: LogTime) -> [CalendarMonth] {
+        CalendarMonth(at: time).adding(-1).last(Limits.publishedMonths)
+    }
+
+    /// Zeros would look as if nothing had been read.
+    private static func requireLog(_ catalogue: Catalogue) throws(StewardError) {
+        guard !catalogue.level.logsDisclosures else { return }
+        let detail = "the cluster keeps no disclosure log below level 3; `kho cluster upgrade` begins it"
+        throw .refused(WireError(.refused, detail: detail))
+    }
+}
+
+extension ReadView {
+    fileprivate var appliedIndex: Int64 { Int64(clamping: state.position.index.rawValue) }
+
+    fileprivate func usage(in month: CalendarMonth) throws(StewardError) -> MonthlyUsage {
+        do throws(StoreError) {
+            return try usage(year: month.year, months: month.number...month.number).map { ($0.key, $0.counts) }
+        } catch { throw .store(error) }
+    }
+}

@@ -1,0 +1,138 @@
+import Catalogue
+import Core
+import Wire
+
+/// The sums of the marks in one month.
+typealias MonthlyUsage = [(key: UsageKey, counts: ReadCounts)]
+
+extension SharingFigures {
+    /// The statistics of the scope's datasets, without the hash of the marks.
+    ///
+    /// - Parameter usage: all sums of a month, in or outside the scope.
+    init<Failure>(
+        of scope: FigureScope, in month: CalendarMonth, at time: LogTime,
+        usage: (CalendarMonth) throws(Failure) -> MonthlyUsage
+    ) throws(Failure) {
+        self.init()
+        (self.time, self.month) = (time.milliseconds, month.text)
+        let counts = scope.usageFilter()
+        var sums = SharingSums(scope)
+        for earlier in month.last(12) {
+            var total = ReadCounts()
+            for row in try usage(earlier) where counts(row.key) {
+                total += row.counts
+                if earlier == month { sums.add(row.counts, of: row.key) }
+            }
+            var row = Month()
+            (row.month, row.reads) = (earlier.text, Reads(total, withRecords: !scope.isPublished))
+            months.append(row)
+        }
+        sums.addCatalogue(in: month, at: time)
+        (owners, consumers, openDatasets) = (sums.rows(sums.owners), sums.rows(sums.consumers), sums.openDatasets)
+    }
+}
+
+/// Adds reads, datasets and agreements up by owner and by consumer.
+private struct SharingSums {
+    /// A row. They are listed in this order.
+    enum Party: Hashable, Comparable {
+        case agency(code: String)
+        case unnamed
+        case everybody
+    }
+
+    struct Sum {
+        var datasets: Set<DatasetID> = []
+        var reads = ReadCounts()
+        var row = SharingFigures.Party()
+    }
+
+    private let scope: FigureScope
+    private let datasets: [Dataset]
+    private(set) var owners: [Party: Sum] = [:]
+    private(set) var consumers: [Party: Sum] = [:]
+    private var byDataset: [String: ReadCounts] = [:]
+
+    init(_ scope: FigureScope) { (self.scope, datasets) = (scope, scope.datasets) }
+
+    private func party(_ code: String) -> Party { scope.names(agency: code) ? .agency(code: code) : .unnamed }
+
+    mutating func add(_ counts: ReadCounts, of key: UsageKey) {
+        // `role/agency/system`, or `anonymous`.
+        let parts = key.principal.split(separator: "/")
+        let (owner, consumer) = (party(key.owner), parts.count == 3 ? party(String(parts[1])) : .everybody)
+        owners[owner, default: Sum()].reads += counts
+        consumers[consumer, default: Sum()].reads += counts
+        byDataset[key.dataset, default: ReadCounts()] += counts
+    }
+
+    mutating func addCatalogue(in month: CalendarMonth, at time: LogTime) {
+        let catalogue = scope.catalogue
+        let agreements = Dictionary(grouping: catalogue.agreements, by: \.dataset)
+        for dataset in datasets {
+            let owner = party(catalogue.agency(dataset.owner)?.code ?? "")
+            owners[owner, default: Sum()].datasets.insert(dataset.id)
+            for agreement in agreements[dataset.id] ?? [] {
+                let more = SharingFigures.Party(counting: agreement, in: month, at: time, catalogue.rules)
+                guard more.agreements + more.proposals > 0 else { continue }
+                let consumer = agreement.consumerCodes(in: catalogue).map { party($0.agency) } ?? .unnamed
+                owners[owner, default: Sum()].row.addAgreements(of: more)
+                consumers[consumer, default: Sum()].row.addAgreements(of: more)
+                if more.agreements > 0 { consumers[consumer, default: Sum()].datasets.insert(dataset.id) }
+            }
+        }
+    }
+
+    func rows(_ sums: [Party: Sum]) -> [SharingFigures.Party] {
+        sums.sorted { $0.key < $1.key }.map { party, sum in
+            var row = sum.row
+            if case .agency(let code) = party { (row.agency, row.name) = (code, scope.catalogue.agency(code: code)?.name) }
+            (row.isPublic, row.datasets) = (party == .everybody, Int64(sum.datasets.count))
+            row.reads = SharingFigures.Reads(sum.reads, withRecords: !scope.isPublished)
+            return row
+        }
+    }
+
+    var openDatasets: [SharingFigures.OpenDataset] {
+        let rows = datasets.filter(\.isOpenData).map { dataset in
+            var row = SharingFigures.OpenDataset()
+            (row.code, row.name, row.nameEnglish) = (dataset.code, dataset.name, dataset.about?.nameEnglish)
+            row.reads = SharingFigures.Reads(byDataset[dataset.code] ?? ReadCounts(), withRecords: true)
+            return row
+        }
+        return rows.sorted { a, b in
+            (b.reads.downloads, b.reads.requests, a.code) < (a.reads.downloads, a.reads.requests, b.code)
+        }
+    }
+}
+
+extension SharingFigures.Reads {
+    fileprivate init(_ counts: ReadCounts, withRecords: Bool) {
+        self.init()
+        (requests, downloads) = (Int64(clamping: counts.requests), Int64(clamping: counts.downloads))
+        records = withRecords ? Int64(clamping: counts.records) : nil
+    }
+}
+
+extension SharingFigures.Party {
+    /// What one agreement adds to a row.
+    fileprivate init(counting agreement: Agreement, in month: CalendarMonth, at time: LogTime, _ rules: Rules?) {
+        self.init()
+        if agreement.isInTerm(at: time) { agreements = 1 }
+        guard let proposed = agreement.proposed, month.times.contains(proposed.time) else { return }
+        proposals = 1
+        let answer = agreement.state == .proposed ? nil : agreement.decided
+        if answer?.act == .approve { approved = 1 }
+        if answer?.act == .refuse || answer?.act == .revoke { refused = 1 }
+        let last = rules?.answerDay(ofProposalAt: proposed.time)
+        if let last, last < LocalDay(at: (answer?.time ?? time).milliseconds) { late = 1 }
+    }
+
+    fileprivate mutating func addAgreements(of other: Self) {
+        agreements += other.agreements
+        proposals += other.proposals
+        approved += other.approved
+        refused += other.refused
+        late += other.late
+    }
+}
