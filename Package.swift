@@ -104,7 +104,7 @@ let package = Package(
             dependencies: ["Stewardship", "Tokens", "Reads", "Disclosures", "Wire", "TLSServer", "Transport", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"] + nio,
             swiftSettings: common),
         // Listed datasets, agreements and their verbs, for both ports.
-        .target(name: "Stewardship", dependencies: ["Wire", "Replica", "Store", "Catalogue", "Records", "Core"], swiftSettings: common),
+        .target(name: "Stewardship", dependencies: ["Disclosures", "Wire", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"], swiftSettings: common),
         // Tokens that say who asks.
         .target(name: "Tokens", dependencies: ["Catalogue", "Records", "Cryptography", "Core"], swiftSettings: common),
         .target(name: "Reads", dependencies: ["Wire", "Store", "Access", "Records", "Core"], swiftSettings: common),
@@ -265,7 +265,7 @@ let package = Package(
             name: "FilesTests", dependencies: ["TestSupport", "Files", "Configuration", "Wire", "Records", "JSON", "Core"], path: "Tests/FilesTests", exclude: ["Samples"],
             swiftSettings: common),
         .testTarget(
-            name: "StewardshipTests", dependencies: ["Stewardship", "Wire", "Store", "Catalogue", "Records", "Core"], path: "Tests/StewardshipTests", swiftSettings: common),
+            name: "StewardshipTests", dependencies: ["Stewardship", "Wire", "Store", "Catalogue", "Records", "Cryptography", "Core"], path: "Tests/StewardshipTests", swiftSettings: common),
         .testTarget(name: "TokensTests", dependencies: ["TestSupport", "Tokens", "Catalogue", "Cryptography", "Core"], path: "Tests/TokensTests", swiftSettings: common),
         .testTarget(
             name: "DisclosuresTests", dependencies: ["Disclosures", "SimulatedDisk", "Cryptography", "Core"], path: "Tests/DisclosuresTests", swiftSettings: common),

@@ -14,8 +14,8 @@ extension ReportDocument {
             "Proposals are those made in the month, with their outcome until today.",
         ]
         if isPublished { notes.append("Only open and listed datasets are counted.") }
-        if let marks = figures.marks {
-            notes.append("SHA-256 of the month's marks of the disclosure log: \(marks)")
+        if figures.isClosed {
+            notes.append("SHA-256 of the month's marks of the disclosure log: \(figures.marks)")
         } else {
             notes.append("The month is not closed, so its figures will change.")
         }

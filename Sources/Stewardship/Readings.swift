@@ -15,6 +15,11 @@ enum Readings {
         case .agreements:
             let seen = SeenAgreements(catalogue: view.catalogue, time: view.state.time, asker: asker)
             return try seen.page(try request(body), bytesMax: bytesMax)
+        case .due: return try due(try request(body), for: asker, view).document
+        case .usage: return try usage(try request(body), for: asker, view).document
+        case .annex: return try annex(try request(body), for: asker, bytesMax: bytesMax, view).document
+        case .sharing: return try sharing(try request(body), for: asker, view).document
+        case .published: return try published(view).document
         default: throw .refused(WireError(.unsupported))
         }
     }

@@ -5,22 +5,13 @@ import Wire
 
 extension Annex {
     /// The page of the scope's listed datasets whose codes follow `after`.
-    ///
-    /// - Parameter bytesMax: of its datasets; it has one at least.
     init(of scope: FigureScope, after: String?, bytesMax: Int) {
         self.init()
         let all = scope.datasets
-        var room = bytesMax
-        for dataset in all where dataset.listed && (after ?? "").utf8.lexicographicallyPrecedes(dataset.code.utf8) {
-            let entry = Entry(dataset, in: scope)
-            room -= entry.document.encoded().count
-            guard room >= 0 || datasets.isEmpty else {
-                next = datasets.last?.code
-                break
-            }
-            datasets.append(entry)
-        }
         if !scope.isPublished, after == nil { unlisted = all.filter { !$0.listed }.map(\.code) }
+        let listed = Page.sorted(all.filter(\.listed), after: after, code: \.code).lazy.map { Entry($0, in: scope) }
+        let page = Page.of(listed, bytesMax: bytesMax - document.encoded().count, code: \.code, document: \.document)
+        (datasets, next) = (Array(listed.prefix(page.documents.count)), page.next)
     }
 }
 

@@ -62,7 +62,6 @@ extension Readings {
             try view.usage(in: month)
         }
         figures.index = scope.isPublished ? nil : view.appliedIndex
-        guard month.times.upperBound <= time else { return figures }
         do throws(StoreError) { figures.marks = try view.hashOfMarks(in: month.times) } catch { throw .store(error) }
         return figures
     }

@@ -53,7 +53,11 @@ package final class OpenDataSource: Sendable {
     /// Asks the cluster.
     convenience init(caller: Caller, bounds: QuestionBounds = QuestionBounds()) {
         let reports = PublishedReports { method, request async throws(Problem) in
-            try await caller.steward(method, request)
+            // Every page waits for the first.
+            let limit = method == .published ? Limits.webCopyQuestionMilliseconds : bounds.answerMilliseconds
+            do throws(KhoError) {
+                return try await caller.client.steward(method, request, deadline: .milliseconds(limit))
+            } catch { throw caller.problem(error) }
         }
         self.init(bounds: bounds, reports: reports) {
             let deadline = Duration.milliseconds(Limits.webCopyQuestionMilliseconds)
@@ -85,13 +89,15 @@ package final class OpenDataSource: Sendable {
     private func ask() async -> OpenDataCopy? {
         async let asked = reports?.publication()
         let datasets = await question()
-        let publication = await asked ?? Publication()
+        let publication = await asked
         return state.withLock { state in
             state.asking = nil
             guard let datasets else {
                 state.restsUntil = MonotonicTime.now().adding(milliseconds: 1_000)
                 return nil
             }
+            // The last answer may stand in, since the node judges each question for a report.
+            let publication = publication ?? state.copy?.publication ?? Publication()
             let copy = OpenDataCopy(OpenCatalogue(datasets.compactMap(PublishedDataset.init)), publication)
             state.copy = copy
             return copy

@@ -46,8 +46,10 @@ package struct SharingFigures: AdminObject {
     /// Nil in the published form.
     package var index: Int64?
     package var month = ""
-    /// The SHA-256 that `kho disclosure marks` prints for the month; nil until the month is closed.
-    package var marks: String?
+    /// Whether the log time has passed the month's end.
+    package var isClosed = false
+    /// The SHA-256 that `kho disclosure marks` prints for the month.
+    package var marks = ""
     /// Both by code; then the agencies that are not named, then the public.
     package var owners: [Party] = []
     package var consumers: [Party] = []
@@ -62,7 +64,8 @@ package struct SharingFigures: AdminObject {
         coder.required("time", &time)
         coder.optional("index", &index)
         coder.required("month", &month)
-        coder.optional("marks", &marks)
+        coder.required("closed", &isClosed)
+        coder.required("marks", &marks)
         coder.required("owners", &owners)
         coder.required("consumers", &consumers)
         coder.required("openDatasets", &openDatasets)

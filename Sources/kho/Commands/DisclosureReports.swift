@@ -10,11 +10,14 @@ extension DisclosureCommand {
     /// `kho disclosure report`
     struct Usage: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
-            commandName: "report", abstract: "Count all reads of a month or a year.")
+            commandName: "report", abstract: "Count all reads of a month or a year.",
+            discussion: "A steward gets the reads of its own agency's datasets.")
         @Argument(help: ArgumentHelp("A month such as 2026-11, or a year.", valueName: "period"))
         var period: String
         @Option(help: ArgumentHelp("What has rows of its own, comma-separated.", valueName: "columns"))
         var by = "owner,consumer,dataset"
+        @Option(help: ArgumentHelp("Query nodes' addresses, for a steward.", valueName: "hosts"))
+        var endpoints: String?
         @OptionGroup var nodes: Nodes
         @OptionGroup var output: OutputOptions
 
@@ -25,11 +28,7 @@ extension DisclosureCommand {
             guard Set(groups).isSubset(of: ["owner", "consumer", "dataset"]), Set(groups).count == groups.count else {
                 throw CommandError.usage("--by must be some of owner,consumer,dataset, not \"\(by)\"")
             }
-            let logs = try await nodes.logs()
-            // After a restoration or an outage, lines of any period may lack their marks.
-            await logs.markNow()
-            let sums = try await logs.call(.disclosureUsage, UsageRequest(year: period.year, month: period.month))
-            try await logs.warnOfAbsences(in: period.start..<period.end)
+            let sums = try await sums(in: period)
             let columns: [Table.Column] = [
                 .init("REQUESTS", "requests", .count), .init("RECORDS", "records", .count),
                 .init("NOT FOUND", "keysNotFound", .count), .init("DOWNLOADS", "downloads", .count),
@@ -39,6 +38,23 @@ extension DisclosureCommand {
                     schema: "kho.disclosure.report/1",
                     body: ["period": .string(self.period), "usage": .array(Self.rows(sums, by: groups))], rows: "usage",
                     columns: groups.map { Table.Column($0.uppercased(), $0) } + columns))
+        }
+
+        private func sums(in period: Period) async throws(CommandError) -> [UsageSum] {
+            var access = nodes.access
+            access.reach.endpoints = ReachOptions.split(endpoints)
+            guard try !access.isConsumer() else {
+                let request = MonthRequest(month: self.period)
+                let sums = try await StewardPort(access).call(.usage, request.document, as: UsageList.self).usage
+                if period.includesToday { StandardStreams.note("reads of the last ten minutes may not be counted yet") }
+                return sums
+            }
+            let logs = try await nodes.logs()
+            // After a restoration or an outage, lines of any period may lack their marks.
+            await logs.markNow()
+            let sums = try await logs.call(.disclosureUsage, UsageRequest(year: period.year, month: period.month))
+            try await logs.warnOfAbsences(in: period.start..<period.end)
+            return sums
         }
 
         private static func rows(_ sums: [UsageSum], by groups: [String]) -> [Document] {

@@ -32,7 +32,6 @@ extension ReportCommand {
 
         func run() async throws {
             let (output, port) = try selection.open()
-            defer { port.close() }
             let annex = try await Annex.whole { after async throws(CommandError) in
                 let request = AnnexRequest(agency: selection.agency, after: after)
                 return try await port.call(.annex, request.document, as: Annex.self)
@@ -58,7 +57,6 @@ extension ReportCommand {
 
         func run() async throws {
             let (output, port) = try selection.open()
-            defer { port.close() }
             let request = DueRequest(agency: selection.agency, within: within)
             let due = try await port.call(.due, request.document, as: DueList.self)
             let members = ["agency", "duty", "dataset", "agreement", "consumer", "day", "overdue", "contact"]
@@ -81,7 +79,6 @@ extension ReportCommand {
                 throw CommandError.usage("expected a month such as 2026-11, not \"\(month)\"")
             }
             let (output, port) = try selection.open()
-            defer { port.close() }
             var logs: ClusterLogs?
             if let administration = port.administration { logs = try await ClusterLogs(administration) }
             await logs?.markNow()
