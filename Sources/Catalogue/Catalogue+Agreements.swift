@@ -2,10 +2,12 @@ import Core
 import Records
 
 extension Catalogue {
-    mutating func applyAgreement(_ document: Document) throws(CatalogueError) -> CatalogueResult {
-        let agreement = try agreement(describedBy: document)
+    mutating func applyAgreement(_ document: Document, _ acting: Acting?) throws(CatalogueError) -> CatalogueResult {
+        var agreement = try agreement(describedBy: document)
         let old = self.agreement(code: agreement.code)
-        if old?.state == .revoked { throw CatalogueError(path: "code", message: "a revoked agreement stays revoked; make another one") }
+        if old?.state == .revoked { throw Agreement.staysRevoked }
+        if let old { try agreement.rememberReference(of: old) }
+        if let acting { agreement.stamp(replacing: old, acting) }
         var result = try result(agreement, replacing: old, code: agreement.code)
         if document["fields"] == "*", agreement.state != .revoked, let dataset = dataset(agreement.dataset) {
             result.notes = Self.notes(onStarOf: agreement, dataset.schema)
@@ -89,7 +91,7 @@ extension Catalogue {
     }
 
     /// Attributes are texts, and a value is never equal to one of another kind, nor unequal.
-    private func expectFulfillable(_ condition: Condition?, _ schema: Schema) throws(CatalogueError) {
+    func expectFulfillable(_ condition: Condition?, _ schema: Schema) throws(CatalogueError) {
         guard let compared = condition?.fieldsComparedWithAttributes,
             let field = schema.fields.first(where: { compared.contains($0.id) && $0.kind != .string })
         else { return }

@@ -134,13 +134,19 @@ extension Catalogue {
 
     // MARK: Agreements
 
-    private func completedAgreement(_ document: Document) throws(CatalogueError) -> CompletedChange {
+    /// With `from` and `until` as times, where they are days.
+    static func withTermInVietnam(_ document: Document) -> Document {
         var document = document
         for (name, isEnd) in [("from", false), ("until", true)] {
             if let time = document[name]?.string.flatMap({ Self.momentInVietnam($0, isEnd: isEnd) }) {
                 document = document.replacing(name, by: .string(time))
             }
         }
+        return document
+    }
+
+    private func completedAgreement(_ document: Document) throws(CatalogueError) -> CompletedChange {
+        let document = Self.withTermInVietnam(document)
         guard let code = document.code("code"), let old = agreement(code: code) else {
             return completedNew(.agreement, code: document.code("code"), document)
         }
@@ -159,7 +165,8 @@ extension Catalogue {
             return CompletedChange(notes: notes(onRevoked: old, whole))
         }
         guard let word = whole["state"]?.string, let state = AgreementState(rawValue: word) else {
-            return CompletedChange(change: CatalogueChange(kind: .agreement, document: whole))
+            let decided = try keepingDecision(of: old, whole)
+            return CompletedChange(change: CatalogueChange(kind: .agreement, document: decided.whole), notes: decided.notes)
         }
         let kept = Self.state(asked: state, of: old)
         whole = whole.replacing("state", by: .string(kept.rawValue))
@@ -170,7 +177,8 @@ extension Catalogue {
             default: "the file says proposed; write state: \(kept.rawValue)"
             }
         let notes = kept == state ? [] : [CatalogueNote(kept: "state \(kept.rawValue)", reason: reason)]
-        return CompletedChange(change: CatalogueChange(kind: .agreement, document: whole), notes: notes)
+        let decided = try keepingDecision(of: old, whole)
+        return CompletedChange(change: CatalogueChange(kind: .agreement, document: decided.whole), notes: notes + decided.notes)
     }
 
     /// Nothing if the document says of a revoked agreement what it is.
@@ -344,7 +352,7 @@ extension Document {
         .object((members ?? []).filter { !$0.name.utf8.elementsEqual(name.utf8) })
     }
 
-    fileprivate func replacing(_ name: String, by value: Document) -> Document {
+    func replacing(_ name: String, by value: Document) -> Document {
         .object((members ?? []).map { $0.name.utf8.elementsEqual(name.utf8) ? Member($0.name, value) : $0 })
     }
 }

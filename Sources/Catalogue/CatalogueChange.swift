@@ -100,8 +100,13 @@ extension Catalogue {
     }
 
     /// Applies a change as of a log index and the log's time there. Throws and changes nothing if the document is not right. Deterministic.
-    package mutating func apply(_ change: CatalogueChange, at index: LogIndex, time: LogTime = .zero) throws(CatalogueError) -> CatalogueResult {
-        level >= .completedDocuments ? try applyCompleted(change, at: index, time: time).result : try carryOut(change, at: index, time: time)
+    ///
+    /// - Parameter actor: the administrator, whose stamps the change leaves. Nil only for a catalogue that is no cluster's.
+    package mutating func apply(
+        _ change: CatalogueChange, by actor: PrincipalID? = nil, at index: LogIndex, time: LogTime = .zero
+    ) throws(CatalogueError) -> CatalogueResult {
+        guard level >= .completedDocuments else { return try carryOut(change, by: actor, at: index, time: time) }
+        return try applyCompleted(change, by: actor, at: index, time: time).result
     }
 
     /// Applies a change whose document may leave out what stays, at whatever level: a node does so on a copy before it asks for the change, which at the first
@@ -109,31 +114,35 @@ extension Catalogue {
     ///
     /// - Returns: what it did, and the change with its whole document; nil if the object stays as it is.
     package mutating func applyCompleted(
-        _ change: CatalogueChange, at index: LogIndex, time: LogTime
+        _ change: CatalogueChange, by actor: PrincipalID? = nil, at index: LogIndex, time: LogTime
     ) throws(CatalogueError) -> (result: CatalogueResult, whole: CatalogueChange?) {
         let completed = try completed(change)
         guard let whole = completed.change else {
             let code = change.document.code("code") ?? ""
             return (CatalogueResult(effect: .unchanged, kind: change.kind, code: code, stored: nil, notes: completed.notes), nil)
         }
-        var result = try carryOut(whole, at: index, time: time)
+        var result = try carryOut(whole, by: actor, at: index, time: time)
         result.notes += completed.notes
         return (result, whole)
     }
 
     /// Applies a change whose document is whole.
-    private mutating func carryOut(_ change: CatalogueChange, at index: LogIndex, time: LogTime) throws(CatalogueError) -> CatalogueResult {
+    private mutating func carryOut(
+        _ change: CatalogueChange, by actor: PrincipalID?, at index: LogIndex, time: LogTime
+    ) throws(CatalogueError) -> CatalogueResult {
+        let administrator = level.knowsStewardship ? actor.flatMap { principal($0) } : nil
+        let acting = administrator.map { Acting(principal: $0, path: path(of: $0.id), time: time) }
         guard change.kind != .issuer || level.knowsIssuers else { throw Self.issuersUnknown(path: "") }
         var result: CatalogueResult
         switch (change.verb, change.kind) {
         case (.apply, .agency): result = try applyAgency(change.document)
         case (.apply, .principal): result = try applyPrincipal(change.document)
         case (.apply, .dataset): result = try applyDataset(change.document)
-        case (.apply, .agreement): result = try applyAgreement(change.document)
+        case (.apply, .agreement): result = try applyAgreement(change.document, acting)
         case (.apply, .issuer): result = try applyIssuer(change.document, at: time)
         case (.apply, .revocation): result = try applyRevocation(change.document)
         case (.apply, .rules): result = try applyRules(change.document)
-        case (.approve, .agreement), (.suspend, .agreement), (.revoke, .agreement): result = try setState(change.document, change.verb)
+        case (.approve, .agreement), (.suspend, .agreement), (.revoke, .agreement): result = try setState(change.document, change.verb, acting)
         case (.delete, _) where level >= .completedDocuments: result = try delete(change.kind, change.document, at: time)
         case (.activate, _), (.deactivate, _): throw CatalogueError(path: "", message: "only a principal or an issuer can be activated and deactivated")
         case (.delete, _): throw CatalogueError(path: "", message: "objects can be deleted from level \(Level.completedDocuments) on; kho cluster upgrade")
@@ -205,19 +214,18 @@ extension Catalogue {
             }
     }
 
-    private mutating func setState(_ document: Document, _ verb: CatalogueChange.Verb) throws(CatalogueError) -> CatalogueResult {
+    private mutating func setState(_ document: Document, _ verb: CatalogueChange.Verb, _ acting: Acting?) throws(CatalogueError) -> CatalogueResult {
         let reader = try DocumentReader(document, level: level, allowed: ["code"])
-        let code = try reader.text("code")
-        guard var agreement = agreement(code: code) else {
-            let hint = wasDeleted(.agreement, code) ? "" : NearestName.hint(code, among: agreements.map(\.code))
-            throw CatalogueError(path: "code", message: "no such agreement\(hint)")
+        let old = try existingAgreement(code: try reader.text("code"))
+        guard old.state != .revoked || verb == .revoke else { throw Agreement.staysRevoked }
+        var agreement = old
+        switch (verb, acting) {
+        case (_, nil): agreement.state = verb == .approve ? .approved : verb == .suspend ? .suspended : .revoked
+        case let (.approve, acting?): agreement = try approved(old, reader, acting)
+        case let (.suspend, acting?): agreement = try old.suspending(reason: nil, acting)
+        case let (_, acting?): agreement = try old.revoking(reason: nil, acting)
         }
-        let old = agreement
-        guard agreement.state != .revoked || verb == .revoke else {
-            throw CatalogueError(path: "code", message: "a revoked agreement stays revoked; make another one")
-        }
-        agreement.state = verb == .approve ? .approved : verb == .suspend ? .suspended : .revoked
-        let result = try result(agreement, replacing: old, code: code)
+        let result = try result(agreement, replacing: old, code: old.code)
         put(agreement)
         return result
     }

@@ -58,9 +58,10 @@ extension Withdrawal {
         }
     }
 
+    /// What the owner has decided goes with the agreement, so its code must not come back with an old file's terms.
     init(_ agreement: Agreement) {
-        self.init(
-            number: agreement.number, kind: .agreement, code: agreement.code, isRevoked: agreement.state == .revoked)
+        let isRevoked = agreement.state == .revoked || agreement.isOwnersDecision
+        self.init(number: agreement.number, kind: .agreement, code: agreement.code, isRevoked: isRevoked)
     }
 }
 

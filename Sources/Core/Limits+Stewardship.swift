@@ -10,6 +10,10 @@ extension Limits {
     package static let unnamedAgencies = 1_000
     /// Earlier references that an agreement remembers, so that an old file does not count as a new letter.
     package static let pastReferences = 64
+    /// Proposals of an agency's stewards in 24 hours: each stays in the catalogue.
+    package static let proposalsADay = 20
+    /// Bytes of the document of a proposal or a decision: the longest condition, purpose and list of fields.
+    package static let actBytes = 32_768
     /// Letters of `about.source`.
     package static let sourceLetters = 1_000
     /// Bytes of a STEWARD frame's body. Its document is taken apart on an event loop.

@@ -92,7 +92,7 @@ extension AdminService {
             do throws(CatalogueError) {
                 try changed.expectSubject(of: change)
                 let (result, whole) = try changed.applyCompleted(
-                    change, at: state.position.index.next, time: state.time)
+                    change, by: plan.actor, at: state.position.index.next, time: state.time)
                 try expectHarmless(result, changed, stack)
                 var difference = CatalogueDifference(result, from: before, to: changed, at: state.time)
                 if change.verb == .apply, result.effect != .created { difference.addKept(change.document, in: changed) }

@@ -148,6 +148,10 @@ final class Applier {
             guard catalogue.level.knowsIndexes else { throw .unknownCommand(entry.index) }
             try step(index: index, &transaction)
             return .written(entry.index)
+        case let .act(act, actor):
+            guard catalogue.level.knowsStewardship else { throw .unknownCommand(entry.index) }
+            guard holds(bearer, as: actor, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
+            return try perform(act, by: actor, at: entry, &transaction)
         case let .openSession(principal):
             guard holds(bearer, as: principal, at: entry) else { return .rejected(Rejection(.unauthenticated)) }
             return try openSession(principal, at: entry, &transaction)
@@ -194,12 +198,28 @@ final class Applier {
                 return .rejected(Rejection(.catalogue, operation: place, path: "code", text: "it has \(records) records, which its owner deletes first"))
             }
             do throws(CatalogueError) {
-                results.append(try changed.apply(change, at: entry.index, time: entry.time))
+                results.append(try changed.apply(change, by: actor, at: entry.index, time: entry.time))
             } catch {
                 return .rejected(Rejection(.catalogue, operation: place, path: error.path, text: error.message))
             }
         }
-        guard changed.policyIndex != catalogue.policyIndex else { return .catalogueChanged(answer(results.map(\.summary))) }
+        try store(changed, results, at: entry, &transaction)
+        try noteChangedDatasets(results, transaction)
+        return .catalogueChanged(answer(results.map(\.summary)))
+    }
+
+    /// No act changes a dataset's description or records, so none moves the time of its last change.
+    private func perform(_ act: Act, by actor: PrincipalID, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> CommandOutcome {
+        var changed = catalogue
+        let done: ActResult
+        do throws(ActError) { done = try changed.perform(act, by: actor, at: entry.index, time: entry.time) } catch { return .rejected(Rejection(error)) }
+        try store(changed, done.results, at: entry, &transaction)
+        return .catalogueChanged(done.answer)
+    }
+
+    /// Makes a changed copy the catalogue, with all that follows from it in the state.
+    private func store(_ changed: Catalogue, _ results: [CatalogueResult], at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) {
+        guard changed.policyIndex != catalogue.policyIndex else { return }
         for result in results {
             if let (key, value) = result.stored { try put(&transaction, databases.catalogue, key, value) }
             for (key, value) in result.withdrawn { try put(&transaction, databases.catalogue, key, value) }
@@ -213,8 +233,6 @@ final class Applier {
         let old = catalogue
         (catalogue, deciding) = (changed, [:])
         if results.contains(where: { $0.kind == .dataset }) { try noteIndexes(since: old, &transaction) }
-        try noteChangedDatasets(results, transaction)
-        return .catalogueChanged(answer(results.map(\.summary)))
     }
 
     /// The records of a dataset that is to be deleted: it goes when it is empty.

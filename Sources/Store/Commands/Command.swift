@@ -15,7 +15,7 @@ package enum Command: Equatable, Sendable {
     case level(Level, actor: PrincipalID)
     /// Several changes of the catalogue that take effect together or not at all. Above the first level only.
     case catalogueChanges([CatalogueChange], actor: PrincipalID)
-    /// A write, or the opening of a session, by a signed token. Refused unless the bearer still is the principal that the command names, as of its
+    /// A write, an act, or the opening of a session, by a signed token. Refused unless the bearer still is the principal that the command names, as of its
     /// entry. Above the first level only.
     indirect case byToken(Bearer, Command)
     /// A node's hash and sums of its disclosure log. The outcome is `catalogueChanged(["taken": …])`, although the
@@ -24,6 +24,8 @@ package enum Command: Equatable, Sendable {
     /// Indexes the next records after the index's cursor, or clears the next entries of a dropped index. Does nothing
     /// where there is nothing to do. The outcome is `written`. From `Level.knowsIndexes` on.
     case indexStep(index: UInt32)
+    /// A verb of a steward or an administrator. The outcome is `catalogueChanged`. From `Level.knowsStewardship` on.
+    case act(Act, actor: PrincipalID)
 
     package struct Genesis: Equatable, Sendable {
         package var clusterName: String
@@ -61,6 +63,7 @@ package enum Command: Equatable, Sendable {
     private static let tokenKind: UInt8 = 7
     static let markKind: UInt8 = 8
     static let indexStepKind: UInt8 = 9
+    private static let actKind: UInt8 = 10
 
     /// Reads a command up to its body: its kind, and whose token it came by.
     static func readHead(_ reader: inout ByteReader) throws(DecodingError) -> (kind: UInt8, bearer: Bearer?) {
@@ -69,7 +72,7 @@ package enum Command: Equatable, Sendable {
         guard kind == tokenKind else { return (kind, nil) }
         let bearer = try Bearer(from: &reader)
         let own = try reader.readUInt8()
-        guard own == writeKind || own == openSessionKind else { throw .invalid(at: reader.position - 1, "no command that comes by a token") }
+        guard own == writeKind || own == openSessionKind || own == actKind else { throw .invalid(at: reader.position - 1, "no command that comes by a token") }
         return (own, bearer)
     }
 
@@ -126,6 +129,10 @@ package enum Command: Equatable, Sendable {
         case let .indexStep(index):
             out.write(Self.indexStepKind)
             out.write(index)
+        case let .act(act, actor):
+            out.write(Self.actKind)
+            out.write(actor.rawValue)
+            act.encode(into: &out)
         }
         return out.bytes
     }
@@ -152,6 +159,7 @@ package enum Command: Equatable, Sendable {
         case let .catalogueChanges(changes, _): changes.allSatisfy(Self.isUrgent) ? .urgent : .patient
         case .genesis, .level, .mark: .patient
         case .indexStep: .urgent
+        case let .act(act, _): act.isUrgent ? .urgent : .patient
         }
     }
 
@@ -192,6 +200,9 @@ package enum Command: Equatable, Sendable {
                 command = .catalogueChanges(changes, actor: actor)
             case Self.markKind: command = .mark(try DisclosureMark(from: &reader))
             case Self.indexStepKind: command = .indexStep(index: try reader.readUInt32())
+            case Self.actKind:
+                let actor = PrincipalID(try reader.readUInt32())
+                command = .act(try Act(from: &reader), actor: actor)
             default: throw .invalid(at: 1, "unknown kind of command")
             }
             try reader.expectEnd()

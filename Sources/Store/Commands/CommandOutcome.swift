@@ -1,3 +1,4 @@
+import Catalogue
 import Core
 import Records
 
@@ -94,6 +95,14 @@ package struct Rejection: Equatable, Sendable {
         self.rule = rule
         self.path = path.shortened(toBytes: Limits.refusalPathBytes)
         self.text = text.shortened(toBytes: Limits.refusalTextBytes)
+    }
+
+    package init(_ error: ActError) {
+        switch error {
+        case .unauthenticated: self.init(.unauthenticated)
+        case .denied: self.init(.denied)
+        case let .refused(error): self.init(.catalogue, path: error.path, text: error.message)
+        }
     }
 
     // Layout: reason u8, operation u16, field u16 (0 none), rule u8 (0 none), path string16, text string16.

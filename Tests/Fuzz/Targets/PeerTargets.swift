@@ -70,7 +70,7 @@ private func expectTouched(_ bytes: [UInt8]) throws {
         case .openSession?, nil: break
         case .mark?, .indexStep?:
             if noted.touched.newest(DatasetID(1)) == index { throw FuzzFinding(what: "a mark or a step touches records") }
-        case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?:
+        case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?, .act?:
             if noted.touched.newest(DatasetID(1)) != index { throw FuzzFinding(what: "what is no write does not touch everything") }
         }
     }

@@ -67,7 +67,7 @@ struct ModelState {
             policy.isRaised = true
             return found(7, entry)
         // The workload has none of these.
-        case .catalogueChanges, .byToken, .mark, .indexStep: return .rejected(Rejection(.invalid, text: "not in the model"))
+        case .catalogueChanges, .byToken, .mark, .indexStep, .act: return .rejected(Rejection(.invalid, text: "not in the model"))
         case let .openSession(principal): return open(principal, entry)
         case let .write(write): return applyOnce(write, entry)
         }

@@ -1,0 +1,91 @@
+import Core
+import Records
+
+/// A verb of a steward or an administrator on one agreement or dataset, as it is in the log.
+package struct Act: Equatable, Sendable {
+    /// The raw value is the method's name on both ports.
+    package enum Verb: String, Sendable, CaseIterable {
+        case propose = "agreement.propose"
+        case withdraw = "agreement.withdraw"
+        case approve = "agreement.approve"
+        case refuse = "agreement.refuse"
+        case suspend = "agreement.suspend"
+        case revoke = "agreement.revoke"
+        case pauseAgreement = "agreement.pause"
+        case pauseDataset = "dataset.pause"
+        case review = "dataset.review"
+        case confirm = "dataset.confirm"
+    }
+
+    package var verb: Verb
+    /// At most `Limits.actBytes`.
+    package var document: Document
+    /// The person at the caller's system, or empty. At most `Limits.disclosureTextBytes`.
+    package var endUser: String
+
+    package init(verb: Verb, document: Document, endUser: String = "") {
+        (self.verb, self.document, self.endUser) = (verb, document, endUser)
+    }
+
+    /// Whether it takes a right away for good or until another verb. Repeating it changes nothing, so it needs no
+    /// throttle.
+    package var takesAway: Bool { verb == .refuse || verb == .suspend || verb == .revoke }
+
+    /// Whether it is taken where space is short.
+    package var isUrgent: Bool {
+        takesAway || ((verb == .pauseAgreement || verb == .pauseDataset) && document["urgent"] == .bool(true))
+    }
+
+    // Layout: format u8 (1), verb string16, end user string16, document.
+
+    package func encode(into out: inout ByteWriter) {
+        out.write(UInt8(1))
+        out.write16(verb.rawValue)
+        out.write16(endUser)
+        document.encode(into: &out)
+    }
+
+    package init(from reader: inout ByteReader) throws(DecodingError) {
+        try reader.expectFormat()
+        verb = try reader.readName()
+        endUser = try reader.readString16()
+        document = try Document(from: &reader)
+    }
+}
+
+/// Why an act had no effect. Says nothing of what the actor may not see.
+package enum ActError: Error, Equatable, Sendable {
+    /// The actor is not registered, or not active.
+    case unauthenticated
+    /// The actor has no right, or there is no such object.
+    case denied
+    case refused(CatalogueError)
+}
+
+/// What an act did.
+package struct ActResult: Equatable, Sendable {
+    /// One, for the object that the act names.
+    package var results: [CatalogueResult]
+    /// `{kind, code, effect, warnings?}`, and an agreement's `state`.
+    package var answer: Document
+
+    package var isUnchanged: Bool { results.allSatisfy { $0.effect == .unchanged } }
+}
+
+/// Who uses a verb, and when.
+struct Acting {
+    var principal: Principal
+    /// `agency/system`.
+    var path: String
+    var time: LogTime
+    var endUser = ""
+
+    var isSteward: Bool { principal.role != .administrator }
+
+    /// An administrator acts for every agency, a steward for its own.
+    func acts(for agency: AgencyID?) -> Bool { !isSteward || principal.agency == agency }
+
+    func stamp(_ act: Stamp.Act, reason: String? = nil) -> Stamp {
+        Stamp(act: act, time: time, principal: path, isBySteward: isSteward, endUser: endUser, reason: reason)
+    }
+}

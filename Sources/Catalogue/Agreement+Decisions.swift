@@ -1,0 +1,109 @@
+import Core
+import Records
+
+/// The states of an agreement under verbs and documents, and the stamps that they leave. A verb that finds its work done
+/// returns the agreement as it is, so it can be sent again.
+extension Agreement {
+    static let staysRevoked = CatalogueError(
+        path: "code", message: "a revoked agreement stays revoked; make another one")
+
+    /// Whether it grants nothing and waits for nothing.
+    func isOver(at time: LogTime) -> Bool { state == .revoked || state == .ended || until.map { $0 <= time } ?? false }
+
+    /// Withdrawn by the consumer, or refused by the owner.
+    func answered(_ act: Stamp.Act, reason: String?, _ acting: Acting) throws(CatalogueError) -> Agreement {
+        if state == .revoked, decided?.act == act { return self }
+        guard state == .proposed else {
+            throw CatalogueError(
+                path: "code", message: "the agreement is no proposal any more: its state is \(state.rawValue)")
+        }
+        var new = self
+        new.decide(.revoked, acting.stamp(act, reason: reason))
+        return new
+    }
+
+    func revoking(reason: String?, _ acting: Acting) throws(CatalogueError) -> Agreement {
+        guard state != .revoked else { return self }
+        guard state != .proposed || reason != nil || !acting.isSteward else {
+            throw CatalogueError(path: "reason", message: "a proposal is refused with a reason")
+        }
+        var new = self
+        new.decide(.revoked, acting.stamp(state == .proposed ? .refuse : .revoke, reason: reason))
+        return new
+    }
+
+    /// An administrator's suspension replaces a steward's, and never the other way round.
+    func suspending(reason: String?, _ acting: Acting) throws(CatalogueError) -> Agreement {
+        guard state != .revoked else { throw Self.staysRevoked }
+        // Otherwise a steward could suspend what an administrator has ended, and then lift its own suspension.
+        if acting.isSteward { try expectApprovedOnce() }
+        var new = self
+        if state != .suspended || (isSuspendedBySteward && !acting.isSteward) {
+            (new.state, new.suspended) = (.suspended, acting.stamp(.suspend, reason: reason))
+        }
+        if acting.isSteward { new.isOwnersDecision = true }
+        return new
+    }
+
+    /// A suspension without a stamp is older than stewards.
+    var isSuspendedBySteward: Bool { state == .suspended && suspended?.isBySteward == true }
+
+    func expectApprovedOnce() throws(CatalogueError) {
+        guard state != .approved, state != .suspended else { return }
+        throw CatalogueError(path: "code", message: "the agreement is not approved: its state is \(state.rawValue)")
+    }
+
+    mutating func decide(_ state: AgreementState, _ stamp: Stamp) {
+        (self.state, decided) = (state, stamp)
+        if stamp.isBySteward, stamp.act != .withdraw { isOwnersDecision = true }
+    }
+
+    /// Leaves the stamps of an administrator's document that has made this agreement of the old one.
+    mutating func stamp(replacing old: Agreement?, _ acting: Acting) {
+        guard self != old else { return }
+        switch state {
+        case .proposed: if old == nil { proposed = acting.stamp(.propose) }
+        case .approved: decide(state, acting.stamp(.approve))
+        case .revoked: decide(state, acting.stamp(old?.state == .proposed ? .refuse : .revoke))
+        case .suspended: if old?.state != .suspended { suspended = acting.stamp(.suspend) }
+        case .ended: break
+        }
+    }
+
+    // MARK: References
+
+    /// Whether the agreement has never had this reference.
+    func isNew(reference other: String?) -> Bool {
+        guard let other else { return false }
+        return !(pastReferences + [reference].compactMap { $0 }).contains { $0.utf8.elementsEqual(other.utf8) }
+    }
+
+    /// Remembers the old agreement's reference, if this one has another. None is ever forgotten to make room.
+    mutating func rememberReference(of old: Agreement) throws(CatalogueError) {
+        guard let former = old.reference, reference?.utf8.elementsEqual(former.utf8) != true,
+            !pastReferences.contains(where: { $0.utf8.elementsEqual(former.utf8) })
+        else { return }
+        guard pastReferences.count < Limits.pastReferences else {
+            throw CatalogueError(
+                path: "reference",
+                message: "an agreement remembers at most \(Limits.pastReferences) earlier references; make another one")
+        }
+        pastReferences.append(former)
+    }
+
+    /// Takes the reference with which an administrator changes the agreement.
+    ///
+    /// - Parameter mustBeNew: whether the change overrides the owner.
+    mutating func take(reference new: String?, mustBeNew: Bool) throws(CatalogueError) {
+        guard !mustBeNew || isNew(reference: new) else { throw .needsReference }
+        guard let new else { return }
+        let old = self
+        reference = new
+        try rememberReference(of: old)
+    }
+}
+
+extension CatalogueError {
+    static let needsReference = CatalogueError(
+        path: "reference", message: "the owner has decided this; give the number of its new letter with --reference")
+}

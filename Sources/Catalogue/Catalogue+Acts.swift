@@ -1,0 +1,142 @@
+import Core
+import Records
+
+/// Who may act on what. A steward's right is decided before anything that depends on the object, so that an object which
+/// is not its agency's gives the same answer as none.
+extension Catalogue {
+    /// Carries out an act as of a log index and the log's time there. Changes nothing if it throws. Deterministic.
+    package mutating func perform(
+        _ act: Act, by actor: PrincipalID, at index: LogIndex, time: LogTime
+    ) throws(ActError) -> ActResult {
+        guard let principal = principal(actor), principal.active else { throw .unauthenticated }
+        guard principal.role == .administrator || (principal.role == .consumer && principal.steward) else {
+            throw .denied
+        }
+        let acting = Acting(principal: principal, path: path(of: actor), time: time, endUser: act.endUser)
+        let found: CatalogueResult?
+        do throws(CatalogueError) { found = try carryOut(act, acting) } catch { throw .refused(error) }
+        guard let result = found else { throw .denied }
+        if result.effect != .unchanged { changed(at: index) }
+        var members = result.summary.members ?? []
+        if result.kind == .agreement, let state = agreement(code: result.code)?.state {
+            members.append(.init("state", .string(state.rawValue)))
+        }
+        return ActResult(results: [result], answer: .object(members))
+    }
+
+    /// The agency that an agreement is with.
+    package func consumerAgency(of agreement: Agreement) -> AgencyID? {
+        switch agreement.consumer {
+        case let .agency(id): id
+        case let .principal(id): principal(id)?.agency
+        }
+    }
+
+    /// Nil where the actor is denied.
+    private mutating func carryOut(_ act: Act, _ acting: Acting) throws(CatalogueError) -> CatalogueResult? {
+        try expectAcceptable(act)
+        let reader = try DocumentReader(act.document, level: level, allowed: Self.members(of: act.verb, acting))
+        switch act.verb {
+        case .propose: return try propose(reader, acting)
+        case .pauseDataset, .review, .confirm:
+            guard let old = try ownDataset(code: try reader.text("code"), acting) else { return nil }
+            var new = old
+            switch act.verb {
+            case .review: new.reviewed = acting.stamp(.review, reason: try reader.reason())
+            case .confirm: new.confirmed = acting.stamp(.confirm, reason: try reader.reason())
+            default: new = try paused(old, reader, acting)
+            }
+            let result = try result(new, replacing: old, code: old.code)
+            put(new)
+            return result
+        case .withdraw, .approve, .refuse, .suspend, .revoke, .pauseAgreement:
+            let code = try reader.text("code")
+            guard let old = try ownAgreement(code: code, asConsumer: act.verb == .withdraw, acting) else { return nil }
+            let new: Agreement
+            switch act.verb {
+            case .approve: new = try approved(old, reader, acting)
+            case .withdraw: new = try old.answered(.withdraw, reason: try reader.reason(), acting)
+            case .refuse: new = try old.answered(.refuse, reason: try reader.requiredReason(), acting)
+            case .suspend: new = try old.suspending(reason: try reader.reason(), acting)
+            case .revoke: new = try old.revoking(reason: try reader.reason(), acting)
+            default: new = try paused(old, reader, acting)
+            }
+            let result = try result(new, replacing: old, code: old.code)
+            put(new)
+            return result
+        }
+    }
+
+    private func expectAcceptable(_ act: Act) throws(CatalogueError) {
+        guard level.knowsStewardship else {
+            throw CatalogueError(
+                path: "", message: "this needs level \(Level.withdrawals); kho cluster upgrade raises the level")
+        }
+        guard act.document.encoded().count <= Limits.actBytes else {
+            throw CatalogueError(path: "", message: "a request has at most \(Limits.actBytes) bytes")
+        }
+        guard act.endUser.utf8.count <= Limits.disclosureTextBytes else {
+            throw CatalogueError(path: "endUser", message: "expected 1 to \(Limits.disclosureTextBytes) bytes of text")
+        }
+    }
+
+    /// What a verb's document may have. A reference is the letter on which an administrator acts for the owner.
+    private static func members(of verb: Act.Verb, _ acting: Acting) -> [String] {
+        let letter = acting.isSteward ? [] : ["reference"]
+        switch verb {
+        case .propose:
+            return ["dataset", "consumer", "consumerAgency", "actions", "fields", "where", "purpose", "from", "until"]
+                + ["recordsADay", "reference"]
+        case .approve: return ["code", "fields", "where", "until", "recordsADay", "reason"] + letter
+        case .pauseAgreement, .pauseDataset: return ["code", "from", "until", "reason", "urgent", "cancel"] + letter
+        case .withdraw, .refuse, .suspend, .revoke, .review, .confirm: return ["code", "reason"]
+        }
+    }
+
+    /// Nil unless the actor acts for the owner. Only an administrator is told that there is none.
+    private func ownDataset(code: String, _ acting: Acting) throws(CatalogueError) -> Dataset? {
+        if let dataset = dataset(code: code) { return acting.acts(for: dataset.owner) ? dataset : nil }
+        guard !acting.isSteward else { return nil }
+        throw CatalogueError(
+            path: "code", message: "no such dataset\(NearestName.hint(code, among: datasets.map(\.code)))")
+    }
+
+    /// Nil unless the actor acts for the dataset's owner, or for the consumer.
+    private func ownAgreement(code: String, asConsumer: Bool, _ acting: Acting) throws(CatalogueError) -> Agreement? {
+        guard acting.isSteward else { return try existingAgreement(code: code) }
+        guard let agreement = agreement(code: code), let dataset = dataset(agreement.dataset) else { return nil }
+        guard asConsumer else { return acting.acts(for: dataset.owner) ? agreement : nil }
+        // An administrator's draft on an unlisted dataset is not the consumer's to know.
+        let isKnown = dataset.listed || agreement.proposed?.isBySteward == true
+        return isKnown && acting.acts(for: consumerAgency(of: agreement)) ? agreement : nil
+    }
+
+    /// For an administrator: the error hints at any agreement's code.
+    func existingAgreement(code: String) throws(CatalogueError) -> Agreement {
+        if let agreement = agreement(code: code) { return agreement }
+        let hint = wasDeleted(.agreement, code) ? "" : NearestName.hint(code, among: agreements.map(\.code))
+        throw CatalogueError(path: "code", message: "no such agreement\(hint)")
+    }
+}
+
+extension DocumentReader {
+    /// The member `reason`, of at most `Limits.reasonBytes`.
+    func reason() throws(CatalogueError) -> String? {
+        if let text = value("reason")?.string, !(1...Limits.reasonBytes).contains(text.utf8.count) {
+            throw CatalogueError(path: "reason", message: "expected 1 to \(Limits.reasonBytes) bytes of text")
+        }
+        return try optionalText("reason", maxBytes: Limits.reasonBytes)
+    }
+
+    func requiredReason() throws(CatalogueError) -> String {
+        guard let reason = try reason() else { throw CatalogueError(path: "reason", message: "missing") }
+        return reason
+    }
+
+    /// A time, or the beginning or end of a day in Vietnam.
+    func moment(_ name: String, isEnd: Bool) throws(CatalogueError) -> LogTime? {
+        let ofDay = value(name)?.string.flatMap { Catalogue.momentInVietnam($0, isEnd: isEnd) }
+        guard let milliseconds = ofDay.flatMap({ TimestampText.parse($0) }) else { return try time(name) }
+        return LogTime(milliseconds: milliseconds)
+    }
+}

@@ -1,0 +1,110 @@
+import Core
+import Records
+
+/// Approving an agreement, which can only narrow it, and keeping what the owner has decided from older files.
+extension Catalogue {
+    /// The agreement in force, narrowed as the document says.
+    func approved(_ old: Agreement, _ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Agreement {
+        guard old.state != .revoked else { throw Agreement.staysRevoked }
+        if acting.isSteward, old.state == .ended || (old.state == .suspended && !old.isSuspendedBySteward) {
+            throw CatalogueError(
+                path: "code", message: "an administrator has suspended or ended the agreement, and only one approves it again")
+        }
+        let (reason, reference) = (try reader.reason(), try reader.optionalText("reference"))
+        var new = try narrowed(old, reader, at: acting.time)
+        let isNarrowed = new != old
+        if old.state == .approved, !isNarrowed {
+            // A steward's approval of what an administrator has approved is the owner's decision on it.
+            let isDone = acting.isSteward ? old.decided?.isBySteward == true : !old.isNew(reference: reference)
+            if isDone { return old }
+        }
+        if !acting.isSteward { try new.take(reference: reference, mustBeNew: old.isOwnersDecision) }
+        new.decide(.approved, acting.stamp(.approve, reason: reason))
+        // The file that proposed it still has the wider terms.
+        if isNarrowed { new.isOwnersDecision = true }
+        return new
+    }
+
+    private func narrowed(
+        _ old: Agreement, _ reader: DocumentReader, at time: LogTime
+    ) throws(CatalogueError) -> Agreement {
+        guard let dataset = dataset(old.dataset) else { return old }
+        var new = old
+        if let fields = try Self.fields(reader, among: old.fields, of: dataset.schema),
+            fields != old.fields.intersection(dataset.schema.mask)
+        {
+            new.fields = fields
+        }
+        if let further = try condition(reader, on: dataset) {
+            try expectFulfillable(further, dataset.schema)
+            let both = old.condition?.and(further) ?? further
+            // What is shown must be applicable again.
+            guard (try? dataset.condition(text(of: both, on: dataset), level: level)) != nil else {
+                throw CatalogueError(path: "where", message: "together with the agreement's condition it is too long")
+            }
+            new.condition = both
+        }
+        if let until = try reader.moment("until", isEnd: true) {
+            if let end = old.until, until > end {
+                let text = TimestampText.write(end.milliseconds)
+                throw CatalogueError(path: "until", message: "an approval cannot extend the term, which ends at \(text)")
+            }
+            if let from = old.from, from >= until {
+                throw CatalogueError(path: "until", message: "the term ends before it begins")
+            }
+            try until.expectAfter(time)
+            new.until = until
+        }
+        if let limit = try reader.int("recordsADay", in: 1...Int64(old.recordsADay ?? .max)) {
+            new.recordsADay = UInt32(limit)
+        }
+        return new
+    }
+
+    /// The member `fields`, all of which the agreement must have.
+    private static func fields(
+        _ reader: DocumentReader, among granted: FieldMask, of schema: Schema
+    ) throws(CatalogueError) -> FieldMask? {
+        guard let names = try reader.array("fields") else { return nil }
+        guard !names.isEmpty else { throw CatalogueError(path: "fields", message: "an agreement has at least one field") }
+        var mask = FieldMask()
+        for (place, name) in names.enumerated() {
+            guard let field = name.string.flatMap({ schema.field(named: $0) }), granted.contains(field.id) else {
+                let known = schema.fields.filter { granted.contains($0.id) }.map(\.name)
+                throw CatalogueError(
+                    path: "fields[\(place)]",
+                    message: "an approval cannot add a field to the agreement"
+                        + NearestName.hint(name.string ?? "", among: known))
+            }
+            mask.insert(field.id)
+        }
+        return mask
+    }
+
+    /// The whole document as it takes effect: without a new reference it keeps the terms that the owner has decided, and
+    /// can only take the agreement out of force.
+    func keepingDecision(
+        of old: Agreement, _ whole: Document
+    ) throws(CatalogueError) -> (whole: Document, notes: [CatalogueNote]) {
+        guard old.isOwnersDecision else { return (whole, []) }
+        var asked = try agreement(describedBy: whole)
+        let state = asked.state
+        asked.state = old.state
+        guard asked != old, !old.isNew(reference: asked.reference) else { return (whole, []) }
+        let note = CatalogueNote(
+            kept: "terms", reason: "the owner has decided them; write the number of its new letter as reference")
+        return (document(of: old).replacing("state", by: .string(state.rawValue)), [note])
+    }
+}
+
+extension Condition {
+    /// Both conditions. A part that this one has already is not added again.
+    fileprivate func and(_ other: Condition) -> Condition {
+        // By bytes, since texts that `==` takes for equal may hold for different records.
+        let known = parts.map { Condition($0).encoded() }
+        let added = other.parts.filter { !known.contains(Condition($0).encoded()) }
+        return added.isEmpty ? self : Condition(.and(parts + added))
+    }
+
+    private var parts: [Node] { if case let .and(nodes) = root { nodes } else { [root] } }
+}

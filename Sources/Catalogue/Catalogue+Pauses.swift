@@ -1,0 +1,85 @@
+import Core
+import Records
+
+/// Announcing and cancelling pauses. A pause is a suspension: no steward ends an administrator's, and an administrator
+/// ends a steward's only with a reference.
+extension Catalogue {
+    func paused(_ old: Agreement, _ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Agreement {
+        var new = old
+        new.pauses = try pauses(old.pauses, reader, acting)
+        guard new != old else { return old }
+        if new.pauses.last != nil { try old.expectApprovedOnce() }
+        let reference = try reader.optionalText("reference")
+        let overrides = Self.overridesSteward(old.pauses, acting)
+        if overrides || old.isNew(reference: reference) { try new.take(reference: reference, mustBeNew: overrides) }
+        return new
+    }
+
+    /// A dataset has no place for the reference, which is in the audit file.
+    func paused(_ old: Dataset, _ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Dataset {
+        var new = old
+        new.pauses = try pauses(old.pauses, reader, acting)
+        let reference = try reader.optionalText("reference")
+        if new != old, Self.overridesSteward(old.pauses, acting), reference == nil { throw .needsReference }
+        return new
+    }
+
+    private static func overridesSteward(_ pauses: Pauses, _ acting: Acting) -> Bool {
+        !acting.isSteward && pauses.pending(at: acting.time)?.announced.isBySteward == true
+    }
+
+    private func pauses(_ old: Pauses, _ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Pauses {
+        let (time, pending) = (acting.time, old.pending(at: acting.time))
+        var asked: Pause?
+        if try reader.bool("cancel", default: false) {
+            if let name = ["from", "until", "urgent"].first(where: { reader.value($0).map { $0 != false } ?? false }) {
+                throw CatalogueError(path: name, message: "it cannot be given with cancel")
+            }
+            guard pending != nil else { return old }
+        } else {
+            let pause = try self.pause(reader, acting)
+            if let pending, max(pending.from, time) == pause.from, pending.until == pause.until,
+                pending.announced.reason == pause.announced.reason
+            {
+                return old
+            }
+            // Replacing it would give the rights back without anybody saying so.
+            guard !old.isInForce(at: time) || pause.from == time else {
+                throw CatalogueError(path: "from", message: "a pause is in force; cancel it first, or begin now")
+            }
+            if try !reader.bool("urgent", default: false) { try expectNotice(of: pause, at: time) }
+            asked = pause
+        }
+        guard !acting.isSteward || pending?.announced.isBySteward != false else {
+            throw CatalogueError(
+                path: "code", message: "an administrator has announced the pause, and only one changes it")
+        }
+        var new = old
+        new.set(asked, at: time)
+        return new
+    }
+
+    /// The pause that the document announces. It never begins before its entry.
+    private func pause(_ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Pause {
+        let isUrgent = try reader.bool("urgent", default: false)
+        guard let from = try reader.moment("from", isEnd: false) ?? (isUrgent ? acting.time : nil) else {
+            throw CatalogueError(path: "from", message: "missing")
+        }
+        guard let until = try reader.moment("until", isEnd: true) else {
+            throw CatalogueError(path: "until", message: "missing")
+        }
+        try until.expectAfter(acting.time)
+        guard from < until else { throw CatalogueError(path: "until", message: "the pause ends before it begins") }
+        let announced = acting.stamp(.pause, reason: try reader.requiredReason())
+        return Pause(from: max(from, acting.time), until: until, announced: announced)
+    }
+
+    private func expectNotice(of pause: Pause, at time: LogTime) throws(CatalogueError) {
+        guard let first = rules?.firstDayOfPause(announcedAt: time), pause.from.milliseconds < first.start else {
+            return
+        }
+        let day = CalendarDate(day: first.rawValue).text
+        throw CatalogueError(
+            path: "from", message: "the notice allows no pause before \(day); an earlier one must be urgent")
+    }
+}
