@@ -11,7 +11,7 @@ extension Agreement {
     func isOver(at time: LogTime) -> Bool { state == .revoked || state == .ended || until.map { $0 <= time } ?? false }
 
     /// Withdrawn by the consumer, or refused by the owner.
-    func answered(_ act: Stamp.Act, reason: String?, _ acting: Acting) throws(CatalogueError) -> Agreement {
+    func answering(_ act: Stamp.Act, reason: String?, _ acting: Acting) throws(CatalogueError) -> Agreement {
         if state == .revoked, decided?.act == act { return self }
         guard state == .proposed else {
             throw CatalogueError(
@@ -55,6 +55,7 @@ extension Agreement {
 
     mutating func decide(_ state: AgreementState, _ stamp: Stamp) {
         (self.state, decided) = (state, stamp)
+        if proposed != nil, answered == nil { answered = stamp }
         if stamp.isBySteward, stamp.act != .withdraw { isOwnersDecision = true }
     }
 

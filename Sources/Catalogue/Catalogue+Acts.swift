@@ -55,8 +55,8 @@ extension Catalogue {
             let new: Agreement
             switch act.verb {
             case .approve: new = try approved(old, reader, acting)
-            case .withdraw: new = try old.answered(.withdraw, reason: try reader.reason(), acting)
-            case .refuse: new = try old.answered(.refuse, reason: try reader.requiredReason(), acting)
+            case .withdraw: new = try old.answering(.withdraw, reason: try reader.reason(), acting)
+            case .refuse: new = try old.answering(.refuse, reason: try reader.requiredReason(), acting)
             case .suspend: new = try old.suspending(reason: try reader.reason(), acting)
             case .revoke: new = try old.revoking(reason: try reader.reason(), acting)
             default: new = try paused(old, reader, acting)
@@ -77,6 +77,10 @@ extension Catalogue {
         }
         guard act.endUser.utf8.count <= Limits.disclosureTextBytes else {
             throw CatalogueError(path: "endUser", message: "expected 1 to \(Limits.disclosureTextBytes) bytes of text")
+        }
+        // Any normal form will do: the spelling of a name in a token must not stop a suspension.
+        guard !act.endUser.utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) else {
+            throw CatalogueError(path: "endUser", message: "control characters are not allowed")
         }
     }
 

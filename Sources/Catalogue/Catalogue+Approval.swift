@@ -12,6 +12,7 @@ extension Catalogue {
         }
         let (reason, reference) = (try reader.reason(), try reader.optionalText("reference"))
         var new = try narrowed(old, reader, at: acting.time)
+        if acting.isSteward, old.state == .proposed { try new.until?.expectAfter(acting.time) }
         let isNarrowed = new != old
         if old.state == .approved, !isNarrowed {
             // A steward's approval of what an administrator has approved is the owner's decision on it.

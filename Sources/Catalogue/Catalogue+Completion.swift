@@ -168,7 +168,9 @@ extension Catalogue {
             let decided = try keepingDecision(of: old, whole)
             return CompletedChange(change: CatalogueChange(kind: .agreement, document: decided.whole), notes: decided.notes)
         }
-        let kept = Self.state(asked: state, of: old)
+        // Otherwise the file would use up the letter, and the verb would ask for another.
+        let isLifted = state == .approved && old.isSuspendedBySteward && old.isNew(reference: document.code("reference"))
+        let kept = isLifted ? state : Self.state(asked: state, of: old)
         whole = whole.replacing("state", by: .string(kept.rawValue))
         let reason =
             switch (state, kept) {

@@ -270,7 +270,7 @@ extension Agreement: CatalogueObject {
     }
 
     /// The tagged members in which format 2 ends.
-    private enum Tag: UInt8 { case starBound = 1, recordsADay, reference, proposed, decided, suspended, pauses, ownersDecision, pastReferences }
+    private enum Tag: UInt8 { case starBound = 1, recordsADay, reference, proposed, decided, suspended, pauses, ownersDecision, pastReferences, answered }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
         var members: [(tag: Tag, value: [UInt8])] = []
@@ -287,6 +287,7 @@ extension Agreement: CatalogueObject {
             for reference in pastReferences { out.write16(reference) }
             members.append((.pastReferences, out.bytes))
         }
+        if let answered { members.append((.answered, answered.encoded())) }
         return members
     }
 
@@ -304,6 +305,7 @@ extension Agreement: CatalogueObject {
             case .decided: decided = try Stamp(decoding: value)
             case .suspended: suspended = try Stamp(decoding: value)
             case .pauses: pauses = try Pauses(decoding: value)
+            case .answered: answered = try Stamp(decoding: value)
             case .ownersDecision:
                 guard value.isEmpty else { throw .invalid(at: reader.position, "the owner's decision has no value") }
                 isOwnersDecision = true

@@ -231,9 +231,11 @@ package struct Agreement: Equatable, Sendable {
     package var proposed: Stamp?
     package var decided: Stamp?
     package var suspended: Stamp?
+    /// The first `decided` of a proposal, by which past months are counted.
+    package var answered: Stamp?
     /// While a pause is in force the agreement grants nothing.
     package var pauses = Pauses()
-    /// Whether a steward has once decided on it.
+    /// Whether a steward has once decided on it, or an approval has narrowed it. Files then need a new reference.
     package var isOwnersDecision = false
     /// The references that it had before, at most `Limits.pastReferences`.
     package var pastReferences: [String] = []
@@ -241,7 +243,7 @@ package struct Agreement: Equatable, Sendable {
     /// Takes over all that no document has.
     package mutating func keepStewardship(of other: Agreement) {
         (proposed, decided, suspended, pauses) = (other.proposed, other.decided, other.suspended, other.pauses)
-        (isOwnersDecision, pastReferences) = (other.isOwnersDecision, other.pastReferences)
+        (isOwnersDecision, pastReferences, answered) = (other.isOwnersDecision, other.pastReferences, other.answered)
     }
 }
 

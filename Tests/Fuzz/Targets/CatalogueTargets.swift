@@ -56,6 +56,38 @@ let catalogueTargets = [
             return changes.map { change in written { change.encode(into: &$0) } }
         }),
     FuzzTarget(
+        name: "act",
+        run: { bytes in
+            try expectStable(
+                "Act", bytes, decode: { try $0.reading { reader throws(DecodingError) in try Act(from: &reader) } },
+                encode: { act in written { act.encode(into: &$0) } })
+            guard let act = try? bytes.reading({ reader throws(DecodingError) in try Act(from: &reader) }) else { return }
+            let catalogue = try stewardedCatalogue()
+            for actor in catalogue.principals {
+                var changed = catalogue
+                do throws(ActError) {
+                    _ = try changed.perform(act, by: actor.id, at: LogIndex(9), time: .zero)
+                } catch {
+                    guard case let .refused(refusal) = error, refusal.message.contains("cannot be read again") else { continue }
+                    throw FuzzFinding(what: "what \(act.verb.rawValue) makes keeps every rule and does not decode")
+                }
+                if actor.role == .consumer, !actor.steward { throw FuzzFinding(what: "a system acts that is no steward") }
+            }
+        },
+        seeds: {
+            let pause: [Document.Member] = [.init("from", "2026-02-01"), .init("until", "2026-02-03"), .init("reason", "r")]
+            let acts = [
+                Act(
+                    verb: .propose,
+                    document: ["dataset": "d", "consumerAgency": "b", "actions": ["get"], "fields": "*", "where": "rate > 1", "purpose": "p"]),
+                Act(verb: .approve, document: ["code": "g", "fields": ["name"], "where": "size < 2", "until": "2026-06-30", "recordsADay": 9]),
+                Act(verb: .revoke, document: ["code": "g", "reason": "r"], endUser: "u"), Act(verb: .review, document: ["code": "d"]),
+                Act(verb: .pauseAgreement, document: .object(pause + [.init("code", "g")])),
+                Act(verb: .pauseDataset, document: .object(pause + [.init("code", "d"), .init("urgent", true)])),
+            ]
+            return acts.map { act in written { act.encode(into: &$0) } }
+        }),
+    FuzzTarget(
         name: "document", run: { try expectStable("Document", $0, decode: { try Document(decoding: $0) }, encode: { $0.encoded() }) },
         seeds: {
             let document: Document = ["a": [1, true, "x"], "b": ["c": 2]]
@@ -68,6 +100,20 @@ private func someCatalogue() throws -> Catalogue {
     var catalogue = Catalogue()
     _ = catalogue.genesis(clusterName: "c", tokenKey: [UInt8](repeating: 7, count: 32), administratorAgency: "a", administrator: "admin", at: LogIndex(1))
     for change in someChanges { _ = try catalogue.apply(change, at: LogIndex(2)) }
+    return catalogue
+}
+
+/// The same with a listed dataset, and a steward of its owner and of another agency.
+private func stewardedCatalogue() throws -> Catalogue {
+    var catalogue = try someCatalogue()
+    catalogue.raise(to: .newest, at: LogIndex(3))
+    let changes = [
+        CatalogueChange(kind: .agency, document: ["code": "b"]),
+        CatalogueChange(kind: .principal, document: ["code": "steward", "agency": "a", "steward": true]),
+        CatalogueChange(kind: .principal, document: ["code": "steward", "agency": "b", "steward": true]),
+        CatalogueChange(kind: .dataset, document: ["code": "d", "listed": true, "about": ["source": "s"]]),
+    ]
+    for change in changes { _ = try catalogue.apply(change, at: LogIndex(4)) }
     return catalogue
 }
 
