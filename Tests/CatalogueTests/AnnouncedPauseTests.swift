@@ -1,0 +1,86 @@
+import Core
+import Records
+import Testing
+
+@testable import Catalogue
+
+/// Announcing and cancelling pauses of the dataset `d`, and of an agreement with the same code.
+@Suite struct AnnouncedPauseTests {
+    private static let verbs = [Act.Verb.pauseAgreement, .pauseDataset]
+    private let cancel: Document = ["code": "d", "cancel": true]
+
+    private func province() throws -> Province {
+        var world = try Province()
+        try world.file("d")
+        try world.apply(.rules, ["code": "r", "notice": "2 working days", "holidays": ["2027-01-05"]])
+        return world
+    }
+
+    private func pause(_ members: Document = [:]) -> Document {
+        members.completed(by: ["code": "d", "from": "2027-01-08", "until": "2027-01-09", "reason": "move"])
+    }
+
+    private func last(_ verb: Act.Verb, _ world: Province) -> Pause? {
+        let catalogue = world.catalogue
+        return (verb == .pauseDataset ? catalogue.dataset(code: "d")?.pauses : catalogue.agreement(code: "d")?.pauses)?.last
+    }
+
+    @Test(arguments: verbs)
+    func aPauseWithinTheNoticeMustBeUrgent(_ verb: Act.Verb) throws {
+        var world = try province()
+        #expect(world.refusal(verb, pause(["from": "2027-01-07"])) == "from")
+        try world.act(verb, pause())
+        #expect(last(verb, world)?.document["from"] == "2027-01-07T17:00:00Z")
+        #expect(last(verb, world)?.document["until"] == "2027-01-09T17:00:00Z")
+        world.now += Province.day
+        let again = try world.act(verb, pause())
+        #expect(again["effect"] == "unchanged")
+        try world.act(verb, pause(["from": "2026-12-01", "urgent": true]))
+        #expect(last(verb, world)?.from.milliseconds == world.now, "never before its entry")
+        world.now += 1
+        let urgent = try world.act(verb, pause(["from": .null, "urgent": true]))
+        #expect(urgent["effect"] == "unchanged")
+        #expect(world.refusal(verb, pause(["from": "2027-02-01", "until": "2027-02-02"])) == "from", "one is in force")
+    }
+
+    @Test(arguments: verbs)
+    func badPausesAreRefusedWithTheirPlace(_ verb: Act.Verb) throws {
+        let world = try province()
+        let cases: [(Document, String)] = [
+            (["from": .null], "from"), (["until": .null], "until"), (["reason": .null], "reason"),
+            (["until": "2027-01-07"], "until"), (["from": "2026-01-01", "until": "2026-01-02"], "until"),
+            (["from": "soon"], "from"), (["cancel": true], "from"),
+        ]
+        for (members, path) in cases { #expect(world.refusal(verb, pause(members)) == path, "\(members)") }
+    }
+
+    @Test(arguments: verbs)
+    func noOldFileEndsAPause(_ verb: Act.Verb) throws {
+        var world = try province()
+        try world.act(verb, pause())
+        try world.file("d", ["state": "approved", "purpose": "other"])
+        try world.addDataset("d", isListed: false)
+        #expect(last(verb, world)?.announced.reason == "move")
+        for effect: Document in ["updated", "unchanged"] {
+            let answer = try world.act(verb, cancel)
+            #expect(answer["effect"] == effect && last(verb, world) == nil)
+        }
+    }
+
+    @Test(arguments: verbs)
+    func noStewardEndsAnAdministratorsPauseAndAnAdministratorNeedsAReference(_ verb: Act.Verb) throws {
+        var world = try province()
+        try world.act(verb, pause())
+        let shorter = pause(["until": "2027-01-08"])
+        for document in [cancel, shorter] { #expect(world.refusal(verb, document, as: Province.admin) == "reference") }
+        try world.act(verb, pause(["until": "2027-01-20", "reference": "7"]), as: Province.admin)
+        for document in [cancel, shorter] { #expect(world.refusal(verb, document) == "code") }
+        #expect(world.error(verb, cancel, as: Province.admin) == nil)
+    }
+
+    @Test func aProposalCannotBePaused() throws {
+        var world = try province()
+        let code = try world.propose()
+        #expect(world.refusal(.pauseAgreement, pause(["code": code])) == "code")
+    }
+}
