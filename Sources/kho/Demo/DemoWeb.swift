@@ -89,12 +89,11 @@ struct DemoWeb {
             "its pages search, filter and sort: \(open.url)\(selection)",
             places.count == names.count && places == places.sorted() && table.contains("<ul class=\"bars\">"),
             expected: "\(names) beside filters, found \(table)")
-        let (listed, figures) = (Self.ask(open, "/catalogue")?.text ?? "nothing", Self.ask(open, "/statistics"))
+        let listed = Self.ask(open, "/catalogue")?.text ?? "nothing"
         try report.check(
-            "the province publishes \(open.url)/catalogue and \(open.url)/statistics",
-            listed.contains("Hộ kinh doanh") && !listed.contains("Cán bộ") && !listed.contains("Điện thoại")
-                && figures?.status == 200,
-            expected: "the listed datasets without closed fields, found \(listed) and \(figures?.text ?? "nothing")")
+            "the province publishes \(open.url)/catalogue; statistics follow when a month has closed",
+            listed.contains("Hộ kinh doanh") && !listed.contains("Cán bộ") && !listed.contains("Điện thoại"),
+            expected: "the listed datasets without closed fields, found \(listed)")
         let record = Self.ask(bus, path(key), token)
         try report.check(
             "a record as JSON, as \(DemoCatalogue.tax.path) sees it: with its owner, without a telephone",

@@ -78,7 +78,7 @@ extension HeldData {
             if case .failed(_, let reason) = source.gap { return "\(source.code): \(reason)" }
             return source.gap.map { "\(source.code): \($0.message)" }
         }
-        details += doubtful.map { "\($0): it is not listed and hides something, so it may have data on persons" }
+        details += doubtful.map { "\($0): it is not listed and not shown in full, so it may have data on persons" }
         if sources.isEmpty { details.append("no listed or visible dataset has the member person") }
         return .checkFailed(
             "the answer is incomplete", details: details,
