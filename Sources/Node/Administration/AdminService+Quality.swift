@@ -35,8 +35,7 @@ extension AdminService {
         var quality = DatasetQuality()
         (quality.dataset, quality.name) = (dataset.code, dataset.name)
         (quality.owner, quality.ownerName) = (owner?.code ?? "", owner?.name ?? "")
-        // The log's time stands still while nothing is written, and the barrier has shown that this state is current.
-        quality.time = max(view.state.time.milliseconds, WallClock.now())
+        quality.time = view.state.time.milliseconds
         quality.index = Int64(view.state.position.index.rawValue)
         quality.changedAt = (try view.figures(of: dataset.id).changedAt ?? asked.newest)?.milliseconds
         quality.lacks = lacks(of: dataset, at: catalogue.level)
