@@ -36,9 +36,9 @@ final class FigureWorld {
         LocalDay(rawValue: try #require(CalendarDate(text: text)).day)
     }
 
-    /// Moves the log time to so many milliseconds after the day's beginning.
+    /// Moves the log time forward to so many milliseconds after the day's beginning.
     func go(to day: String, milliseconds: Int64 = 0) throws {
-        time = LogTime(milliseconds: try Self.day(day).start + milliseconds)
+        time = max(time, LogTime(milliseconds: try Self.day(day).start + milliseconds))
         try apply(.agency, ["code": "a", "name": "Sở a"])
     }
 

@@ -53,6 +53,8 @@ import Wire
         // The same requests have found more records.
         let key = UsageKey(owner: "a", dataset: "houses", principal: "consumer/b/sys")
         try twin.mark([.init(day: try FigureWorld.day("2026-11-02"), key: key, counts: .init(records: 2, notFound: 4))])
+        try twin.go(to: "2026-12-01", milliseconds: 1_234)
+        try twin.put("k3", in: "a-secret")
         let plain = try world()
         #expect(try published(twin) == (try published(plain)))
         #expect(try twin.sharing().owners != (try plain.sharing().owners))

@@ -60,6 +60,9 @@ struct FigureScope {
         return { owners[$0.dataset] == $0.owner }
     }
 
+    /// The state's time in milliseconds. The public gets its hour: it is that of the last write to any dataset.
+    func told(_ time: LogTime) -> Int64 { time.milliseconds - (isPublished ? time.milliseconds % 3_600_000 : 0) }
+
     /// Whether the agency's code may be shown. In public not that of a deleted agency, which may have been unnamed.
     func names(agency code: String) -> Bool {
         !isPublished || catalogue.agency(code: code) != nil && catalogue.rules?.isUnnamed(agency: code) != true

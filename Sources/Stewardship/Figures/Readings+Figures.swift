@@ -44,7 +44,7 @@ extension Readings {
         let scope = try FigureScope.of(.catalogue, for: asker, agency: request.agency, in: view.catalogue)
         var annex = Annex(of: scope, after: request.after, bytesMax: bytesMax)
         // The index counts the writes to all datasets.
-        (annex.time, annex.index) = (view.state.time.milliseconds, scope.isPublished ? nil : view.appliedIndex)
+        (annex.time, annex.index) = (scope.told(view.state.time), scope.isPublished ? nil : view.appliedIndex)
         return annex
     }
 

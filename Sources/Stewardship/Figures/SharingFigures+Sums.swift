@@ -14,7 +14,7 @@ extension SharingFigures {
         usage: (CalendarMonth) throws(Failure) -> MonthlyUsage
     ) throws(Failure) {
         self.init()
-        (self.time, self.month, isClosed) = (time.milliseconds, month.text, month.times.upperBound <= time)
+        (self.time, self.month, isClosed) = (scope.told(time), month.text, month.times.upperBound <= time)
         let counts = scope.usageFilter()
         var sums = SharingSums(scope)
         for earlier in month.last(12) {
@@ -121,8 +121,8 @@ extension SharingFigures.Party {
         if agreement.isInTerm(at: time) { agreements = 1 }
         guard let proposed = agreement.proposed, month.times.contains(proposed.time) else { return }
         proposals = 1
-        let answer = agreement.state == .proposed ? nil : agreement.decided
-        if answer?.act == .approve || answer?.act == .revoke { approved = 1 }
+        let answer = agreement.answered
+        if answer?.act == .approve { approved = 1 }
         if answer?.act == .refuse { refused = 1 }
         let last = rules?.answerDay(ofProposalAt: proposed.time)
         if let last, last < LocalDay(at: (answer?.time ?? time).milliseconds) { late = 1 }
