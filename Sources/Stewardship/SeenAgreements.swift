@@ -66,20 +66,15 @@ struct SeenAgreements {
         guard case .steward(let agency) = asker else { return asker == .administrator ? .owner : nil }
         guard let dataset = catalogue.dataset(agreement.dataset) else { return nil }
         if dataset.owner == agency { return .owner }
-        let consumer: AgencyID? =
-            switch agreement.consumer {
-            case .agency(let id): id
-            case .principal(let id): catalogue.principal(id)?.agency
-            }
-        return consumer == agency && (dataset.listed || !Self.isDraft(agreement)) ? .consumer : nil
+        guard catalogue.consumerAgency(of: agreement) == agency else { return nil }
+        return dataset.listed || !Self.isDraft(agreement) ? .consumer : nil
     }
 
-    /// Whether it may be an administrator's proposal that nobody has approved. That must not tell of an unlisted dataset.
-    /// Once such a proposal is revoked, its stamps no longer say whether it was ever in force.
+    /// Whether it is an administrator's proposal that nobody has approved. That must not tell of an unlisted dataset.
     private static func isDraft(_ agreement: Agreement) -> Bool {
         guard agreement.proposed?.isBySteward != true, agreement.state != .approved else { return false }
         if agreement.state == .proposed || agreement.decided?.act == .refuse { return true }
-        return agreement.proposed != nil && agreement.decided?.act != .approve
+        return agreement.proposed != nil && agreement.answered?.act != .approve
     }
 
     /// An agency sees the names of its own staff alone.
