@@ -8,7 +8,8 @@ extension Catalogue {
         guard old.state != .revoked else { throw Agreement.staysRevoked }
         if acting.isSteward, old.state == .ended || (old.state == .suspended && !old.isSuspendedBySteward) {
             throw CatalogueError(
-                path: "code", message: "an administrator has suspended or ended the agreement, and only one approves it again")
+                path: "code",
+                message: "an administrator has suspended or ended the agreement, and only one approves it again")
         }
         let (reason, reference) = (try reader.reason(), try reader.optionalText("reference"))
         var new = try narrowed(old, reader, at: acting.time)
@@ -48,7 +49,8 @@ extension Catalogue {
         if let until = try reader.moment("until", isEnd: true) {
             if let end = old.until, until > end {
                 let text = TimestampText.write(end.milliseconds)
-                throw CatalogueError(path: "until", message: "an approval cannot extend the term, which ends at \(text)")
+                throw CatalogueError(
+                    path: "until", message: "an approval cannot extend the term, which ends at \(text)")
             }
             if let from = old.from, from >= until {
                 throw CatalogueError(path: "until", message: "the term ends before it begins")
@@ -67,7 +69,9 @@ extension Catalogue {
         _ reader: DocumentReader, among granted: FieldMask, of schema: Schema
     ) throws(CatalogueError) -> FieldMask? {
         guard let names = try reader.array("fields") else { return nil }
-        guard !names.isEmpty else { throw CatalogueError(path: "fields", message: "an agreement has at least one field") }
+        guard !names.isEmpty else {
+            throw CatalogueError(path: "fields", message: "an agreement has at least one field")
+        }
         var mask = FieldMask()
         for (place, name) in names.enumerated() {
             guard let field = name.string.flatMap({ schema.field(named: $0) }), granted.contains(field.id) else {

@@ -35,7 +35,7 @@ extension Answering {
     /// Hands the request to the desk, which works beside the event loops. True if it is answered later.
     func steward(_ call: StewardCall, _ view: borrowing ReadView) -> Bool {
         guard isAuthenticated(view) else { return false }
-        let named = party == nil ? "" : connection.presented?.context(of: handle)?.endUser ?? ""
+        let named = party == nil ? "" : connection.presented?.context(of: handle).endUser ?? ""
         let caller = StewardCaller(
             client: principal, bearer: Writer(principal: principal, party: party).bearer,
             endUser: named.isEmpty ? call.endUser : named)

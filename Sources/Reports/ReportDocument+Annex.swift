@@ -2,8 +2,8 @@ import Messages
 import Wire
 
 extension ReportDocument {
-    /// The listed datasets by owner, numbered, and their fields by how they are shared. The datasets that are not listed
-    /// are no part of it.
+    /// The listed datasets by owner, numbered, and their fields by how they are shared. Unlisted ones are no part
+    /// of it.
     ///
     /// - Parameters:
     ///   - language: chooses among the owners' names and descriptions.

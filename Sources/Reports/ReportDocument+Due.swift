@@ -9,7 +9,8 @@ extension ReportDocument {
         var notes: [Message] = ["Duties: \(due.duties.count); overdue: \(overdue)."]
         if !due.hasRules { notes = ["The catalogue has no rules, so there are no deadlines."] }
         if due.duties.contains(where: \.isChangeUnknown) {
-            notes.append("The last change is kept only for a dataset with \"about\". Without it, a confirmation counts.")
+            notes.append(
+                "The last change is kept only for a dataset with \"about\". Without it, a confirmation counts.")
         }
         let groups = due.duties.runs(by: \.agency).map { duties in
             ReportSection.Group(title: .verbatim(duties[0].agencyName), rows: duties.map(\.row))

@@ -56,7 +56,8 @@ extension ReportDocument {
                     rows: datasets),
                 ReportSection(
                     title: "Twelve months",
-                    columns: ["month", ReportColumn("requests", hasBars: true)] + records + ["downloads"], rows: months),
+                    columns: ["month", ReportColumn("requests", hasBars: true)] + records + ["downloads"],
+                    rows: months),
             ])
     }
 

@@ -94,7 +94,8 @@ package struct RecordQuestions: Sendable {
                 guard let slot, hasValue else { continue }
                 let code = record.content(slot)
                 let isKey = (1...Limits.recordKeyBytes).contains(code.byteCount)
-                if try !isKey || transaction.get(databases.records, list.rawValue, code) == nil { counts[place] += 1 }
+                if isKey, try transaction.get(databases.records, list.rawValue, code) != nil { continue }
+                counts[place] += 1
             }
         }
     }

@@ -11,7 +11,9 @@ import Testing
         .null, "district = '219'", "district = $principal.district OR open = 'x'", "NOT person = 'p'",
         "health IS NULL AND inner <> 'x'", "district IS NULL OR district IS NOT NULL", "open = $principal.none",
     ]
-    private static let records = [World.near, World.far, World.record([1: "x", 3: "q"]), World.record([2: "i", 5: nil])]
+    private static let records = [
+        World.near, World.far, World.record([1: "x", 3: "q"]), World.record([2: "i", 5: nil]),
+    ]
 
     /// Random values of what an approval can name.
     private func terms(_ random: inout SeededRandom) -> [Document.Member] {
@@ -37,7 +39,9 @@ import Testing
                 }
                 let view = try RecordView(bytes.span.bytes)
                 for field: UInt16 in 1...5 {
-                    if plan.allows(.update(mask(field)), from: view, to: view) { rights.insert("\(time) \(place) w \(field)") }
+                    if plan.allows(.update(mask(field)), from: view, to: view) {
+                        rights.insert("\(time) \(place) w \(field)")
+                    }
                 }
             }
         }
@@ -45,7 +49,9 @@ import Testing
     }
 
     @discardableResult
-    private func act(_ verb: Act.Verb, _ members: [Document.Member], as path: String, _ world: inout World) throws -> Document {
+    private func act(_ verb: Act.Verb, _ members: [Document.Member], as path: String, _ world: inout World) throws
+        -> Document
+    {
         let (act, actor) = (Act(verb: verb, document: .object(members)), world.principal(path).id)
         return try world.catalogue.perform(act, by: actor, at: world.catalogue.policyIndex.next, time: .zero).answer
     }
@@ -55,7 +61,9 @@ import Testing
         var start = try World()
         start.catalogue.raise(to: .newest, at: LogIndex(1))
         try start.change(.dataset, ["code": "d", "listed": true, "about": ["source": "s"]])
-        for agency: Document in ["a", "b"] { try start.change(.principal, ["agency": agency, "code": "sys", "steward": true]) }
+        for agency: Document in ["a", "b"] {
+            try start.change(.principal, ["agency": agency, "code": "sys", "steward": true])
+        }
         var (narrowed, refused) = (0, 0)
         for _ in 0..<20 {
             var world = start

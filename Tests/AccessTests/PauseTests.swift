@@ -93,7 +93,10 @@ import Testing
             return CatalogueDifference(result, from: old, to: world.catalogue, at: .zero).lines
                 .map { $0.change + ($0.effect == .showsMore ? "!" : "") }
         }
-        #expect(try lines(.dataset, ["code": "d", "listed": true, "about": ["source": "s"]]) == ["~ listed true!", "~ about"])
+        #expect(
+            try lines(.dataset, ["code": "d", "listed": true, "about": ["source": "s"]]) == [
+                "~ listed true!", "~ about",
+            ])
         #expect(try lines(.dataset, ["code": "d", "listed": false]) == ["- listed true"])
         #expect(try lines(.principal, ["agency": "b", "code": "sys", "steward": true]) == ["~ steward true!"])
         #expect(try lines(.principal, ["agency": "b", "code": "sys", "steward": false]) == ["- steward true"])

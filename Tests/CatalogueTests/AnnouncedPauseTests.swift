@@ -22,7 +22,8 @@ import Testing
 
     private func last(_ verb: Act.Verb, _ world: Province) -> Pause? {
         let catalogue = world.catalogue
-        return (verb == .pauseDataset ? catalogue.dataset(code: "d")?.pauses : catalogue.agreement(code: "d")?.pauses)?.last
+        return (verb == .pauseDataset ? catalogue.dataset(code: "d")?.pauses : catalogue.agreement(code: "d")?.pauses)?
+            .last
     }
 
     @Test(arguments: verbs)

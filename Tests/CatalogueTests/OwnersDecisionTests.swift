@@ -38,7 +38,8 @@ import Testing
         let code = try world.propose(["until": "2027-03-31", "recordsADay": 50])
         let wider: [(Document, String)] = [
             (["fields": ["name", "district"]], "fields[1]"), (["fields": "*"], "fields"), (["fields": []], "fields"),
-            (["until": "2027-04-01"], "until"), (["recordsADay": 51], "recordsADay"), (["actions": ["scan"]], "actions"),
+            (["until": "2027-04-01"], "until"), (["recordsADay": 51], "recordsADay"),
+            (["actions": ["scan"]], "actions"),
             (["consumerAgency": "c"], "consumerAgency"),
         ]
         for (members, place) in wider {
@@ -60,7 +61,8 @@ import Testing
     @Test func aRefusalNeedsAReasonAndNoOldFileUndoesIt() throws {
         var world = try Province()
         let code = try world.propose()
-        #expect(world.refusal(.refuse, ["code": code]) == "reason" && world.refusal(.revoke, ["code": code]) == "reason")
+        #expect(
+            world.refusal(.refuse, ["code": code]) == "reason" && world.refusal(.revoke, ["code": code]) == "reason")
         try world.act(.refuse, ["code": code, "reason": "no basis"])
         #expect(world.error(.refuse, ["code": code, "reason": "no basis"]) == nil)
         #expect(world.refusal(.approve, ["code": code, "reference": "9"], as: admin) == "code")

@@ -71,14 +71,17 @@ import Testing
         #expect(world.catalogue.rules?.number == number + 1)
     }
 
-    @Test(arguments: [
-        ("code", "other", "code"), ("review", "0 days", "review"), ("review", "1001 days", "review"),
-        ("review", 12, "review"), ("answer", "2 weeks", "answer"), ("notice", "99999999999999999999 days", "notice"),
-        ("renew", ["secret": "1 day"], "renew.secret"), ("renew", "3 months", "renew"),
-        ("holidays", ["2027-02-30"], "holidays[0]"), ("publish", ["catalogue", "records"], "publish[1]"),
-        ("unnamed", ["bb"], "unnamed[0]"), ("holidays", .array(Array(repeating: "2027-01-01", count: 1_001)), "holidays"),
-        ("unnamed", .array(Array(repeating: "b", count: 1_001)), "unnamed"),
-    ] as [(String, Document, String)])
+    @Test(
+        arguments: [
+            ("code", "other", "code"), ("review", "0 days", "review"), ("review", "1001 days", "review"),
+            ("review", 12, "review"), ("answer", "2 weeks", "answer"),
+            ("notice", "99999999999999999999 days", "notice"),
+            ("renew", ["secret": "1 day"], "renew.secret"), ("renew", "3 months", "renew"),
+            ("holidays", ["2027-02-30"], "holidays[0]"), ("publish", ["catalogue", "records"], "publish[1]"),
+            ("unnamed", ["bb"], "unnamed[0]"),
+            ("holidays", .array(Array(repeating: "2027-01-01", count: 1_001)), "holidays"),
+            ("unnamed", .array(Array(repeating: "b", count: 1_001)), "unnamed"),
+        ] as [(String, Document, String)])
     mutating func aWrongMemberIsRefusedWithItsPlace(_ name: String, _ value: Document, _ path: String) {
         let code: [Document.Member] = name == "code" ? [] : [.init("code", "bac-giang")]
         #expect(world.refusal(.rules, .object(code + [.init(name, value)]))?.path == path)

@@ -66,7 +66,8 @@ import Testing
         try world.change(.dataset, World.houses(["name": "Nhà", "listed": false]))
         try world.change(.agreement, World.agreement(["purpose": "another"]))
         let after = try #require(world.catalogue.agreement(code: "g"))
-        #expect(world.houses.name == "Nhà" && world.houses.meta == dataset.meta && world.houses.pauses == dataset.pauses)
+        #expect(
+            world.houses.name == "Nhà" && world.houses.meta == dataset.meta && world.houses.pauses == dataset.pauses)
         #expect(after.purpose == "another" && after.meta == agreement.meta && after.reference == "12/STC")
         #expect(agreement.meta?.members?.map(\.name) == ["proposed", "decided", "suspended", "pause"])
         for (kind, code) in [(ObjectKind.dataset, "houses"), (.agreement, "g")] {

@@ -7,7 +7,10 @@ import Wire
 @Suite struct FaultSearchTests {
     private let list = DatasetID(9)
     private var rules: [FaultSearch.Rule] {
-        [.init(field: FieldID(1), whenEmpty: .required, list: nil), .init(field: FieldID(2), whenEmpty: nil, list: list)]
+        [
+            .init(field: FieldID(1), whenEmpty: .required, list: nil),
+            .init(field: FieldID(2), whenEmpty: nil, list: list),
+        ]
     }
 
     private func row(_ key: String, name: Value? = .string("x"), code: Value) -> ScanBatch.Row {
@@ -16,7 +19,8 @@ import Wire
         let key = Array(key.utf8)
         return ScanBatch.Row(
             key: key,
-            record: RecordCodec.encode(key: key, schemaVersion: 1, modifiedAt: LogIndex(1), time: .zero, fields: fields))
+            record: RecordCodec.encode(key: key, schemaVersion: 1, modifiedAt: LogIndex(1), time: .zero, fields: fields)
+        )
     }
 
     /// The number of codes that were looked up.

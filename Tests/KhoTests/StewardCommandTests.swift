@@ -37,11 +37,12 @@ import Testing
         #expect(sent?.unicodeScalars.count == 2)
     }
 
-    @Test(arguments: [
-        ([], false), (["--cancel"], true), (["--cancel", "--urgent"], false), (["--cancel", "--until=d"], false),
-        (["--from=d", "--until=d"], false), (["--until=d", "--reason=r"], false),
-        (["--from=d", "--until=d", "--reason=r"], true), (["--urgent", "--until=d", "--reason=r"], true),
-    ] as [([String], Bool)])
+    @Test(
+        arguments: [
+            ([], false), (["--cancel"], true), (["--cancel", "--urgent"], false), (["--cancel", "--until=d"], false),
+            (["--from=d", "--until=d"], false), (["--until=d", "--reason=r"], false),
+            (["--from=d", "--until=d", "--reason=r"], true), (["--urgent", "--until=d", "--reason=r"], true),
+        ] as [([String], Bool)])
     func aPauseNeedsItsDaysAndAReason(_ options: [String], _ isTaken: Bool) {
         #expect(((try? AgreementCommand.Pause.parse(["g"] + options)) != nil) == isTaken)
         #expect(((try? DatasetCommand.Pause.parse(["d"] + options)) != nil) == isTaken)
@@ -65,7 +66,8 @@ import Testing
 
     @Test func aPauseIsToldWithItsReasonUntranslated() {
         let pause: Document = [
-            "from": "2027-02-28T17:00:00Z", "until": "2027-03-02T17:00:00Z", "announced": ["reason": "no such agreement"],
+            "from": "2027-02-28T17:00:00Z", "until": "2027-03-02T17:00:00Z",
+            "announced": ["reason": "no such agreement"],
         ]
         let told = StewardReports.pauses(of: ["code": "g", "dataset": "d", "datasetPause": pause])
         let text = told.map(Localization(.vietnamese).text).joined()

@@ -72,7 +72,9 @@ extension ProcessTests {
         var writes: [KhoWrite] = ["dan", "rows", "narrow", "closed", "unlisted"].map {
             .put("K1", in: $0, ["number": "N1", "note": "<b>own"])
         }
-        writes += [.put("K2", in: "dan", ["number": "N2", "note": "STRANGER"]), .put("N1", in: "the", ["note": "card"])]
+        writes += [
+            .put("K2", in: "dan", ["number": "N2", "note": "STRANGER"]), .put("N1", in: "the", ["note": "card"]),
+        ]
         for write in writes { _ = try await owner.batch([write]) }
 
         // The owner reads everything, and a number is never a part of the filter's text.

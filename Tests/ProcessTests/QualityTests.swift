@@ -67,7 +67,8 @@ extension ProcessTests {
         let data = try await world.succeed(["report", "quality", "q-ho", "-o", "json", "-f", path("report.html")])
         let quality = try #require(try json(data)["datasets"]?.array?.first)
         let fields = quality["fields"]?.array ?? []
-        #expect(quality["records"] == 60 && quality["years"]?.array?.compactMap { $0["records"]?.int }.reduce(0, +) == 60)
+        #expect(
+            quality["records"] == 60 && quality["years"]?.array?.compactMap { $0["records"]?.int }.reduce(0, +) == 60)
         #expect(fields.map { $0["empty"]?.int } == [0, 12, 40])
         #expect(fields.map { $0["notInList"]?.int } == [nil, Int64(lost.count), nil])
         #expect(quality["lacks"]?.array?.contains("contact") == true)
@@ -88,7 +89,9 @@ extension ProcessTests {
         let check = ["dataset", "check", "q-ho", "-o", "json"]
         let listed = try await world.run(check + ["--empty", "commune", "-f", path("faults.xlsx")], as: owner.identity)
         let faults = try json(listed.output)["faults"]?.array ?? []
-        func keys(_ fault: Document) -> [String] { faults.filter { $0["fault"] == fault }.compactMap { $0["key"]?.string } }
+        func keys(_ fault: Document) -> [String] {
+            faults.filter { $0["fault"] == fault }.compactMap { $0["key"]?.string }
+        }
         #expect(listed.status == 2 && !listed.output.contains(/CANARY-[XN]/), "\(listed.errors)")
         #expect(keys("notInList") == lost.map { "CANARY-K\($0)" }.sorted() && keys("empty").count == 12)
         var status = stat()
@@ -103,7 +106,8 @@ extension ProcessTests {
         // Mistakes leave an earlier file as it is.
         try Files.write("-----BEGIN CERTIFICATE-----\n", to: path("certificate.html"))
         for (words, said) in [
-            (["q-ho", "-f", path("certificate.html")], "is not overwritten"), (["-f", path("a.pdf")], ".xlsx or .html"),
+            (["q-ho", "-f", path("certificate.html")], "is not overwritten"),
+            (["-f", path("a.pdf")], ".xlsx or .html"),
             (["q-hoo", "-f", path("report.html")], #"did you mean "q-ho""#), (["--agency", "nobody"], "no agency"),
             (["q-ho", "--agency", partner.agency], "does not belong"),
         ] {

@@ -1,6 +1,7 @@
 import Core
 import Harness
 import JSON
+import Records
 import Testing
 
 extension ProcessTests {
@@ -124,7 +125,8 @@ extension ProcessTests {
             try kho("agreement", "approve", code, as: caller, status: 77, says: "you are not a steward of the agency")
         }
         try kho("agreement", "list", as: "clerk", status: 77, says: "only a steward")
-        try kho("agreement", "approve", code, "--fields", "commune", as: "owner", status: 65, says: "cannot add a field")
+        try kho(
+            "agreement", "approve", code, "--fields", "commune", as: "owner", status: 65, says: "cannot add a field")
         try kho("agreement", "approve", code, "--where", "a", "--where", "b", as: "owner", status: 64)
         try kho("agreement", "approve", code, "--dry-run", as: "owner", status: 64, says: "is for administrators")
         try kho(

@@ -61,11 +61,14 @@ import Wire
         try await pause(world, from: from)
         world.partners.hold(true)
         try await until("the pause is due") { WallClock.now() > from }
-        let owner = try world.store.withReadView { view throws(StoreError) in view.catalogue.principal(path: "own/sys") }
+        let owner = try world.store.withReadView { view throws(StoreError) in view.catalogue.principal(path: "own/sys")
+        }
         let other = WriteOperation(kind: .delete, dataset: try world.dataset("units"), key: World.key(0))
         let write = WriteCommand(
-            principal: try #require(owner).id, session: .none, sequence: 0, policyIndex: LogIndex(0), operations: [other])
-        try await world.apply(.write(write), on: try #require(world.partners.replica(NodeID(2))))
+            principal: try #require(owner).id, session: .none, sequence: 0, policyIndex: LogIndex(0),
+            operations: [other])
+        let partner = try #require(world.partners.replica(NodeID(2)))
+        try await world.apply(.write(write), on: partner)
         await #expect(throws: KhoError.self) {
             _ = try await client.get(World.key(0), from: houses, ReadOptions(deadline: .milliseconds(300)))
         }
@@ -78,7 +81,8 @@ import Wire
 
     @Test func onlyCallersWithARightHearOfThePause() async throws {
         let world = try await World.logged()
-        try await world.change(.agreement, ["code": "tax-all", "actions": ["get", "scan", "count", "write"], "fields": "*"])
+        try await world.change(
+            .agreement, ["code": "tax-all", "actions": ["get", "scan", "count", "write"], "fields": "*"])
         let from = WallClock.now() + 86_400_000
         try await pause(world, from: from)
         let announced = try #require(try await summary(world, as: "tax"))

@@ -67,8 +67,12 @@ import Testing
                                 "actions": ["get"], "fields": ["name"], "purpose": "p", "state": .string(state),
                             ])
                     }
-                    for code: Document in ["m3", "m4"] { try await all.world.change(.agreement, ["code": code], .suspend) }
-                    for code: Document in ["m4", "m5"] { try await all.world.change(.agreement, ["code": code], .revoke) }
+                    for code: Document in ["m3", "m4"] {
+                        try await all.world.change(.agreement, ["code": code], .suspend)
+                    }
+                    for code: Document in ["m4", "m5"] {
+                        try await all.world.change(.agreement, ["code": code], .revoke)
+                    }
                 }
                 let raw = try await RawClient(all.world, as: "stat")
                 defer { raw.close() }
@@ -109,7 +113,8 @@ import Testing
             // The consumer reads why, also where the dataset is unlisted.
             try await all.world.change(.dataset, ["code": "houses", "listed": false])
             _ = try await all.own.steward(.revoke, ["code": "stat-all", "reason": "hết hạn"])
-            #expect(try await all.stat.steward(.agreements)["agreements"]?.array?.first?["decided"]?["reason"] == "hết hạn")
+            let revoked = try await all.stat.steward(.agreements)["agreements"]?.array?.first
+            #expect(revoked?["decided"]?["reason"] == "hết hạn")
         }
     }
 
@@ -159,7 +164,9 @@ import Testing
                 try raw.send(request, UInt32(place + 10))
                 #expect(try await raw.answer(UInt32(place + 10)).error?.code == code)
             }
-            for stream in UInt32(100)..<150 { try raw.send(StewardRequest(handle: handle, method: "catalogue"), stream) }
+            for stream in UInt32(100)..<150 {
+                try raw.send(StewardRequest(handle: handle, method: "catalogue"), stream)
+            }
             for stream in UInt32(100)..<150 { #expect(try await raw.answer(stream).error == nil) }
         }
     }

@@ -30,7 +30,9 @@ import Wire
         (named.agency, named.name, named.datasets, named.reads.requests) = ("a", text, 2, 1_200)
         (everybody.isPublic, everybody.reads.requests, open.name) = (true, 34, text)
         (sharing.owners, sharing.consumers) = ([named], [named, SharingFigures.Party(), everybody])
-        (sharing.month, sharing.openDatasets, sharing.isClosed, due.hasRules) = ("2026-11", [open], isPublished, isPublished)
+        (sharing.month, sharing.openDatasets, sharing.isClosed, due.hasRules) = (
+            "2026-11", [open], isPublished, isPublished
+        )
         if !isPublished { (annex.index, sharing.index) = (7, 7) }
         return [ReportDocument(due), ReportDocument(annex, in: language), ReportDocument(sharing, in: language)]
     }
@@ -54,7 +56,8 @@ import Wire
         let vietnamese = Localization(.vietnamese, untranslated: folder.path + "/missing")
         let pages = reports(saying: "x", in: .vietnamese, isPublished: isPublished).map { $0.page(in: vietnamese).text }
         #expect((try? FileAccess.text(folder.path + "/missing")) == nil)
-        #expect(pages[0].contains("30/11/2026") && pages[2].contains("Thống kê chia sẻ dữ liệu tháng 11/2026"))
+        #expect(pages[0].contains("30/11/2026"))
+        #expect(pages[2].contains("Thống kê chia sẻ dữ liệu tháng 11/2026"))
     }
 
     @Test func thePublishedFormsHaveNoColumnsForWhatTheyLack() {

@@ -76,7 +76,8 @@ import Testing
     }
 
     @Test func sheetsGetNamesThatExcelTakes() throws {
-        let titles = ["a/b: 'c' <&>", "A B C", "[]", "History"] + Array(repeating: String(repeating: "ư", count: 40), count: 2)
+        let titles =
+            ["a/b: 'c' <&>", "A B C", "[]", "History"] + Array(repeating: String(repeating: "ư", count: 40), count: 2)
         var document = report()
         document.sections = titles.map { ReportSection(title: .verbatim($0)) }
         let long = [String(repeating: "ư", count: 31), String(repeating: "ư", count: 25) + " 2"]
@@ -91,11 +92,15 @@ import Testing
             return report(ReportSection(title: "Fields", columns: ["field"], rows: [[.text(text)]]))
         }
         _ = try document(WorkbookLimits.cellCharacters).workbook(in: english)
-        #expect(throws: RecordWriterError.self) { try document(WorkbookLimits.cellCharacters + 1).workbook(in: english) }
+        #expect(throws: RecordWriterError.self) {
+            try document(WorkbookLimits.cellCharacters + 1).workbook(in: english)
+        }
     }
 
     @Test func aShareIsZeroOnlyForNoneAndWholeOnlyForAll() {
-        let shares = [0, 1, 500_000, 999_999, 1_000_000].map { ReportCell.share($0, of: 1_000_000).text(in: vietnamese) }
+        let shares = [0, 1, 500_000, 999_999, 1_000_000].map {
+            ReportCell.share($0, of: 1_000_000).text(in: vietnamese)
+        }
         #expect(shares == ["0,0%", "0,1%", "50,0%", "99,9%", "100,0%"])
         #expect(ReportCell.share(0, of: 0) == .empty)
     }

@@ -59,8 +59,8 @@ final class FigureWorld {
 
     func rules(_ members: Document) throws { try apply(.rules, Self.merged(["code": "rules"], members)) }
 
-    /// A listed dataset of `a`, shared on request, with a public, an internal and a personal field, unless `members` say
-    /// otherwise.
+    /// A listed dataset of `a`, shared on request, with a public, an internal and a personal field, unless `members`
+    /// say otherwise.
     func dataset(_ code: String, _ members: Document = .object([])) throws {
         let fields: Document = [
             ["name": "name", "title": "Tên", "kind": "string", "sensitivity": "public"],
@@ -93,7 +93,9 @@ final class FigureWorld {
     @discardableResult
     func act(_ method: StewardMethod, _ document: Document, by agency: String = "a") throws -> Document {
         let act = Act(verb: try #require(Act.Verb(rawValue: method.rawValue)), document: document)
-        guard case .catalogueChanged(let answer)? = try run(.act(act, actor: try system(agency).id)) else { return .null }
+        guard case .catalogueChanged(let answer)? = try run(.act(act, actor: try system(agency).id)) else {
+            return .null
+        }
         return answer["code"] ?? .null
     }
 
@@ -112,7 +114,8 @@ final class FigureWorld {
             kind: .put, dataset: dataset.id, key: Array(text.utf8), condition: .none,
             fields: [.init(FieldID(1), .string(text)), .init(FieldID(3), .string(text))])
         let command = WriteCommand(
-            principal: try system("a").id, session: .none, sequence: 0, policyIndex: LogIndex(0), operations: [operation])
+            principal: try system("a").id, session: .none, sequence: 0, policyIndex: LogIndex(0),
+            operations: [operation])
         try run(.write(command))
     }
 
@@ -121,7 +124,8 @@ final class FigureWorld {
     func mark(_ usage: [DisclosureMark.Usage], log: UInt64 = 7, files: UInt32 = 0) throws -> DisclosureMark {
         let last = places[log] ?? .zero
         let mark = DisclosureMark(
-            log: log, node: "q\(log)", previous: last, place: .init(file: max(1, last.file + files), bytes: last.bytes + 9),
+            log: log, node: "q\(log)", previous: last,
+            place: .init(file: max(1, last.file + files), bytes: last.bytes + 9),
             hash: [UInt8](repeating: UInt8(truncatingIfNeeded: index.rawValue), count: DisclosureMark.hashBytes),
             usage: usage, agreements: [])
         places[log] = mark.place
@@ -131,7 +135,8 @@ final class FigureWorld {
 
     /// Marks so many requests today, with ten times as many records and one download. Nil is the public.
     func read(_ dataset: String, of owner: String = "a", by agency: String?, _ requests: UInt64) throws {
-        let key = UsageKey(owner: owner, dataset: dataset, principal: agency.map { "consumer/\($0)/sys" } ?? "anonymous")
+        let key = UsageKey(
+            owner: owner, dataset: dataset, principal: agency.map { "consumer/\($0)/sys" } ?? "anonymous")
         let counts = ReadCounts(requests: requests, records: 10 * requests, notFound: 3, downloads: 1)
         try mark([.init(day: LocalDay(at: time.milliseconds), key: key, counts: counts)])
     }

@@ -29,10 +29,14 @@ import Wire
         var figures = try world.sharing(as: .anonymous)
         figures.marks = ""
         let first = try world.ask(.annex, as: .anonymous, bytesMax: 100)
-        return [try world.ask(.published, as: .anonymous), try world.ask(.annex, as: .anonymous), first, figures.document]
+        return [
+            try world.ask(.published, as: .anonymous), try world.ask(.annex, as: .anonymous), first, figures.document,
+        ]
     }
 
-    private func text(_ documents: [Document]) -> String { String(decoding: documents.flatMap { $0.encoded() }, as: UTF8.self) }
+    private func text(_ documents: [Document]) -> String {
+        String(decoding: documents.flatMap { $0.encoded() }, as: UTF8.self)
+    }
 
     @Test func twinWorldsThatDifferInUnlistedDatasetsAndHiddenRecordsPublishTheSame() throws {
         let twin = try world { world in
@@ -65,7 +69,10 @@ import Wire
         try world.go(to: "2026-12-01")
         let figures = try world.sharing(as: .anonymous)
         #expect(figures.index == nil && figures.owners.map(\.reads.requests) == [12])
-        #expect(((figures.owners + figures.consumers).map(\.reads) + figures.months.map(\.reads)).allSatisfy { $0.records == nil })
+        #expect(
+            ((figures.owners + figures.consumers).map(\.reads) + figures.months.map(\.reads)).allSatisfy {
+                $0.records == nil
+            })
         #expect(figures.openDatasets.map(\.code) == ["units"] && figures.openDatasets.map(\.reads.records) == [50])
         let annex = try Annex(document: try world.ask(.annex, as: .anonymous))
         #expect(annex.index == nil && annex.unlisted == nil)
@@ -82,8 +89,10 @@ import Wire
         let all = text(try published(world))
         #expect(all.contains("permits") && !all.contains("police") && !all.contains("dissolved"))
         let figures = try world.sharing(as: .anonymous)
-        #expect(figures.consumers.map(\.agency) == ["b", nil, nil] && figures.consumers.map(\.reads.requests) == [7, 5, 5])
-        #expect(figures.consumers.map(\.isPublic) == [false, false, true] && figures.owners.map(\.agency) == ["a", nil])
+        #expect(
+            figures.consumers.map(\.agency) == ["b", nil, nil] && figures.consumers.map(\.reads.requests) == [7, 5, 5])
+        #expect(
+            figures.consumers.map(\.isPublic) == [false, false, true] && figures.owners.map(\.agency) == ["a", nil])
         #expect(try world.sharing().consumers.map(\.agency) == ["b", "dissolved", "police", nil])
         for agency: Document in ["a", "police", "nobody"] {
             let request: Document = ["month": "2026-11", "agency": agency]
@@ -128,6 +137,7 @@ import Wire
         let publication = try Publication(document: try world.ask(.published, as: .anonymous))
         #expect(publication.hasCatalogue == hasCatalogue && publication.months.isEmpty != hasStatistics)
         #expect(try world.refusal(.annex, as: .anonymous) == (hasCatalogue ? nil : WireError(.denied)))
-        #expect(try world.refusal(.sharing, Self.november, as: .anonymous) == (hasStatistics ? nil : WireError(.denied)))
+        #expect(
+            try world.refusal(.sharing, Self.november, as: .anonymous) == (hasStatistics ? nil : WireError(.denied)))
     }
 }

@@ -22,7 +22,8 @@ import Testing
     @Test func aNarrowingIsStoredAndBreaksTheConsumersCopy() throws {
         let (before, policy) = (world.end, world.store.applied.policyIndex)
         let outcome = try world.apply(command(.approve, ["code": "g", "fields": ["name"]]))
-        #expect(outcome == .catalogueChanged(["kind": "agreement", "code": "g", "effect": "updated", "state": "approved"]))
+        #expect(
+            outcome == .catalogueChanged(["kind": "agreement", "code": "g", "effect": "updated", "state": "approved"]))
         #expect(try !world.canContinue(after: before) && world.store.applied.policyIndex > policy)
         let agreements = try world.catalogue.agreements
         _ = try world.store.checkpoint()
@@ -61,14 +62,18 @@ import Testing
         try world.apply(command(.confirm, ["code": "firms"]), time: 7_000)
         try world.apply(command(.pauseDataset, pause), time: 8_000)
         let firms = try #require(try world.catalogue.dataset(code: "firms"))
-        let changedAt = try world.store.withReadView { view throws(StoreError) in try view.figures(of: firms.id).changedAt }
+        let changedAt = try world.store.withReadView { view throws(StoreError) in
+            try view.figures(of: firms.id).changedAt
+        }
         let times = [changedAt, firms.reviewed?.time, firms.confirmed?.time, firms.pauses.last?.from]
         #expect(times.map { $0?.milliseconds } == [5_000, 6_000, 7_000, 8_000])
     }
 
     @Test(arguments: Act.Verb.allCases)
     func whatTakesARightAwayIsUrgentWhereSpaceIsShort(_ verb: Act.Verb) throws {
-        let (always, pauses): ([Act.Verb], [Act.Verb]) = ([.refuse, .suspend, .revoke], [.pauseAgreement, .pauseDataset])
+        let (always, pauses): ([Act.Verb], [Act.Verb]) = (
+            [.refuse, .suspend, .revoke], [.pauseAgreement, .pauseDataset]
+        )
         let (plain, urgent) = (try command(verb, [:]).encoded(), try command(verb, ["urgent": true]).encoded())
         #expect((Command.need(plain) == .urgent) == always.contains(verb))
         #expect((Command.need(urgent) == .urgent) == (always + pauses).contains(verb))

@@ -24,7 +24,8 @@ import Testing
         guard let span else { return try act("\(kind.name).pause", ["code": code, "cancel": true], at: time) }
         let (from, until) = (TimestampText.write(span.lowerBound), TimestampText.write(span.upperBound))
         try act(
-            "\(kind.name).pause", ["code": code, "from": .string(from), "until": .string(until), "reason": "r"], at: time)
+            "\(kind.name).pause", ["code": code, "from": .string(from), "until": .string(until), "reason": "r"],
+            at: time)
     }
 
     enum End: CaseIterable { case byTime, cancelled, replacedAndCancelled }
@@ -83,7 +84,10 @@ import Testing
         let rank: Document = ["name": "rank", "kind": "string", "sensitivity": "public", "codeList": "ranks"]
         try world.edit(
             .dataset,
-            ["code": "ranks", "owner": "a", "class": "sharedOnRequest", "kind": "codeList", "fields": [Fixture.field("n")]])
+            [
+                "code": "ranks", "owner": "a", "class": "sharedOnRequest", "kind": "codeList",
+                "fields": [Fixture.field("n")],
+            ])
         try world.edit(.dataset, ["code": "staff", "owner": "b", "class": "sharedOnRequest", "fields": [rank]])
         try world.edit(
             .agreement,

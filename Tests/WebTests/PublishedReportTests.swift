@@ -25,7 +25,8 @@ import Wire
     }
 
     @Test func theRulesBringDeadlinesAndThePublicCatalogue() async throws {
-        let fields = "fields: [{name: name, title: Shown, kind: string, sensitivity: public}, {name: x, title: Canary, "
+        let fields =
+            "fields: [{name: name, title: Shown, kind: string, sensitivity: public}, {name: x, title: Canary, "
             + "kind: string, sensitivity: internal}]"
         let listed = "listed: true, about: {description: '<script>=1+2'}, \(fields)"
         try served.apply(
@@ -48,7 +49,8 @@ import Wire
         #expect(try json("report", "due", as: "desk")["duties"]?.array?.map { $0["overdue"] } == [false])
         #expect(try served.cluster.run(["report", "catalogue"], as: "desk").status == 77)
         let annex = try served.cluster.run(["report", "catalogue"])
-        #expect(annex.output.contains("Canary") && !annex.output.contains("unlisted") && annex.errors.contains("unlisted"))
+        #expect(
+            annex.output.contains("Canary") && !annex.output.contains("unlisted") && annex.errors.contains("unlisted"))
 
         let visitor = try Visitor(served)
         let page = try await visitor.open(try await visitor.open("/mo/en/").link("Catalogue of shared data"))
@@ -90,7 +92,8 @@ import Wire
             url: "https://data.example.vn/mo", callers: Callers(client: client, header: nil), tokenHeader: nil,
             openData: OpenDataSource(reports: reports) { [] })
         @Sendable func open(_ path: String) async throws -> SeenPage {
-            let response = await service.respond(to: WebRequest(method: .GET, target: try RequestTarget(path), headers: [:]))
+            let response = await service.respond(
+                to: WebRequest(method: .GET, target: try RequestTarget(path), headers: [:]))
             guard case .bytes(let bytes) = response.body else { throw InVain("a stream") }
             return SeenPage(String(buffer: bytes), status: Int(response.status.code))
         }
@@ -104,7 +107,8 @@ import Wire
         }
         let page = try await open(try await open("/").link("Thống kê chia sẻ dữ liệu"))
         #expect(page.text.contains("tháng 11/2026"))
-        #expect(try page.link("10/2026") == "/mo/statistics/2026-10" && page.link("English") == "/mo/en/statistics/2026-11")
+        #expect(
+            try page.link("10/2026") == "/mo/statistics/2026-10" && page.link("English") == "/mo/en/statistics/2026-11")
         #expect(asked.months.withLock { $0.sorted() } == ["2026-10", "2026-11"])
         #expect(try await open("/statistics/2026-09").status == 503)
     }

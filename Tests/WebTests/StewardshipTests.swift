@@ -17,7 +17,8 @@ import Testing
         init() throws {
             served = try #require(ServedCluster.current)
             let fields = ["name", "commune", "capital"].map { "{name: \($0), kind: string, sensitivity: internal}" }
-            let dataset = "kind: data, owner: owner, class: sharedOnRequest, fields: [\(fields.joined(separator: ", "))]"
+            let dataset =
+                "kind: data, owner: owner, class: sharedOnRequest, fields: [\(fields.joined(separator: ", "))]"
             try served.apply(
                 "{kind: principal, agency: owner, code: owner, steward: true}",
                 "{kind: principal, agency: tax, code: tax, steward: true, identities: {bus: tax}}",
@@ -111,10 +112,13 @@ import Testing
             #expect(try await office.ask(missing, body, as: office.tax, status: status).text == answer.text)
         }
         let unlisted = try await office.ask("/agreements", Self.request("kin"), as: office.tax, status: 403)
-        #expect(try await office.ask("/agreements", Self.request("no"), as: office.tax, status: 403).text == unlisted.text)
+        #expect(
+            try await office.ask("/agreements", Self.request("no"), as: office.tax, status: 403).text == unlisted.text)
         for token in [office.clerk, nil] {
             try await office.ask("/agreements/g/approve", "{}", as: token, status: 403)
-            for path in ["/agreements", "/due", "/usage?month=2026"] { try await office.ask(path, as: token, status: 403) }
+            for path in ["/agreements", "/due", "/usage?month=2026"] {
+                try await office.ask(path, as: token, status: 403)
+            }
         }
         try await office.ask("/catalogue", as: nil, status: 403)
         try await office.ask("/catalogue", as: "forged", status: 401)
@@ -199,8 +203,11 @@ private enum DescribedService {
         case (.object(let members), "object"):
             let missing = (schema["required"]?.array ?? []).compactMap(\.string).filter { value[$0] == nil }
             return missing.map { "\(place).\($0)" }
-                + members.flatMap { faults(of: $0.value, schema["properties"]?[$0.name] ?? .null, at: "\(place).\($0.name)") }
-        case (.array(let elements), "array"): return elements.flatMap { faults(of: $0, schema["items"] ?? .null, at: place) }
+                + members.flatMap {
+                    faults(of: $0.value, schema["properties"]?[$0.name] ?? .null, at: "\(place).\($0.name)")
+                }
+        case (.array(let elements), "array"):
+            return elements.flatMap { faults(of: $0, schema["items"] ?? .null, at: place) }
         case (.string, "string"), (.int, "integer"), (.bool, "boolean"): return []
         default: return [place]
         }

@@ -67,7 +67,8 @@ package struct PrintedSheet: Sendable {
     private var head: String {
         // Many lines above a frozen header would fill the window.
         let pane = headerRow.flatMap { row in
-            row > 6 ? nil : #"<pane ySplit="\#(row)" topLeftCell="A\#(row + 1)" activePane="bottomLeft" state="frozen"/>"#
+            row > 6
+                ? nil : #"<pane ySplit="\#(row)" topLeftCell="A\#(row + 1)" activePane="bottomLeft" state="frozen"/>"#
         }
         let columns = widths.enumerated().map {
             #"<col min="\#($0 + 1)" max="\#($0 + 1)" width="\#($1)" customWidth="1"/>"#

@@ -72,7 +72,9 @@ private struct Deadlines {
         }
         if agreement.state == .approved, let until = agreement.until, time < until {
             let last = LocalDay(at: until.milliseconds - 1)
-            if Int64(last.rawValue) - Int64(today.rawValue) <= within { duties.append(duty(.end, by: last, like: blank)) }
+            if Int64(last.rawValue) - Int64(today.rawValue) <= within {
+                duties.append(duty(.end, by: last, like: blank))
+            }
         }
         return duties
     }

@@ -56,7 +56,8 @@ struct FigureScope {
     /// gets only those whose dataset and owner are both today's.
     func usageFilter() -> (UsageKey) -> Bool {
         guard isPublished else { return { [owner] key in owner == nil || key.owner == owner?.code } }
-        let owners = Dictionary(datasets.map { ($0.code, catalogue.agency($0.owner)?.code ?? "") }) { first, _ in first }
+        let owners = Dictionary(datasets.map { ($0.code, catalogue.agency($0.owner)?.code ?? "") }) { first, _ in first
+        }
         return { owners[$0.dataset] == $0.owner }
     }
 

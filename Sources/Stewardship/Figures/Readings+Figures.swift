@@ -5,7 +5,8 @@ import Wire
 
 /// The methods that reports are made from.
 extension Readings {
-    static func due(_ request: DueRequest, for asker: Asker, _ view: borrowing ReadView) throws(StewardError) -> DueList {
+    static func due(_ request: DueRequest, for asker: Asker, _ view: borrowing ReadView) throws(StewardError) -> DueList
+    {
         let scope = try FigureScope(asker, agency: request.agency, forStewards: true, in: view.catalogue)
         let within = request.within ?? Limits.termWarningDays
         guard (0...Limits.termWarningDaysMax).contains(within) else {

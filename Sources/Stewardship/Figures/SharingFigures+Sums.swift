@@ -86,7 +86,9 @@ private struct SharingSums {
     func rows(_ sums: [Party: Sum]) -> [SharingFigures.Party] {
         sums.sorted { $0.key < $1.key }.map { party, sum in
             var row = sum.row
-            if case .agency(let code) = party { (row.agency, row.name) = (code, scope.catalogue.agency(code: code)?.name) }
+            if case .agency(let code) = party {
+                (row.agency, row.name) = (code, scope.catalogue.agency(code: code)?.name)
+            }
             (row.isPublic, row.datasets) = (party == .everybody, Int64(sum.datasets.count))
             row.reads = SharingFigures.Reads(sum.reads, withRecords: !scope.isPublished)
             return row

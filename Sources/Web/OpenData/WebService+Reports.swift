@@ -48,7 +48,9 @@ struct ReportAddress {
         let parts = path.dropLast() + [isWorkbook ? String(last.dropLast(5)) : last]
         if parts == ["catalogue"], publication.hasCatalogue {
             month = nil
-        } else if let found = publication.months.first(where: { parts == ["statistics"] || parts == ["statistics", $0] }) {
+        } else if let found = publication.months.first(where: {
+            parts == ["statistics"] || parts == ["statistics", $0]
+        }) {
             month = found
         } else {
             return nil

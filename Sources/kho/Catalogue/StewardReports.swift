@@ -31,7 +31,8 @@ enum StewardReports {
             guard let reason = stamp?["reason"] else { return agreement }
             return .object((agreement.members ?? []) + [.init("reason", reason)])
         }
-        return CatalogueReports.list(rows, kind: .agreement, columns: AgreementNoun.columns + [.init("REASON", "reason")])
+        return CatalogueReports.list(
+            rows, kind: .agreement, columns: AgreementNoun.columns + [.init("REASON", "reason")])
     }
 
     /// A sentence for each pause that is announced or in force: the agreement's own, and its dataset's.

@@ -65,7 +65,9 @@ struct ReasonOption: ParsableArguments {
 struct ReferenceOption: ParsableArguments {
     @Option(
         help: ArgumentHelp(
-            "For administrators: the number of the owner's letter. A new one is needed to change what a steward decided.",
+            """
+            For administrators: the number of the owner's letter. A new one is needed to change what a steward decided.
+            """,
             valueName: "number"))
     var reference: String?
 }

@@ -52,7 +52,8 @@ extension AgreementCommand {
             }
             let code = state.agreement.code
             guard let answer = try await state.set(.approve, verb) else {
-                return await Grants(administration: try state.agreement.cluster.administration()).tell(ofAgreement: code)
+                return await Grants(administration: try state.agreement.cluster.administration()).tell(
+                    ofAgreement: code)
             }
             guard let agreement = answer["agreement"] else {
                 return StandardStreams.warn("the rights could not be read; kho agreement show \(code)")
@@ -124,7 +125,7 @@ extension AgreementCommand {
         @Flag(help: "Show what would change; change nothing.") var dryRun = false
         @OptionGroup var agreement: Subject
 
-        /// - Returns: the answer to `verb`; nil if `plain` did the work, as it does for an administrator without options.
+        /// - Returns: the answer to `verb`; nil if `plain` did the work, as for an administrator without options.
         @discardableResult
         func set(_ plain: ObjectChange.Verb, _ verb: StewardVerb) async throws(CommandError) -> Document? {
             let isPlain = try !agreement.cluster.access.isConsumer() && verb.members.isEmpty

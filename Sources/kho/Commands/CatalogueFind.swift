@@ -12,7 +12,8 @@ extension CatalogueCommand {
                 Every registered system may search. If one dataset is found, or the word is a dataset's code, its \
                 fields are shown too. For example: kho catalogue kinh doanh
                 """)
-        @Argument(help: ArgumentHelp("Words that must all occur; capitals and tone marks do not count.", valueName: "word"))
+        @Argument(
+            help: ArgumentHelp("Words that must all occur; capitals and tone marks do not count.", valueName: "word"))
         var words: [String] = []
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions

@@ -33,7 +33,7 @@ extension ReportCommand {
             var progress = Progress(
                 ProgressState(title: "quality", total: total, unit: "records"), on: Terminal.current())
             var (found, done) = ([DatasetQuality](), 0)
-            do throws(CommandError) {
+            do {
                 defer { progress.finish(done) }
                 for code in codes {
                     let quality = try await Self.inspect(code, at: node) { progress.update(done + $0) }

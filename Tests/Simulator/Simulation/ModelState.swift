@@ -66,6 +66,11 @@ struct ModelState {
         case .level:
             policy.isRaised = true
             return found(7, entry)
+        case let .act(act, _) where act.verb == .pauseAgreement:
+            let before = policy
+            guard policy.pause(act.document, at: entry.time.milliseconds) else { return .rejected(Rejection(.catalogue)) }
+            notePolicy(changedFrom: before, entry)
+            return .catalogueChanged(.null)
         // The workload has none of these.
         case .catalogueChanges, .byToken, .mark, .indexStep, .act: return .rejected(Rejection(.invalid, text: "not in the model"))
         case let .openSession(principal): return open(principal, entry)
@@ -86,11 +91,14 @@ struct ModelState {
         let before = policy
         guard policy.apply(change) else { return .rejected(Rejection(.catalogue)) }
         let outcome = found(Workload.step(change), entry)
-        if policy != before {
-            applied.policyIndex = entry.index
-            mix(17, entry.index.rawValue)
-        }
+        notePolicy(changedFrom: before, entry)
         return outcome
+    }
+
+    private mutating func notePolicy(changedFrom before: Policy, _ entry: LogEntry) {
+        guard policy != before else { return }
+        applied.policyIndex = entry.index
+        mix(17, entry.index.rawValue)
     }
 
     private func knows(_ principal: PrincipalID) -> Bool {

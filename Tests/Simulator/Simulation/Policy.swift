@@ -22,6 +22,8 @@ struct Policy: Equatable {
         var from: Int64?
         var until: Int64?
         var state: State
+        /// The last one that was announced.
+        var pause: Range<Int64>?
     }
 
     /// One source of rights, in force.
@@ -77,10 +79,27 @@ struct Policy: Equatable {
             code: code, isOfAgency: document["consumerAgency"] != nil, actions: Set(document["actions"]?.array?.compactMap(\.string) ?? []),
             fields: names.map { Set($0.map { $0 == "name" ? Self.name : Self.count }) } ?? Self.fields,
             rows: (Rows.all + [.nameIsOwn]).first { $0.text == document["where"]?.string } ?? .every, from: document["from"]?.string.flatMap(TimestampText.parse),
-            until: document["until"]?.string.flatMap(TimestampText.parse), state: document["state"]?.string.flatMap(State.init) ?? old?.state ?? .approved)
+            until: document["until"]?.string.flatMap(TimestampText.parse), state: document["state"]?.string.flatMap(State.init) ?? old?.state ?? .approved,
+            pause: old?.pause)
         if let place { agreements[place] = agreement } else { agreements.append(agreement) }
         return true
     }
+
+    /// Announces an agreement's pause, at a time of the log. False if that is refused.
+    mutating func pause(_ document: Document, at time: Int64) -> Bool {
+        guard let place = agreements.firstIndex(where: { $0.code == document["code"]?.string }),
+            let asked = document["from"]?.string.flatMap(TimestampText.parse), let until = document["until"]?.string.flatMap(TimestampText.parse),
+            until > time
+        else { return false }
+        let (from, old) = (max(asked, time), agreements[place].pause)
+        if let old, max(old.lowerBound, time) == from, old.upperBound == until { return true }
+        guard old?.contains(time) != true || from == time else { return false }
+        agreements[place].pause = from..<until
+        return true
+    }
+
+    /// The end of the latest pause that is over.
+    func resumed(by time: Int64) -> Int64? { agreements.compactMap { $0.pause?.upperBound }.filter { $0 <= time }.max() }
 
     // MARK: Rights
 
@@ -97,6 +116,7 @@ struct Policy: Equatable {
         for agreement in agreements where agreement.state == .approved {
             if let from = agreement.from, time < from { continue }
             if let until = agreement.until, time >= until { continue }
+            if agreement.pause?.contains(time) == true { continue }
             // No record has an empty name.
             let rows = agreement.rows == .nameIsOwn ? .nameIs(district ?? "") : agreement.rows
             grants.append(Grant(actions: agreement.actions, fields: agreement.fields, rows: rows, agreement: agreement.code))

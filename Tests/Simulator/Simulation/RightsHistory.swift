@@ -14,6 +14,8 @@ struct RightsHistory {
         var keepsChanges = false
         /// The log's, in milliseconds.
         var time: Int64 = 0
+        /// The end of the latest pause that is over.
+        var resumed: Int64?
     }
 
     private var policies: [(index: LogIndex, policyIndex: LogIndex, policy: Policy)] = []
@@ -37,7 +39,8 @@ struct RightsHistory {
         let time = times[Int(index.rawValue) - 1]
         return Moment(
             index: index, policyIndex: at.policyIndex, isKnown: at.policy.isActive == true,
-            rights: Rights(grants: at.policy.grants(at: time)), keepsChanges: at.policy.keepsChanges, time: time)
+            rights: Rights(grants: at.policy.grants(at: time)), keepsChanges: at.policy.keepsChanges, time: time,
+            resumed: at.policy.resumed(by: time))
     }
 
     func record(_ key: [UInt8], at index: LogIndex) -> ModelState.Record? { Self.last(records[key] ?? [], { $0.index }, index)?.record }

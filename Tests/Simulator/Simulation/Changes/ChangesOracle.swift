@@ -44,6 +44,8 @@ struct ChangesOracle {
     /// Whether nothing since the cursor is a reason to begin a new copy.
     func mustContinue(after cursor: ChangeCursor, through now: LogIndex) -> Bool {
         let (moment, grants) = (history.moment(now), rights(at: now).grants)
+        // A pause is a break also where no entry fell into it.
+        if let resumed = moment.resumed, cursor.time.milliseconds < resumed { return false }
         return moment.policyIndex <= cursor.index && moment.time - cursor.time.milliseconds < Limits.changeMilliseconds
             && indexes(cursor.index, now).allSatisfy { rights(at: $0).grants == grants }
     }

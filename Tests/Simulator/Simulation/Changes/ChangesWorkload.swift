@@ -46,7 +46,8 @@ enum ChangesWorkload {
         guard dice.permille(120) else { return nil }
         var agreement = dice.pick(policy.agreements)
         switch dice.below(16) {
-        case 0...3: return command(.suspend, .agreement, ["code": .string(agreement.code)])
+        case 0...1: return command(.suspend, .agreement, ["code": .string(agreement.code)])
+        case 2...3: return pause(agreement.code, now: now, &dice)
         case 4...6: agreement.rows = dice.pick(conditions)
         case 7...8: agreement.until = max(now, agreement.from ?? now) + 1 + Int64(dice.below(500))
         case 9: (agreement.from, agreement.until) = (now + Int64(dice.below(500)) - 100, nil)
@@ -80,6 +81,17 @@ enum ChangesWorkload {
             return command(for: agreement)
         }
         return nil
+    }
+
+    /// Some have begun, and some are over, when their entry is applied.
+    private static func pause(_ code: String, now: Int64, _ dice: inout Dice) -> Command {
+        let from = now + Int64(dice.below(400)) - 100
+        let until = from + 1 + Int64(dice.below(400))
+        let document: Document = [
+            "code": .string(code), "from": .string(TimestampText.write(from)),
+            "until": .string(TimestampText.write(until)), "reason": "simulated",
+        ]
+        return .act(Act(verb: .pauseAgreement, document: document), actor: ModelState.administrator)
     }
 
     private static func district(_ dice: inout Dice) -> Command {
