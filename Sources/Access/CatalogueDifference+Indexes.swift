@@ -61,7 +61,8 @@ extension Catalogue {
         let start = max(time, agreement.from ?? time)
         var barred = FieldMask.none
         for consumer in consumers(of: agreement) where consumer.active {
-            var fields = AccessPlan.compile(for: consumer, dataset: dataset, in: self, at: start).withoutPauses.needsProbe
+            var fields = AccessPlan.compile(for: consumer, dataset: dataset, in: self, at: start).withoutPauses
+                .needsProbe
             if let old, let before = old.dataset(dataset.id) {
                 let earlier = AccessPlan.compile(for: consumer, dataset: before, in: old, at: start).withoutPauses
                 fields = fields.subtracting(earlier.needsProbe)
