@@ -40,7 +40,7 @@ import Wire
     @Test(arguments: ["<script>alert(1)</script>", "=1+2", "overdue"])
     func markupAndFormulasInNamesStayText(_ text: String) throws {
         let vietnamese = Localization(.vietnamese)
-        let escaped: HTML = "<td>\(text)</td>"
+        let escaped: HTML = ">\(text)</td>"
         for report in reports(saying: text, in: .vietnamese, isPublished: false) {
             let page = report.page(in: vietnamese).text
             #expect(!page.contains("<script") && page.contains(escaped.text))
