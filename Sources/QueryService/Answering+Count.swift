@@ -13,8 +13,8 @@ extension Answering {
             let position = position(message.token, of: message.paging, plan, view)
         else { return }
         let state = CountState(
-            message: message, position: position, policyIndex: view.state.policyIndex, began: MonotonicTime.now(),
-            receipt: receipt)
+            message: message, position: position, policyIndex: view.state.policyIndex, validUntil: plan.validUntil,
+            began: MonotonicTime.now(), receipt: receipt)
         stepCount(state, view, &plans)
     }
 
@@ -22,7 +22,8 @@ extension Answering {
         var state = state
         let message = state.message
         // A total of two policies would be nobody's.
-        guard state.policyIndex == view.state.policyIndex else {
+        let time = view.state.time
+        guard state.policyIndex == view.state.policyIndex, state.validUntil.map({ time < $0 }) ?? true else {
             state.entries?.view.release()
             return count(message, receipt: state.receipt, view, &plans)
         }

@@ -40,7 +40,9 @@ extension Answering {
                     isScan ? .scan : .count, filter: paging.selection.filter, order: isScan ? paging.arrangement : "",
                     group: isScan ? "" : paging.arrangement, through: plan
                 ) { list in
-                    let found = plans.plan(principal: principal, dataset: list, in: view.catalogue, at: view.state.time)
+                    // No record of the list is read, so its pause does not count.
+                    let time = view.state.time
+                    let found = plans.plan(principal: principal, dataset: list, in: view.catalogue, at: time)?.described
                     isRevocable = found?.showsOnlyWhatIsOpen != true
                     return found?.actions.isEmpty == false
                 })

@@ -37,7 +37,7 @@ extension Answering {
             note(search, of: message.selection, plan, &scan.progress, since: stepBegan, view)
             return connection.fail(stream, .noIndex)
         }
-        if let partial = scan.partial, partial.policyIndex != view.state.policyIndex, partial.loggedRights != plan.rights {
+        if let partial = scan.partial, !partial.holds(in: view.state), partial.loggedRights != plan.rights {
             scan.position = partial.start
             scan.partial = nil
         }
@@ -112,8 +112,8 @@ extension Answering {
         if !isFull, !end.isComplete, !isTimeOver(since: began, partial?.basis) {
             scan.partial = PartialBatch(
                 rows: writer.rows, bytes: Array(connection.out.bytes[rowsPlace...]), start: partial?.start ?? from,
-                policyIndex: view.state.policyIndex, loggedRights: scan.receipt.id == 0 ? nil : plan.rights, began: began,
-                basis: basis.older(of: partial?.basis))
+                policyIndex: view.state.policyIndex, validUntil: plan.validUntil,
+                loggedRights: scan.receipt.id == 0 ? nil : plan.rights, began: began, basis: basis.older(of: partial?.basis))
             connection.out.cancelFrame(at: start)
             connection.scans[stream] = scan
             return connection.submit(

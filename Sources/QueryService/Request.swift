@@ -150,8 +150,9 @@ struct CountState {
     /// Nil before the first step.
     var tally: Tally?
     var position: PageToken.Position
-    /// The rights that the total was counted under.
+    /// The rights that the total was counted under, and when a term or a pause ends them.
     let policyIndex: LogIndex
+    let validUntil: LogTime?
     let began: MonotonicTime
     /// That of the oldest snapshot so far; nil before the first.
     var basis: Basis?
@@ -177,11 +178,15 @@ struct PartialBatch {
     let start: PageToken.Position
     /// The rights that they were read under; under others they are read again.
     let policyIndex: LogIndex
+    let validUntil: LogTime?
     /// `AccessPlan.rights`, if the scan has lines. While these stay, its rows do: reading them again would charge them twice.
     let loggedRights: UInt64?
     let began: MonotonicTime
     /// That of the oldest snapshot they are from.
     let basis: Basis
+
+    /// Whether neither the catalogue nor a term or a pause has changed those rights.
+    func holds(in state: AppliedState) -> Bool { policyIndex == state.policyIndex && validUntil.map { state.time < $0 } ?? true }
 }
 
 /// A scan, from its request to its last frame.

@@ -14,16 +14,30 @@ import Wire
 @Suite(.serialized) struct PausedReadTests {
     private let paused = WireError.paused.number
 
-    /// Pauses `houses` for a day.
-    private func pause(_ world: World, from: Int64) async throws {
+    /// Pauses a dataset for a day.
+    private func pause(_ world: World, _ code: String = "houses", from: Int64) async throws {
         let document: Document = [
-            "code": "houses", "from": .string(TimestampText.write(from)),
+            "code": .string(code), "from": .string(TimestampText.write(from)),
             "until": .string(TimestampText.write(from + 86_400_000)), "reason": "bảo trì",
         ]
         let act = Act(verb: try #require(Act.Verb(rawValue: "dataset.pause")), document: document)
         guard case .catalogueChanged? = try await world.apply(.act(act, actor: PrincipalID(2))) else {
             throw InVain("the pause was refused")
         }
+    }
+
+    /// Moves the log's time by writes to another dataset, so that no change of the catalogue begins the pause.
+    private func pass(to time: Int64, _ world: World, on replica: Replica, _ store: StateStore) async throws {
+        let owner = try store.withReadView { view throws(StoreError) in view.catalogue.principal(path: "own/sys")?.id }
+        let write = WriteCommand(
+            principal: try #require(owner), session: .none, sequence: 0, policyIndex: LogIndex(0),
+            operations: [try world.removal(World.key(0), from: "units")])
+        try await until("the pause is due") { WallClock.now() > time }
+        // A leader reads its clock once a tick.
+        for _ in 0..<10_000 where store.applied.time.milliseconds < time {
+            try await world.apply(.write(write), on: replica)
+        }
+        try #require(store.applied.time.milliseconds >= time)
     }
 
     private func summary(_ world: World, as name: String, of code: String = "houses") async throws -> DatasetSummary? {
@@ -40,8 +54,7 @@ import Wire
         let scan = try stat.send(Scan(preamble: stat.preamble, selection: Selection(), batchRecords: 1, credit: 1))
         _ = try await stat.client.wait { frames in frames.first { $0.stream == scan } }
         let watch = try near.wait()
-        try await until("the pause is due") { WallClock.now() > from }
-        // No change of the catalogue comes between: this entry's time alone begins the pause.
+        try await pass(to: from, world, on: world.replica, world.store)
         try await world.write(world.house(1, in: "219", name: "LATER"))
         #expect(try await refusal { try await near.take(watch) } == paused)
         try stat.client.send(ScanCredit(batches: 100), scan)
@@ -60,15 +73,8 @@ import Wire
         let from = WallClock.now() + 1_000
         try await pause(world, from: from)
         world.partners.hold(true)
-        try await until("the pause is due") { WallClock.now() > from }
-        let owner = try world.store.withReadView { view throws(StoreError) in view.catalogue.principal(path: "own/sys")
-        }
-        let other = WriteOperation(kind: .delete, dataset: try world.dataset("units"), key: World.key(0))
-        let write = WriteCommand(
-            principal: try #require(owner).id, session: .none, sequence: 0, policyIndex: LogIndex(0),
-            operations: [other])
-        let partner = try #require(world.partners.replica(NodeID(2)))
-        try await world.apply(.write(write), on: partner)
+        let (partner, store) = (world.partners.replica(NodeID(2)), world.partners.store(NodeID(2)))
+        try await pass(to: from, world, on: #require(partner), #require(store))
         await #expect(throws: KhoError.self) {
             _ = try await client.get(World.key(0), from: houses, ReadOptions(deadline: .milliseconds(300)))
         }
@@ -81,8 +87,9 @@ import Wire
 
     @Test func onlyCallersWithARightHearOfThePause() async throws {
         let world = try await World.logged()
+        let fields: Document = ["name", "district", "owner", "capital"]
         try await world.change(
-            .agreement, ["code": "tax-all", "actions": ["get", "scan", "count", "write"], "fields": "*"])
+            .agreement, ["code": "tax-all", "actions": ["get", "scan", "count", "write"], "fields": fields])
         let from = WallClock.now() + 86_400_000
         try await pause(world, from: from)
         let announced = try #require(try await summary(world, as: "tax"))
@@ -109,6 +116,18 @@ import Wire
             #expect(refused == number)
             client.close()
         }
+        await world.stop()
+    }
+
+    @Test func aPausedCodeListStillGroupsTheCountsOfAnotherDataset() async throws {
+        let world = try await World.logged(houses: 0)
+        let unit: Document = ["name": "unit", "kind": "string", "sensitivity": "public", "codeList": "units"]
+        try await world.change(.dataset, ["code": "shops", "owner": "own", "class": "open", "fields": [unit]])
+        try await pause(world, "units", from: WallClock.now() - 1_000)
+        let stat = try await Asker(world, as: "stat", about: "shops")
+        let counted: Counted = try await stat.answer(
+            to: try stat.send(Count(preamble: stat.preamble, selection: Selection(), group: "unit")))
+        #expect(counted.records == 0)
         await world.stop()
     }
 

@@ -12,8 +12,9 @@ extension BrowsingTests {
             "{kind: dataset, code: resting, owner: owner, class: open, "
                 + "fields: [{name: name, kind: string, sensitivity: public}]}")
         let put = try await served.send(
-            "/v1/datasets/resting/records/a", as: served.token(of: "owner"), method: "PUT", body: #"{"name":"CANARY"}"#)
-        #expect(try await put.answer().status < 300)
+            "/v1/datasets/resting/records/a", as: served.token(of: "owner"), method: "PUT",
+            body: #"{"fields":{"name":"CANARY"}}"#)
+        #expect(try await put.answer().status == 204)
         let end = CalendarDate(day: LocalDay(at: WallClock.now()).rawValue + 2).text
         try served.cluster.commandWhenReady(
             ["dataset", "pause", "resting", "--urgent", "--until", end, "--reason", "<b>=1+2</b>"])
@@ -36,5 +37,33 @@ extension BrowsingTests {
             let page = try await visitor.open("/mo/en/datasets/resting/" + path)
             #expect(page.status == 403 && page.html.contains("has paused this dataset"))
         }
+    }
+
+    @Test func aFieldOfAPausedAgreementComesBackWithoutAChangeOfTheCatalogue() async throws {
+        let served = try #require(ServedCluster.current)
+        try served.apply(
+            "{kind: principal, agency: tax, code: reader, identities: {bus: reader}}",
+            "{kind: dataset, code: phones, owner: owner, class: sharedByDefault, fields: ["
+                + "{name: name, kind: string, sensitivity: public}, {name: phone, kind: string, sensitivity: personal}]}",
+            "{kind: agreement, code: calls, dataset: phones, consumer: tax/reader, actions: [get], fields: [phone], "
+                + "purpose: p}")
+        let (record, reader) = ("/v1/datasets/phones/records/a", try served.token(of: "reader"))
+        let owner = try served.token(of: "owner")
+        /// A write moves the log's time.
+        func phone() async throws -> Document? {
+            let put = try await served.send(record, as: owner, method: "PUT", body: #"{"fields":{"phone":"1"}}"#)
+            try #require(try await put.answer().status == 204)
+            return try await served.get(record, as: reader)["fields"]?["phone"]
+        }
+        #expect(try await phone() == "1")
+        let end = WallClock.now() + 4_000
+        try served.cluster.commandWhenReady(
+            ["agreement", "pause", "calls", "--urgent", "--until", TimestampText.write(end), "--reason", "r"])
+        let during = try await phone()
+        #expect(during == nil || WallClock.now() >= end)
+        try await until("the pause is over") { WallClock.now() > end }
+        var after: Document?
+        for _ in 0..<1_000 where after == nil { after = try await phone() }
+        #expect(after == "1")
     }
 }

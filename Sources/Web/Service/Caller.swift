@@ -59,7 +59,9 @@ package final class Caller: Sendable {
     /// The dataset as the caller sees it; from memory, if it is there. One that there is not and one that it does not see
     /// are the same.
     func view(_ code: String) async throws(Problem) -> DatasetView {
-        if let view = views.withLock({ $0[code] }) { return view }
+        guard let view = views.withLock({ $0[code] }) else { return try await freshView(code) }
+        // A pause begins and ends without a new policy index: an agreement's changes the fields, a dataset's the figures.
+        guard let pause = view.description.summary?.pause, kind == .token || pause.hasBegun else { return view }
         return try await freshView(code)
     }
 
