@@ -67,14 +67,14 @@ struct SeenAgreements {
         guard let dataset = catalogue.dataset(agreement.dataset) else { return nil }
         if dataset.owner == agency { return .owner }
         guard catalogue.consumerAgency(of: agreement) == agency else { return nil }
-        return dataset.listed || !Self.isDraft(agreement) ? .consumer : nil
+        return dataset.listed || Self.isKnownToConsumer(agreement) ? .consumer : nil
     }
 
-    /// Whether it is an administrator's proposal that nobody has approved. That must not tell of an unlisted dataset.
-    private static func isDraft(_ agreement: Agreement) -> Bool {
-        guard agreement.proposed?.isBySteward != true, agreement.state != .approved else { return false }
-        if agreement.state == .proposed || agreement.decided?.act == .refuse { return true }
-        return agreement.proposed != nil && agreement.answered?.act != .approve
+    /// Whether the agreement shows that its consumer has asked for it or has had the right. Any other may be an
+    /// administrator's draft, which must not tell of an unlisted dataset. A steward suspends only what is approved.
+    private static func isKnownToConsumer(_ agreement: Agreement) -> Bool {
+        agreement.state == .approved || agreement.decided?.act == .approve || agreement.answered?.act == .approve
+            || agreement.proposed?.isBySteward == true || agreement.suspended?.isBySteward == true
     }
 
     /// An agency sees the names of its own staff alone.

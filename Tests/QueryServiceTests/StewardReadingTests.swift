@@ -58,7 +58,8 @@ import Testing
                     try await all.world.fill(7)
                     try await all.world.change(
                         .dataset, ["code": "mat", "owner": "own", "class": "sharedOnRequest", "fields": fields])
-                    let drafts = ["m2", "m3", "m4", "m5"].map { ($0, "stat/sys", "proposed") }
+                    var drafts = ["m2", "m3", "m4", "m5"].map { ($0, "stat/sys", "proposed") }
+                    drafts += ["suspended", "ended", "revoked"].map { ("m-" + $0, "stat/sys", $0) }
                     for (code, consumer, state) in drafts + [("m1", "tax/sys", "approved")] {
                         try await all.world.change(
                             .agreement,
@@ -112,9 +113,9 @@ import Testing
             #expect(codes(try await all.stat.steward(.agreements, ["dataset": "houses"]), "agreements") == ["stat-all"])
             // The consumer reads why, also where the dataset is unlisted.
             try await all.world.change(.dataset, ["code": "houses", "listed": false])
-            _ = try await all.own.steward(.revoke, ["code": "stat-all", "reason": "hết hạn"])
-            let revoked = try await all.stat.steward(.agreements)["agreements"]?.array?.first
-            #expect(revoked?["decided"]?["reason"] == "hết hạn")
+            _ = try await all.own.steward(.suspend, ["code": "stat-all", "reason": "hết hạn"])
+            let stopped = try await all.stat.steward(.agreements)["agreements"]?.array?.first
+            #expect(stopped?["suspended"]?["reason"] == "hết hạn")
         }
     }
 
