@@ -28,6 +28,7 @@ extension Agreement {
             throw CatalogueError(path: "reason", message: "a proposal is refused with a reason")
         }
         var new = self
+        new.rememberApproval(of: self, acting)
         new.decide(.revoked, acting.stamp(state == .proposed ? .refuse : .revoke, reason: reason))
         return new
     }
@@ -38,6 +39,7 @@ extension Agreement {
         // Otherwise a steward could suspend what an administrator has ended, and then lift its own suspension.
         if acting.isSteward { try expectApprovedOnce() }
         var new = self
+        new.rememberApproval(of: self, acting)
         if state != .suspended || (isSuspendedBySteward && !acting.isSteward) {
             (new.state, new.suspended) = (.suspended, acting.stamp(.suspend, reason: reason))
         }
@@ -55,18 +57,26 @@ extension Agreement {
 
     mutating func decide(_ state: AgreementState, _ stamp: Stamp) {
         (self.state, decided) = (state, stamp)
-        if proposed != nil, answered == nil { answered = stamp }
+        if answered == nil { answered = stamp }
         if stamp.isBySteward, stamp.act != .withdraw { isOwnersDecision = true }
+    }
+
+    /// An agreement that was approved before there were stamps must not look like a draft once it is out of force.
+    private mutating func rememberApproval(of old: Agreement, _ acting: Acting) {
+        if old.state == .approved, answered == nil { answered = acting.stamp(.approve) }
     }
 
     /// Leaves the stamps of an administrator's document that has made this agreement of the old one.
     mutating func stamp(replacing old: Agreement?, _ acting: Acting) {
         guard self != old else { return }
+        if let old { rememberApproval(of: old, acting) }
         switch state {
         case .proposed: if old == nil { proposed = acting.stamp(.propose) }
         case .approved: decide(state, acting.stamp(.approve))
         case .revoked: decide(state, acting.stamp(old?.state == .proposed ? .refuse : .revoke))
-        case .suspended: if old?.state != .suspended { suspended = acting.stamp(.suspend) }
+        case .suspended:
+            // A file that changes a steward's suspended agreement has a new reference, and makes the suspension its own.
+            if old?.state != .suspended || old?.isSuspendedBySteward == true { suspended = acting.stamp(.suspend) }
         case .ended: break
         }
     }

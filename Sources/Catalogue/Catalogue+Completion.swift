@@ -178,7 +178,11 @@ extension Catalogue {
             case (_, .approved): "the file says proposed; write state: approved, or kho agreement suspend \(code)"
             default: "the file says proposed; write state: \(kept.rawValue)"
             }
-        let notes = kept == state ? [] : [CatalogueNote(kept: "state \(kept.rawValue)", reason: reason)]
+        var notes = kept == state ? [] : [CatalogueNote(kept: "state \(kept.rawValue)", reason: reason)]
+        if document["state"] == "suspended", old.isSuspendedBySteward, !old.isNew(reference: document.code("reference")) {
+            let remark = "the owner has suspended it and can approve it again; kho agreement suspend \(code)"
+            notes.append(CatalogueNote(kept: "state suspended", reason: remark, isRemark: true))
+        }
         let decided = try keepingDecision(of: old, whole)
         return CompletedChange(change: CatalogueChange(kind: .agreement, document: decided.whole), notes: notes + decided.notes)
     }

@@ -39,7 +39,7 @@ extension Catalogue {
         } else {
             let pause = try self.pause(reader, acting)
             if let pending, max(pending.from, time) == pause.from, pending.until == pause.until,
-                pending.announced.reason == pause.announced.reason
+                pending.announced.reason == pause.announced.reason, !Self.overridesSteward(old, acting)
             {
                 return old
             }

@@ -231,7 +231,7 @@ package struct Agreement: Equatable, Sendable {
     package var proposed: Stamp?
     package var decided: Stamp?
     package var suspended: Stamp?
-    /// The first `decided` of a proposal, by which past months are counted.
+    /// The first `decided`: past months are counted by it, and its act is `approve` if the agreement was ever approved.
     package var answered: Stamp?
     /// While a pause is in force the agreement grants nothing.
     package var pauses = Pauses()

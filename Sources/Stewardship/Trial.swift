@@ -19,7 +19,7 @@ struct Trial: Sendable {
         let result: ActResult
         do throws(ActError) {
             result = try copy.perform(act, by: principal, at: state.position.index.next, time: state.time)
-        } catch { throw StewardError(Rejection(error)) }
+        } catch { throw StewardError(Rejection(of: error)) }
         (answer, isUnchanged) = (result.answer, result.isUnchanged)
         if case .steward(let agency) = asker, !act.takesAway { throttled = agency } else { throttled = nil }
     }

@@ -74,7 +74,7 @@ import Testing
         try world.act(verb, pause())
         let shorter = pause(["until": "2027-01-08"])
         for document in [cancel, shorter] { #expect(world.refusal(verb, document, as: Province.admin) == "reference") }
-        try world.act(verb, pause(["until": "2027-01-20", "reference": "7"]), as: Province.admin)
+        try world.act(verb, pause(["reference": "7"]), as: Province.admin)
         for document in [cancel, shorter] { #expect(world.refusal(verb, document) == "code") }
         #expect(world.error(verb, cancel, as: Province.admin) == nil)
     }

@@ -135,16 +135,20 @@ import Testing
         }
     }
 
-    enum Way: CaseIterable { case verb, act, file, afterTheSteward, ended }
+    enum Way: CaseIterable { case verb, act, file, afterTheSteward, fileAfterTheSteward, ended }
 
     @Test(arguments: Way.allCases)
     func noStewardLiftsWhatAnAdministratorHasTaken(_ way: Way) throws {
         var (world, code) = try narrowed()
-        if way == .afterTheSteward { try world.act(.suspend, ["code": code]) }
+        if way == .afterTheSteward || way == .fileAfterTheSteward { try world.act(.suspend, ["code": code]) }
         switch way {
         case .verb, .afterTheSteward: try world.apply(.agreement, ["code": code], .suspend)
         case .act: try world.act(.suspend, ["code": code, "reason": "r"], as: admin)
         case .file: try world.file(code, ["state": "suspended"])
+        case .fileAfterTheSteward:
+            let same = try world.file(code, ["state": "suspended", "fields": ["name"]])
+            #expect(same.effect == .unchanged && same.notes.map(\.kept) == ["state suspended"])
+            try world.file(code, ["state": "suspended", "reference": "5"])
         case .ended: try world.file(code, ["state": "ended"])
         }
         _ = try? world.act(.suspend, ["code": code])
@@ -166,6 +170,17 @@ import Testing
         #expect(agreement.proposed == stamp(.propose, 0) && agreement.answered == stamp(.approve, 1))
         #expect(agreement.suspended == stamp(.suspend, 3) && agreement.decided == stamp(.revoke, 4))
         #expect(try Agreement(decoding: agreement.encoded()) == agreement && !agreement.isOwnersDecision)
+    }
+
+    @Test(arguments: ["approved", "proposed", "suspended"] as [Document], [CatalogueChange.Verb.suspend, .revoke])
+    func whetherAnAgreementOfAnEarlierLevelWasApprovedIsKept(_ state: Document, _ verb: CatalogueChange.Verb) throws {
+        var world = try Province()
+        world.catalogue.raise(to: .revocations, at: LogIndex(1))
+        try world.file("g", ["state": state])
+        world.catalogue.raise(to: .newest, at: LogIndex(2))
+        try world.apply(.agreement, ["code": "g"], verb)
+        let first = try world.agreement("g").answered
+        #expect((first?.act == .approve) == (state == "approved"))
     }
 
     @Test func aStewardsApprovalOfAnAdministratorsAgreementIsTheOwnersDecision() throws {

@@ -212,7 +212,7 @@ final class Applier {
     private func perform(_ act: Act, by actor: PrincipalID, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> CommandOutcome {
         var changed = catalogue
         let done: ActResult
-        do throws(ActError) { done = try changed.perform(act, by: actor, at: entry.index, time: entry.time) } catch { return .rejected(Rejection(error)) }
+        do throws(ActError) { done = try changed.perform(act, by: actor, at: entry.index, time: entry.time) } catch { return .rejected(Rejection(of: error)) }
         try store(changed, done.results, at: entry, &transaction)
         return .catalogueChanged(done.answer)
     }
