@@ -14,7 +14,7 @@ extension ProcessTests {
         code: q-xa
         owner: OWNER
         class: sharedOnRequest
-        fields: [{name: zone, kind: string}]
+        fields: [{name: zone, kind: string, sensitivity: internal}]
         ---
         kind: dataset
         code: q-ho
@@ -23,7 +23,7 @@ extension ProcessTests {
         class: sharedOnRequest
         fields:
           - {name: name, kind: string, required: true, sensitivity: personal}
-          - {name: commune, kind: string, codeList: q-xa}
+          - {name: commune, kind: string, codeList: q-xa, sensitivity: internal}
           - {name: phone, kind: string, sensitivity: personal}
         ---
         kind: agreement
@@ -61,7 +61,7 @@ extension ProcessTests {
             _ = try await world.succeed(["import", dataset, "-f", path("\(dataset).csv")], as: owner.identity)
         }
         _ = try await world.succeed(["dataset", "check", "q-ho"], as: owner.identity)
-        _ = try await world.succeed(["delete", "q-xa", "CANARY-X3"], as: owner.identity)
+        _ = try await world.succeed(["delete", "q-xa", "CANARY-X3", "--yes"], as: owner.identity)
         let lost = houses.filter { $0 % 5 != 0 && $0 % 4 == 3 }
 
         let data = try await world.succeed(["report", "quality", "q-ho", "-o", "json", "-f", path("report.html")])

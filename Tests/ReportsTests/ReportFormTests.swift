@@ -37,7 +37,7 @@ import Testing
             groups: [.init(title: .verbatim("B " + text), rows: [[.text(text)], [.link(text, to: text)]])])
         let page = report(section).page(in: vietnamese).text
         let escaped: HTML = "\(text)"
-        #expect(!page.contains("<script") && !page.contains("<img") && page.contains("<td>\(escaped.text)</td>"))
+        #expect(!page.contains("<script") && !page.contains("<img") && page.contains(">\(escaped.text)</td>"))
         #expect(page.contains("<p>Lỗi dữ liệu trong \(escaped.text) (d)</p>"))
         let workbook = try WorkbookReader(try report(section).workbook(in: vietnamese))
         let cells = workbook.sheets[0].rows.suffix(4).map { $0[0] }

@@ -58,7 +58,7 @@ struct ReportOutput {
 
     private func warnOfFormulas(in data: Report) {
         let rows = data.rows.flatMap { data.body[$0]?.array } ?? []
-        let texts = rows.flatMap { $0.members ?? [] }.compactMap(\.value.string)
+        let texts = rows.flatMap { row in data.columns.compactMap { $0.value(in: row).string } }
         let count = texts.count(where: CSVWriter.isFormula)
         guard count > 0 else { return }
         let number = HumanText.grouped(count)
