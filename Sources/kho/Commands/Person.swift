@@ -32,6 +32,11 @@ struct PersonCommand: AsyncParsableCommand {
         let output = try report.open(try cluster.settings(), isPrivate: true)
         let client = try await cluster.client()
         defer { client.close() }
+        guard try cluster.access.isConsumer() else {
+            throw CommandError(
+                ErrorCode.denied.rawValue, "only a consumer's certificate has rights to records",
+                remedy: "kho context show", status: .noPermission)
+        }
         let listed = try await cluster.stewardPort().listed(words: "")
         let visible: [DatasetDescription]
         do throws(KhoError) { visible = try await client.describe() } catch { throw CommandError(error) }
