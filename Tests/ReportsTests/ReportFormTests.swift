@@ -69,6 +69,16 @@ import Testing
         #expect(parts["xl/workbook.xml"]?.contains(#"localSheetId="1">'Fields'!$4:$4<"#) == true)
     }
 
+    @Test func aRowIsAsHighAsItsLongestTextNeeds() throws {
+        let texts = [
+            "one line", "a\nb\nc", String(repeating: "word ", count: 40), String(repeating: "a", count: 9_000),
+        ]
+        let section = ReportSection(title: "Fields", columns: ["field"], rows: texts.map { [.text($0)] })
+        let sheet = try WorkbookReader(try report(section).workbook(in: english)).parts["xl/worksheets/sheet1.xml"]
+        let heights = String(decoding: sheet ?? [], as: UTF8.self).matches(of: /ht="(\d+)"/).map { String($0.1) }
+        #expect(heights.suffix(4) == ["17", "47", "47", "409"])
+    }
+
     @Test func barsAreInProportionAndLeaveOutZeroAndTheTotal() {
         let content = report(counts(200, 50, 0)).content(in: english).text
         #expect(content.matches(of: /<rect width="(\d+)"/).map { String($0.1) } == ["1000", "250"])

@@ -49,9 +49,7 @@ package struct PrintedSheet: Sendable {
         for (place, row) in rows.enumerated() {
             let count = room.withUnsafeMutableBufferPointer { room -> Int in
                 guard let start = room.baseAddress else { return 0 }
-                var out =
-                    line(of: row).map { SheetRow(start, number: place + 1, height: height(of: $0.text, $0.style)) }
-                    ?? SheetRow(start, number: place + 1)
+                var out = SheetRow(start, number: place + 1, height: height(of: row))
                 write(row, to: &out, &texts)
                 return out.end() - start
             }
@@ -106,12 +104,39 @@ package struct PrintedSheet: Sendable {
         }
     }
 
-    /// In points, of which Excel allows 409.
-    private func height(of text: String, _ style: PrintedStyle) -> Int {
-        let points = style == .title ? 20 : style == .heading ? 18 : 15
-        let characters = max(1, widths.reduce(0, +) * 15 / points)
-        let lines = text.unicodeScalars.split(separator: "\n").reduce(0) { $0 + $1.count / characters + 1 }
-        return min(409, max(1, lines) * points + 2)
+    /// In points, of which Excel allows 409. Excel fits no merged row to its text, and LibreOffice not every other.
+    private func height(of row: Row) -> Int {
+        var (points, lines) = (15, 1)
+        switch row {
+        case .header(let names):
+            lines = zip(names, widths).map { Self.lines(of: $0, width: $1 - 1) }.max() ?? 1
+        case .cells(let cells), .total(let cells):
+            for case let (.text(text), width) in zip(cells, widths) {
+                lines = max(lines, Self.lines(of: text, width: width - 2))
+            }
+        case .title, .heading, .note, .group, .groupNote:
+            guard let line = line(of: row) else { break }
+            points = line.style == .title ? 20 : line.style == .heading ? 18 : 15
+            lines = Self.lines(of: line.text, width: (widths.reduce(0, +) - 2) * 15 / points)
+        }
+        return min(409, lines * points + 2)
+    }
+
+    /// Of a text that is broken at spaces; rather too many. A width counts digits, and a capital takes up to 1.5.
+    private static func lines(of text: String, width: Int) -> Int {
+        let room = 2 * max(1, width)
+        var lines = 0
+        for paragraph in text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false) {
+            var used = 0
+            lines += 1
+            for word in paragraph.split(separator: " ") {
+                let length = word.reduce(0) { $0 + ($1.properties.isUppercase ? 3 : 2) }
+                if used > 0, used + 1 + length > room { (lines, used) = (lines + 1, 0) }
+                used += (used > 0 ? 1 : 0) + length
+                while used > room { (lines, used) = (lines + 1, used - room) }
+            }
+        }
+        return lines
     }
 
     private func write(_ row: Row, to out: inout SheetRow, _ texts: inout SharedTexts) {

@@ -60,8 +60,10 @@ enum PrintedStyle: Int, CaseIterable {
     private static func style(
         _ format: Int, font: Int = 0, fill: Int = 0, border: Int = 1, aligned: String = "left"
     ) -> String {
-        #"<xf numFmtId="\#(format)" fontId="\#(font)" fillId="\#(fill)" borderId="\#(border)" xfId="0" "#
+        // Keeps a text from the number on its left.
+        let indent = aligned == "left" && border == 1 ? 1 : 0
+        return #"<xf numFmtId="\#(format)" fontId="\#(font)" fillId="\#(fill)" borderId="\#(border)" xfId="0" "#
             + #"applyNumberFormat="1" applyFont="1" applyFill="1" applyBorder="1" applyAlignment="1">"#
-            + #"<alignment horizontal="\#(aligned)" vertical="top" wrapText="1"/></xf>"#
+            + #"<alignment horizontal="\#(aligned)" vertical="top" wrapText="1" indent="\#(indent)"/></xf>"#
     }
 }

@@ -18,7 +18,7 @@ struct SheetRow {
         out.write(#"">"#)
     }
 
-    /// A row of a given height in points. Programs fit the height to the cells of other rows, unless they are merged.
+    /// A row of a given height in points.
     init(_ start: UnsafeMutablePointer<UInt8>, number: Int, height: Int) {
         self.init(start, number: number)
         out.rewind(to: out.end - 1)
