@@ -15,7 +15,6 @@ final class ProgramUsage {
         let commandName: String
         let aliases: [String]?
         let subcommands: [Command]?
-        let defaultSubcommand: String?
         let arguments: [Argument]?
 
         func isCalled(_ name: String) -> Bool { commandName == name || aliases?.contains(name) == true }
@@ -89,8 +88,7 @@ final class ProgramUsage {
                 let takesCommand = command.subcommands?.contains { $0.commandName != "help" } == true
                 let isName = word.allSatisfy { $0.isLowercase || $0 == "-" }
                 // The words after `kho catalogue` are those of a search.
-                let takesWords = command.defaultSubcommand == "find"
-                if isName, takesCommand, !takesWords { return "\(path) has no command \(word)" }
+                if isName, takesCommand, path != "kho catalogue" { return "\(path) has no command \(word)" }
                 break
             }
             isValue = false

@@ -70,7 +70,8 @@ struct AgreementCommand: ParsableCommand {
 
         static func check(_ request: WrittenObject) throws(CommandError) {
             guard request.kind == .agreement else {
-                throw CommandError.badData("expected kind agreement, found \(request.kind.name)").at(request.place)
+                let (expected, found) = (ObjectKind.agreement.name, request.kind.name)
+                throw CommandError.badData("expected kind \(expected), found \(found)").at(request.place)
             }
             guard request.document["code"] != nil || request.document["state"] != nil else { return }
             throw CommandError.badData("Kho gives a proposal its code and state; remove them from the file")
