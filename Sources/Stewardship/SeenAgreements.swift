@@ -71,10 +71,10 @@ struct SeenAgreements {
     }
 
     /// Whether the agreement shows that its consumer has asked for it or has had the right. Any other may be an
-    /// administrator's draft, which must not tell of an unlisted dataset. A steward suspends only what is approved.
+    /// administrator's draft, which must not tell of an unlisted dataset.
     private static func isKnownToConsumer(_ agreement: Agreement) -> Bool {
         agreement.state == .approved || agreement.decided?.act == .approve || agreement.answered?.act == .approve
-            || agreement.proposed?.isBySteward == true || agreement.suspended?.isBySteward == true
+            || agreement.proposed?.isBySteward == true
     }
 
     /// An agency sees the names of its own staff alone.

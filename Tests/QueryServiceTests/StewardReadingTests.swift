@@ -113,9 +113,9 @@ import Testing
             #expect(codes(try await all.stat.steward(.agreements, ["dataset": "houses"]), "agreements") == ["stat-all"])
             // The consumer reads why, also where the dataset is unlisted.
             try await all.world.change(.dataset, ["code": "houses", "listed": false])
-            _ = try await all.own.steward(.suspend, ["code": "stat-all", "reason": "hết hạn"])
+            _ = try await all.own.steward(.revoke, ["code": "stat-all", "reason": "hết hạn"])
             let stopped = try await all.stat.steward(.agreements)["agreements"]?.array?.first
-            #expect(stopped?["suspended"]?["reason"] == "hết hạn")
+            #expect(stopped?["decided"]?["reason"] == "hết hạn")
         }
     }
 
