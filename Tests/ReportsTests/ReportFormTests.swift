@@ -75,7 +75,7 @@ import Testing
         ]
         let section = ReportSection(title: "Fields", columns: ["field"], rows: texts.map { [.text($0)] })
         let sheet = try WorkbookReader(try report(section).workbook(in: english)).parts["xl/worksheets/sheet1.xml"]
-        let heights = String(decoding: sheet ?? [], as: UTF8.self).matches(of: /ht="(\d+)"/).map { String($0.1) }
+        let heights = String(decoding: sheet ?? [], as: UTF8.self).matches(of: /" ht="(\d+)"/).map { String($0.1) }
         #expect(heights.suffix(4) == ["17", "47", "47", "409"])
     }
 
