@@ -85,7 +85,7 @@ extension ProcessTests {
         try kho("apply", "-f", file(objects))
         try kho("agreement", "suspend", "old", "--reason", "r", status: 1, says: "the same command without --reason")
         let suspended = try object(kho("agreement", "suspend", "old", "-o", "json"))
-        #expect(suspended.members?.map(\.name) == ["kind", "code", "effect", "index"])
+        #expect(suspended.members?.map(\.name) == ["kind", "code", "effect", "lines", "index"])
         try kho("agreement", "approve", "old", says: "granted fields: name\n")
         #expect(try kho("agreement", "revoke", "old", "--dry-run").output.contains("nothing was applied"))
         try kho("dataset", "review", "ho", status: 1, says: "kho cluster upgrade")
@@ -116,7 +116,7 @@ extension ProcessTests {
         let first = try object(kho("agreement", "propose", "-f", request(), "-o", "json", as: "tax"))
         let again = try object(kho("agreement", "propose", "-f", request(), "-o", "json", as: "tax"))
         #expect(first["effect"] == "created" && again["effect"] == "unchanged" && again["code"] == first["code"])
-        try kho("get", "ho", "1", as: "tax", status: 65)
+        try kho("get", "ho", "1", as: "tax", status: 1, says: "KHO-2004")
         return try #require(first["code"]?.string)
     }
 
@@ -142,7 +142,7 @@ extension ProcessTests {
     func suspendAndPause(_ code: String) throws {
         try kho("agreement", "suspend", code, "--reason", "Chờ hồ sơ", as: "owner")
         #expect(try object(kho("agreement", "suspend", code, "-o", "json", as: "owner"))["effect"] == "unchanged")
-        try kho("get", "ho", "1", as: "tax", status: 65)
+        try kho("get", "ho", "1", as: "tax", status: 1, says: "KHO-2004")
         #expect(try kho("agreement", "list", as: "tax").output.contains("Chờ hồ sơ"))
         try kho("agreement", "approve", code, status: 65, says: "--reference")
         try kho("agreement", "approve", code, "--reference", "12/CV", says: "granted fields: name\n")
