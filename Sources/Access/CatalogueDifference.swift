@@ -97,7 +97,8 @@ package struct CatalogueDifference: Equatable, Sendable {
                     plan.grants.contains(where: { $0.source == .agreement(code: agreement.code) }),
                     let consumer = new.principal(consumer.id)
                 else { return false }
-                return !AccessPlan.compile(for: consumer, dataset: after, in: new, at: time).withoutPauses.allows(.delete)
+                return !AccessPlan.compile(for: consumer, dataset: after, in: new, at: time).withoutPauses.allows(
+                    .delete)
             }
             if isStopped { codes.append(agreement.code) }
         }
@@ -128,7 +129,8 @@ package struct CatalogueDifference: Equatable, Sendable {
         guard let after = new.principal(path: code) else { return }
         let isReader = after.role == .consumer && after.active
         guard let before = old.principal(path: code) else {
-            return lines.append(Line(after.steward ? "+ principal, steward" : "+ principal", isReader ? .showsMore : .none))
+            return lines.append(
+                Line(after.steward ? "+ principal, steward" : "+ principal", isReader ? .showsMore : .none))
         }
         // An attribute that is gone makes conditions unknown, which shows nothing; any other value may fit other records.
         let isNewValue = after.attributes.contains { !before.attributes.contains($0) }
@@ -245,13 +247,17 @@ package struct CatalogueDifference: Equatable, Sendable {
         }
         // By days: two long lists would be cut before they differ.
         for (sign, days, others) in [("+", after.holidays, before.holidays), ("-", before.holidays, after.holidays)] {
-            let texts = days.filter { !others.contains($0) }.map { Document.string(CalendarDate(day: $0.rawValue).text) }
+            let texts = days.filter { !others.contains($0) }.map {
+                Document.string(CalendarDate(day: $0.rawValue).text)
+            }
             if !texts.isEmpty { lines.append(Line("\(sign) holidays \(Self.shown(.array(texts)))")) }
         }
     }
 
     /// Members that hold what people wrote.
-    private static let texts: Set<String> = ["name", "purpose", "where", "attributes", "identities", "about", "reference"]
+    private static let texts: Set<String> = [
+        "name", "purpose", "where", "attributes", "identities", "about", "reference",
+    ]
     /// Those of an issuer, whose `consumer` is the name of a claim.
     private static let issuerTexts: Set<String> = ["issuer", "consumer", "require", "endUser", "purpose", "case"]
 

@@ -166,10 +166,12 @@ extension Catalogue {
         }
         guard let word = whole["state"]?.string, let state = AgreementState(rawValue: word) else {
             let decided = try keepingDecision(of: old, whole)
-            return CompletedChange(change: CatalogueChange(kind: .agreement, document: decided.whole), notes: decided.notes)
+            return CompletedChange(
+                change: CatalogueChange(kind: .agreement, document: decided.whole), notes: decided.notes)
         }
         // Otherwise the file would use up the letter, and the verb would ask for another.
-        let isLifted = state == .approved && old.isSuspendedBySteward && old.isNew(reference: document.code("reference"))
+        let isLifted =
+            state == .approved && old.isSuspendedBySteward && old.isNew(reference: document.code("reference"))
         let kept = isLifted ? state : Self.state(asked: state, of: old)
         whole = whole.replacing("state", by: .string(kept.rawValue))
         let reason =
@@ -179,12 +181,14 @@ extension Catalogue {
             default: "the file says proposed; write state: \(kept.rawValue)"
             }
         var notes = kept == state ? [] : [CatalogueNote(kept: "state \(kept.rawValue)", reason: reason)]
-        if document["state"] == "suspended", old.isSuspendedBySteward, !old.isNew(reference: document.code("reference")) {
+        if document["state"] == "suspended", old.isSuspendedBySteward, !old.isNew(reference: document.code("reference"))
+        {
             let remark = "the owner has suspended it and can approve it again; kho agreement suspend \(code)"
             notes.append(CatalogueNote(kept: "state suspended", reason: remark, isRemark: true))
         }
         let decided = try keepingDecision(of: old, whole)
-        return CompletedChange(change: CatalogueChange(kind: .agreement, document: decided.whole), notes: notes + decided.notes)
+        return CompletedChange(
+            change: CatalogueChange(kind: .agreement, document: decided.whole), notes: notes + decided.notes)
     }
 
     /// Nothing if the document says of a revoked agreement what it is.
