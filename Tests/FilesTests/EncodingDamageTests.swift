@@ -1,4 +1,5 @@
 import Core
+import Glibc
 import Testing
 
 @testable import Files
@@ -53,13 +54,18 @@ import Testing
     ])
     func goodTextsAreLeftAlone(text: String) { #expect(Samples.damage(text) == nil) }
 
-    /// A cell may be as long as a file allows.
+    /// A cell may be as long as a file allows. The thread's own time counts: it may wait long for a processor.
     @Test func timeIsBounded() {
-        let clock = ContinuousClock()
+        func threadSeconds() -> Int {
+            var time = timespec()
+            clock_gettime(CLOCK_THREAD_CPUTIME_ID, &time)
+            return time.tv_sec
+        }
         for part in ["a??b ", "n??ng ", "? ", "Ã", "m¹", "ä ", "x"] {
             let text = Array(String(repeating: part, count: 200_000 / part.utf8.count).utf8)
-            let time = clock.measure { _ = text.withUnsafeBytes { LetterDamage.of($0) } }
-            #expect(time < .seconds(5), "\(part)")
+            let began = threadSeconds()
+            _ = text.withUnsafeBytes { LetterDamage.of($0) }
+            #expect(threadSeconds() - began <= 5, "\(part)")
         }
     }
 
