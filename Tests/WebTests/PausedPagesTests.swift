@@ -5,7 +5,8 @@ import Testing
 
 @testable import Web
 
-extension BrowsingTests {
+/// What `kho-http` shows during a pause, on a real cluster.
+@Suite(.serialized, ServedCluster.Scope()) struct PausedPagesTests {
     @Test func aHarvestDuringAPauseKeepsTheDatasetAndItsPageSaysWhy() async throws {
         let served = try #require(ServedCluster.current)
         try served.apply(
