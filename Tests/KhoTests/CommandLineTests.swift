@@ -27,7 +27,7 @@ import Testing
         #expect(try parsed("agency ls") is ListObjects<AgencyNoun>)
         #expect(try parsed("principal ls") is ListObjects<PrincipalNoun>)
         #expect(try parsed("dataset ls") is ListObjects<DatasetNoun>)
-        #expect(try parsed("agreement ls") is ListObjects<AgreementNoun>)
+        #expect(try parsed("agreement ls") is AgreementCommand.List)
         #expect(try parsed("cert ls") is CertCommand.List)
         #expect(try parsed("context ls") is ContextCommand.List)
     }
