@@ -83,10 +83,16 @@ extension Agreement {
 
     // MARK: References
 
-    /// Whether the agreement has never had this reference.
+    /// Whether the agreement has never had this reference. Blanks and the case of its letters do not make one new.
     func isNew(reference other: String?) -> Bool {
-        guard let other else { return false }
-        return !(pastReferences + [reference].compactMap { $0 }).contains { $0.utf8.elementsEqual(other.utf8) }
+        func plain(_ text: String) -> [UInt8] {
+            // Đ, as in 12/QĐ-UBND, is the only letter of such numbers beyond ASCII. No table of Unicode is needed.
+            let scalars = text.unicodeScalars.filter { $0 != " " }.map { $0 == "đ" ? "Đ" : $0 }
+            let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
+            return String(String.UnicodeScalarView(scalars)).utf8.map { capitals.contains($0) ? $0 | 0x20 : $0 }
+        }
+        guard let other = other.map(plain) else { return false }
+        return !(pastReferences + [reference].compactMap { $0 }).contains { plain($0) == other }
     }
 
     /// Remembers the old agreement's reference, if this one has another. None is ever forgotten to make room.

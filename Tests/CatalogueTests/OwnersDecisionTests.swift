@@ -98,6 +98,14 @@ import Testing
         #expect(world.error(.revoke, ["code": code], as: admin) == nil)
     }
 
+    @Test(arguments: ["12/qđ-ubnd", "12/QĐ-UBND ", "12 / QĐ - UBND"])
+    func aRetypedReferenceIsNoNewLetter(_ retyped: String) throws {
+        var (world, code) = try narrowed()
+        try world.file(code, ["reference": "12/QĐ-UBND", "fields": ["born"]])
+        try world.file(code, ["reference": .string(retyped)])
+        #expect(world.shown(code, "fields") == ["born"])
+    }
+
     @Test func aDeletedDecisionDoesNotComeBackWithAnOldFile() throws {
         var (world, code) = try narrowed()
         try world.file(code, ["state": "ended"])
