@@ -112,6 +112,23 @@ import Wire
         #expect(asked.months.withLock { $0.sorted() } == ["2026-10", "2026-11"])
         #expect(try await open("/statistics/2026-09").status == 503)
     }
+
+    @Test(arguments: [503, 404])
+    func aPageIsMissingOnlyIfTheClusterHasSaidSo(_ status: UInt) async throws {
+        let problem = status == 503 ? Problem(.unavailable) : Problem(.unsupported)
+        let folder = served.cluster.certificates + "/"
+        let tls = KhoTLS(certificate: folder + "http.crt", key: folder + "http.key", authority: folder + "ca.crt")
+        let client = try KhoClient(endpoints: [served.cluster.queryNodes[0].clientAddress], tls: tls)
+        defer { client.close() }
+        let reports = PublishedReports { _, _ async throws(Problem) in throw problem }
+        let service = WebService(
+            url: "https://data.example.vn", callers: Callers(client: client, header: nil), tokenHeader: nil,
+            openData: OpenDataSource(reports: reports) { [] })
+        for (path, status) in [("/catalogue", status), ("/en/statistics.xlsx", status), ("/", 200)] {
+            let request = WebRequest(method: .GET, target: try RequestTarget(path), headers: [:])
+            #expect(await service.respond(to: request).status.code == status, "\(path)")
+        }
+    }
 }
 
 private final class Questions: Sendable {

@@ -7,12 +7,13 @@ import Wire
 /// All open datasets as of one moment, with the pages that were made of them.
 final class OpenDataCopy: Sendable {
     let catalogue: OpenCatalogue
-    let publication: Publication
+    /// Nil until the cluster has once said what it publishes.
+    let publication: Publication?
     let takenAt = MonotonicTime.now()
     /// By path. As many as there are datasets, publishers and published months, in each language, and a few.
     private let pages = Mutex<[String: ByteBuffer]>([:])
 
-    init(_ catalogue: OpenCatalogue, _ publication: Publication) {
+    init(_ catalogue: OpenCatalogue, _ publication: Publication?) {
         (self.catalogue, self.publication) = (catalogue, publication)
     }
 
@@ -87,7 +88,7 @@ package final class OpenDataSource: Sendable {
     }
 
     private func ask() async -> OpenDataCopy? {
-        async let asked = reports?.publication()
+        async let asked = reports == nil ? Publication() : reports?.publication()
         let datasets = await question()
         let publication = await asked
         return state.withLock { state in
@@ -97,7 +98,7 @@ package final class OpenDataSource: Sendable {
                 return nil
             }
             // The last answer may stand in, since the node judges each question for a report.
-            let publication = publication ?? state.copy?.publication ?? Publication()
+            let publication = publication ?? state.copy?.publication
             let copy = OpenDataCopy(OpenCatalogue(datasets.compactMap(PublishedDataset.init)), publication)
             state.copy = copy
             return copy

@@ -1,5 +1,6 @@
 import Core
 import KhoClient
+import NIOHTTP1
 import Synchronization
 import Wire
 
@@ -24,7 +25,12 @@ final class PublishedReports: Sendable {
     init(_ question: @escaping Question) { self.question = question }
 
     /// What is published; nil if the cluster cannot be asked. It is not kept here, but with each `OpenDataCopy`.
-    func publication() async -> Publication? { try? Publication(document: await question(.published, .null)) }
+    func publication() async -> Publication? {
+        do throws(Problem) { return try Self.decode(try await question(.published, .null)) as Publication } catch {
+            // A node that does not know the question publishes nothing.
+            return [.serviceUnavailable, .gatewayTimeout, .tooManyRequests].contains(error.status) ? nil : Publication()
+        }
+    }
 
     func annex() async throws(Problem) -> Annex {
         try await once("") { [question] () async throws(Problem) in

@@ -4,6 +4,7 @@ import NIOCore
 import NIOHTTP1
 import Records
 import Reports
+import Wire
 
 extension WebService {
     /// What everybody may read beside `/v1`: the pages for people, and the catalogue for harvesters.
@@ -13,7 +14,9 @@ extension WebService {
         case ["style.css"]: return Self.document("text/css; charset=utf-8", ByteBuffer(string: Stylesheet.text))
         case ["robots.txt"]: return Self.document("text/plain; charset=utf-8", ByteBuffer(string: pages.robots))
         case ["sitemap.xml"]:
-            return try await harvest("application/xml", path[0]) { pages.sitemap($0.catalogue, $0.publication) }
+            return try await harvest("application/xml", path[0]) {
+                pages.sitemap($0.catalogue, $0.publication ?? Publication())
+            }
         case ["catalog.jsonld"]:
             return try await harvest("application/ld+json", path[0]) { JSONLD.write(dcat.triples(of: $0.catalogue)) }
         case ["catalog.ttl"]:
@@ -59,7 +62,9 @@ extension WebService {
             let question = request.target.query.first { $0.name == "q" }?.value ?? ""
             guard question.utf8.count <= Limits.webQuestionBytes else { throw .invalid("q is too long") }
             if !question.isEmpty { return Self.page(pages.list(copy.catalogue, question: question, in: language)) }
-            let page = try await copy.page(name) { pages.list(copy.catalogue, copy.publication, in: language).bytes }
+            let page = try await copy.page(name) {
+                pages.list(copy.catalogue, copy.publication ?? Publication(), in: language).bytes
+            }
             return Self.document(Self.html, page)
         case ("agencies", 2):
             guard let publisher = copy.catalogue.publishers.first(where: { $0.code == path[1] }) else { break }

@@ -9,7 +9,12 @@ import Wire
 extension WebService {
     /// Nil where nothing is published at this path.
     func report(_ path: [String], _ copy: OpenDataCopy, in language: Language) async throws(Problem) -> WebResponse? {
-        guard let reports = openData.reports, let asked = ReportAddress(path, copy.publication) else { return nil }
+        guard let publication = copy.publication else {
+            let name = path.first?.prefix { $0 != "." }
+            if name == "catalogue" || name == "statistics" { throw Problem(.unavailable) }
+            return nil
+        }
+        guard let reports = openData.reports, let asked = ReportAddress(path, publication) else { return nil }
         let localization = language.localization
         let name = language.path + asked.path + (asked.isWorkbook ? ".xlsx" : "")
         let body = try await copy.page(name) { () async throws(Problem) -> [UInt8] in
@@ -22,7 +27,7 @@ extension WebService {
             } else {
                 report = ReportDocument(try await reports.annex(), in: localization.language, address: address)
             }
-            guard asked.isWorkbook else { return pages.report(report, at: asked, copy.publication, in: language).bytes }
+            guard asked.isWorkbook else { return pages.report(report, at: asked, publication, in: language).bytes }
             do throws(RecordWriterError) { return try report.workbook(in: localization) } catch {
                 throw Problem(.refused, detail: "a text is too long for a workbook: read the page instead")
             }
