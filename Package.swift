@@ -46,7 +46,7 @@ let package = Package(
         .executableTarget(
             name: "kho",
             dependencies: [
-                "Console", "Messages", "OpenAPI", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Disclosures", "Wire", "Access", "Catalogue", "Records", "DemoData", "Cryptography", "JSON", "Core", "CKhoPlatform", arguments,
+                "Console", "Reports", "Messages", "OpenAPI", "Imports", "Files", "Harness", "Node", "Backup", "Configuration", "KhoClient", "Tokens", "Disclosures", "Wire", "Access", "Catalogue", "Records", "DemoData", "Cryptography", "JSON", "Core", "CKhoPlatform", arguments,
             ],
             // Commands wait for nodes and people; their loops over records are in lower rooms. Optimising them would take a tenth of a first build.
             swiftSettings: common + [.unsafeFlags(["-Onone"], .when(configuration: .release))]),
@@ -54,14 +54,16 @@ let package = Package(
         // The repository over HTTP: records for programs, open data for everybody.
         .target(
             name: "Web",
-            dependencies: ["Messages", "OpenAPI", "Imports", "Files", "Configuration", "KhoClient", "Wire", "Transport", "Records", "Prometheus", "JSON", "Core", http1] + nio,
+            dependencies: ["Reports", "Messages", "OpenAPI", "Imports", "Files", "Configuration", "KhoClient", "Wire", "Transport", "Records", "Prometheus", "JSON", "Core", http1] + nio,
             swiftSettings: common),
         // A dataset's HTTP interface as a document.
         .target(name: "OpenAPI", dependencies: ["Files", "Records", "Core"], swiftSettings: common),
         // The records of a file, sent to a dataset.
         .target(name: "Imports", dependencies: ["Files", "KhoClient", "Core"], swiftSettings: common),
         .target(
-            name: "Console", dependencies: ["Messages", "Files", "Configuration", "Wire", "Catalogue", "Records", "JSON", "Core", "CKhoPlatform", yams], swiftSettings: common),
+            name: "Console", dependencies: ["Reports", "Messages", "Files", "Configuration", "Wire", "Catalogue", "Records", "JSON", "Core", "CKhoPlatform", yams], swiftSettings: common),
+        // Reports as pages and workbooks.
+        .target(name: "Reports", dependencies: ["Messages", "Files", "Wire", "Records", "Core"], swiftSettings: common),
         // What people are told, in English and Vietnamese.
         .target(name: "Messages", dependencies: ["Core", "CTranslations"], swiftSettings: common),
         // Records as files of other programs.
@@ -86,7 +88,7 @@ let package = Package(
         .target(
             name: "Node",
             dependencies: [
-                "Backup", "Configuration", "QueryService", "Tokens", "Reads", "Disclosures", "Wire", "Peers", "Admission", "Transport", "Replica", "SegmentLog", "Raft", "Store", "Access",
+                "Backup", "Configuration", "QueryService", "Stewardship", "Tokens", "Reads", "Disclosures", "Wire", "Peers", "Admission", "Transport", "Replica", "SegmentLog", "Raft", "Store", "Access",
                 "Catalogue", "Records", "Cryptography", "Prometheus", "JSON", "Core", "CKhoPlatform", "CZlib", log, http1,
             ] + nio,
             swiftSettings: common),
@@ -99,8 +101,10 @@ let package = Package(
             name: "KhoClient", dependencies: ["Wire", "Transport", "Records", "Core"] + nio, swiftSettings: common),
         .target(
             name: "QueryService",
-            dependencies: ["Tokens", "Reads", "Disclosures", "Wire", "TLSServer", "Transport", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"] + nio,
+            dependencies: ["Stewardship", "Tokens", "Reads", "Disclosures", "Wire", "TLSServer", "Transport", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"] + nio,
             swiftSettings: common),
+        // Listed datasets, agreements and their verbs, for both ports.
+        .target(name: "Stewardship", dependencies: ["Disclosures", "Wire", "Replica", "Store", "Access", "Catalogue", "Records", "Cryptography", "Core"], swiftSettings: common),
         // Tokens that say who asks.
         .target(name: "Tokens", dependencies: ["Catalogue", "Records", "Cryptography", "Core"], swiftSettings: common),
         .target(name: "Reads", dependencies: ["Wire", "Store", "Access", "Records", "Core"], swiftSettings: common),
@@ -239,25 +243,29 @@ let package = Package(
         .testTarget(
             name: "ConformanceTests", dependencies: ["kho", "khod", "kho-steps", "Files", "Harness", "KhoClient", "DemoData", "JSON", "Core"],
             path: "Tests/ConformanceTests", exclude: ["kho-steps"], swiftSettings: common),
-        .testTarget(name: "KhoTests", dependencies: ["kho", "Console", "Messages", "Files", "KhoClient", "Records", "JSON", "Core", arguments], path: "Tests/KhoTests", swiftSettings: common),
+        .testTarget(name: "KhoTests", dependencies: ["kho", "Console", "Reports", "Messages", "Files", "KhoClient", "Records", "JSON", "Core", arguments], path: "Tests/KhoTests", swiftSettings: common),
         .testTarget(
-            name: "ConsoleTests", dependencies: ["Console", "Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core"], path: "Tests/ConsoleTests",
+            name: "ConsoleTests", dependencies: ["Console", "Reports", "Wire", "Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core"], path: "Tests/ConsoleTests",
             swiftSettings: common),
+        .testTarget(
+            name: "ReportsTests", dependencies: ["TestSupport", "Reports", "Messages", "Files", "Wire", "Records", "Core"], path: "Tests/ReportsTests", swiftSettings: common),
         .testTarget(name: "MessagesTests", dependencies: ["Messages", "Files", "Records", "Core"], path: "Tests/MessagesTests", swiftSettings: common),
         .testTarget(
             name: "NodeTests",
             dependencies: [
-                "TestSupport", "Node", "Backup", "Reads", "Disclosures", "Replica", "Raft", "Harness", "Wire", "Transport", "Store", "Cryptography", "Configuration", "Core", .product(name: "NIOPosix", package: "swift-nio"),
+                "TestSupport", "Node", "Backup", "Reads", "Disclosures", "Replica", "Raft", "Harness", "Wire", "Transport", "Store", "Catalogue", "Records", "Cryptography", "Configuration", "Core", .product(name: "NIOPosix", package: "swift-nio"),
                 .product(name: "NIOEmbedded", package: "swift-nio"),
             ], path: "Tests/NodeTests",
             swiftSettings: common),
         .testTarget(
-            name: "WebTests", dependencies: ["kho-http", "Web", "OpenAPI", "Imports", "Files", "Harness", "TestSupport", "KhoClient", "Wire", "Records", "JSON", "Core", http1] + nio,
+            name: "WebTests", dependencies: ["kho-http", "Web", "Reports", "Messages", "OpenAPI", "Imports", "Files", "Harness", "TestSupport", "KhoClient", "Wire", "Records", "JSON", "Core", http1] + nio,
             path: "Tests/WebTests", swiftSettings: common),
         .testTarget(name: "ImportsTests", dependencies: ["Imports", "Files", "KhoClient", "Core"], path: "Tests/ImportsTests", swiftSettings: common),
         .testTarget(
             name: "FilesTests", dependencies: ["TestSupport", "Files", "Configuration", "Wire", "Records", "JSON", "Core"], path: "Tests/FilesTests", exclude: ["Samples"],
             swiftSettings: common),
+        .testTarget(
+            name: "StewardshipTests", dependencies: ["Stewardship", "Wire", "Store", "Catalogue", "Records", "Cryptography", "Core"], path: "Tests/StewardshipTests", swiftSettings: common),
         .testTarget(name: "TokensTests", dependencies: ["TestSupport", "Tokens", "Catalogue", "Cryptography", "Core"], path: "Tests/TokensTests", swiftSettings: common),
         .testTarget(
             name: "DisclosuresTests", dependencies: ["Disclosures", "SimulatedDisk", "Cryptography", "Core"], path: "Tests/DisclosuresTests", swiftSettings: common),

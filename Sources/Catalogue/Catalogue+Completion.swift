@@ -41,6 +41,7 @@ extension Catalogue {
         case (.apply, .dataset): return try completedDataset(change.document)
         case (.apply, .agreement): return try completedAgreement(change.document)
         case (.apply, .issuer): return completedIssuer(change.document)
+        case (.apply, .rules): return completedRules(change.document)
         case (.activate, .principal), (.deactivate, .principal): return try switched(change)
         case (.activate, .issuer), (.deactivate, .issuer): return try switchedIssuer(change)
         default: return CompletedChange(change: change)
@@ -133,13 +134,19 @@ extension Catalogue {
 
     // MARK: Agreements
 
-    private func completedAgreement(_ document: Document) throws(CatalogueError) -> CompletedChange {
+    /// With `from` and `until` as times, where they are days.
+    static func withTermInVietnam(_ document: Document) -> Document {
         var document = document
         for (name, isEnd) in [("from", false), ("until", true)] {
             if let time = document[name]?.string.flatMap({ Self.momentInVietnam($0, isEnd: isEnd) }) {
                 document = document.replacing(name, by: .string(time))
             }
         }
+        return document
+    }
+
+    private func completedAgreement(_ document: Document) throws(CatalogueError) -> CompletedChange {
+        let document = Self.withTermInVietnam(document)
         guard let code = document.code("code"), let old = agreement(code: code) else {
             return completedNew(.agreement, code: document.code("code"), document)
         }
@@ -158,9 +165,14 @@ extension Catalogue {
             return CompletedChange(notes: notes(onRevoked: old, whole))
         }
         guard let word = whole["state"]?.string, let state = AgreementState(rawValue: word) else {
-            return CompletedChange(change: CatalogueChange(kind: .agreement, document: whole))
+            let decided = try keepingDecision(of: old, whole)
+            return CompletedChange(
+                change: CatalogueChange(kind: .agreement, document: decided.whole), notes: decided.notes)
         }
-        let kept = Self.state(asked: state, of: old)
+        // Otherwise the file would use up the letter, and the verb would ask for another.
+        let isLifted =
+            state == .approved && old.isSuspendedBySteward && old.isNew(reference: document.code("reference"))
+        let kept = isLifted ? state : Self.state(asked: state, of: old)
         whole = whole.replacing("state", by: .string(kept.rawValue))
         let reason =
             switch (state, kept) {
@@ -168,8 +180,15 @@ extension Catalogue {
             case (_, .approved): "the file says proposed; write state: approved, or kho agreement suspend \(code)"
             default: "the file says proposed; write state: \(kept.rawValue)"
             }
-        let notes = kept == state ? [] : [CatalogueNote(kept: "state \(kept.rawValue)", reason: reason)]
-        return CompletedChange(change: CatalogueChange(kind: .agreement, document: whole), notes: notes)
+        var notes = kept == state ? [] : [CatalogueNote(kept: "state \(kept.rawValue)", reason: reason)]
+        if document["state"] == "suspended", old.isSuspendedBySteward, !old.isNew(reference: document.code("reference"))
+        {
+            let remark = "the owner has suspended it and can approve it again; kho agreement suspend \(code)"
+            notes.append(CatalogueNote(kept: "state suspended", reason: remark, isRemark: true))
+        }
+        let decided = try keepingDecision(of: old, whole)
+        return CompletedChange(
+            change: CatalogueChange(kind: .agreement, document: decided.whole), notes: notes + decided.notes)
     }
 
     /// Nothing if the document says of a revoked agreement what it is.
@@ -334,7 +353,7 @@ extension Document {
     func code(_ name: String) -> String? { self[name]?.string ?? self[name]?.int.map { String($0) } }
 
     /// With the members of `old` that this one does not name; `null` names a member, and takes it away.
-    fileprivate func completed(by old: Document?) -> Document {
+    func completed(by old: Document?) -> Document {
         guard let members, let others = old?.members else { return self }
         return .object(members + others.filter { self[$0.name] == nil })
     }
@@ -343,7 +362,7 @@ extension Document {
         .object((members ?? []).filter { !$0.name.utf8.elementsEqual(name.utf8) })
     }
 
-    fileprivate func replacing(_ name: String, by value: Document) -> Document {
+    func replacing(_ name: String, by value: Document) -> Document {
         .object((members ?? []).map { $0.name.utf8.elementsEqual(name.utf8) ? Member($0.name, value) : $0 })
     }
 }

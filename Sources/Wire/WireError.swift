@@ -77,7 +77,7 @@ public enum RetryAdvice: UInt8, Sendable, CaseIterable {
 ///     English string16 | Vietnamese string16 | path string16 | detail string16
 ///
 /// On stream 0 it concerns the connection, which then ends. The texts are the table's (`ErrorCode`), never made from values. `path`
-/// and `detail` are for administrators; on the client port `detail` only says why a certificate, a filter, a position or a logged read is refused.
+/// and `detail` are for administrators; on the client port they only say why a certificate, a filter, a position, a logged read or a steward's request is refused.
 public struct WireError: Error, Equatable, Sendable, CustomStringConvertible {
     /// Stable.
     public var number: UInt16
@@ -142,6 +142,16 @@ extension WireError {
         error.number = 3011
         error.english = "the catalogue has changed since the dataset was described"
         error.vietnamese = "danh mục dữ liệu đã thay đổi kể từ khi tập dữ liệu được mô tả"
+        return error
+    }()
+
+    /// `PAUSED`, 2005: the caller has the right, but the dataset or its agreement is paused. Its `code` is `denied`.
+    /// `DatasetSummary.pause` says until when.
+    public static let paused: WireError = {
+        var error = WireError(.denied)
+        error.number = 2005
+        error.english = "sharing is paused"
+        error.vietnamese = "việc chia sẻ đang tạm ngừng"
         return error
     }()
 

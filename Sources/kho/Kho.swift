@@ -38,10 +38,12 @@ struct Kho: ParsableCommand {
             ("apply", ApplyCommand.self), ("diff", DiffCommand.self), ("agency", AgencyCommand.self), ("principal", PrincipalCommand.self), ("dataset", DatasetCommand.self),
             ("agreement", AgreementCommand.self), ("issuer", IssuerCommand.self), ("index", IndexCommand.self), ("access", AccessCommand.self),
             ("disclosure", DisclosureCommand.self), ("token", TokenCommand.self), ("catalogue", CatalogueCommand.self),
+            ("rules", RulesCommand.self), ("report", ReportCommand.self),
         ]),
         ("Record", [
             ("get", GetCommand.self), ("scan", ScanCommand.self), ("count", CountCommand.self), ("put", PutCommand.self), ("update", UpdateCommand.self),
             ("delete", DeleteCommand.self), ("import", ImportCommand.self), ("export", ExportCommand.self), ("watch", WatchCommand.self),
+            ("person", PersonCommand.self),
         ]),
         ("Tool", [("context", ContextCommand.self), ("demo", DemoCommand.self), ("version", VersionCommand.self)]),
     ]

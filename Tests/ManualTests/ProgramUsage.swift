@@ -87,7 +87,8 @@ final class ProgramUsage {
                 // The parser gives every program the command `help`.
                 let takesCommand = command.subcommands?.contains { $0.commandName != "help" } == true
                 let isName = word.allSatisfy { $0.isLowercase || $0 == "-" }
-                if isName, takesCommand { return "\(path) has no command \(word)" }
+                // The words after `kho catalogue` are those of a search.
+                if isName, takesCommand, path != "kho catalogue" { return "\(path) has no command \(word)" }
                 break
             }
             isValue = false

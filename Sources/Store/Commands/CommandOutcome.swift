@@ -1,3 +1,4 @@
+import Catalogue
 import Core
 import Records
 
@@ -73,6 +74,8 @@ package struct Rejection: Equatable, Sendable {
         case catalogueChanged = 11
         /// After the batch, another record would have the values that this operation gives to unique fields.
         case duplicate = 12
+        /// Only a pause of the dataset or of an agreement forbids the operation.
+        case paused = 13
     }
 
     package var reason: Reason
@@ -92,6 +95,14 @@ package struct Rejection: Equatable, Sendable {
         self.rule = rule
         self.path = path.shortened(toBytes: Limits.refusalPathBytes)
         self.text = text.shortened(toBytes: Limits.refusalTextBytes)
+    }
+
+    package init(of error: ActError) {
+        switch error {
+        case .unauthenticated: self.init(.unauthenticated)
+        case .denied: self.init(.denied)
+        case let .refused(error): self.init(.catalogue, path: error.path, text: error.message)
+        }
     }
 
     // Layout: reason u8, operation u16, field u16 (0 none), rule u8 (0 none), path string16, text string16.

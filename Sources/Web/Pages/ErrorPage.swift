@@ -1,11 +1,12 @@
 import Messages
+import Reports
 import Wire
 
 /// What an error means and what to do about it, for people who follow the `type` of an answer.
 enum ErrorPage {
     /// The page of this number; nil if there is no such error.
     static func page(_ number: String) -> WebResponse? {
-        let later: [WireError] = [.limitReached, .noChanges, .noIndex, .duplicate, .catalogueChanged]
+        let later: [WireError] = [.paused, .limitReached, .noChanges, .noIndex, .duplicate, .catalogueChanged]
         let errors = ErrorCode.allCases.map { WireError($0) } + later
         guard let error = errors.first(where: { "\($0.number)" == number }),
             let advice = ErrorGuide.entry(error.number)?.overHTTP
@@ -28,13 +29,5 @@ enum ErrorPage {
             value: "default-src 'none'; style-src 'unsafe-inline'; frame-ancestors 'none'")
         response.headers.add(name: "X-Content-Type-Options", value: "nosniff")
         return response
-    }
-}
-
-extension String {
-    /// As a heading begins.
-    var capitalisedFirst: String {
-        guard let first = unicodeScalars.first else { return self }
-        return first.properties.uppercaseMapping + String(unicodeScalars.dropFirst())
     }
 }

@@ -37,12 +37,14 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var catalogueShow: AdminCall<ShowRequest, Document> { .init(.catalogueShow) }
     package static var catalogueApply: AdminCall<ApplyRequest, ApplyAnswer> { .init(.catalogueApply) }
     package static var catalogueChange: AdminCall<ChangeRequest, ChangeAnswer> { .init(.catalogueChange) }
+    package static var stewardship: AdminCall<StewardshipRequest, Document> { .init(.stewardship) }
     package static var accessExplain: AdminCall<ExplainRequest, AccessExplanation> { .init(.accessExplain) }
     package static var tokenCheck: AdminCall<TokenCheckRequest, TokenCheckAnswer> { .init(.tokenCheck) }
 
     package static var indexList: AdminCall<IndexListRequest, [IndexFigures]> { .init(.indexList) }
     package static var indexExplain: AdminCall<IndexQuestion, IndexExplanation> { .init(.indexExplain) }
     package static var indexAdvise: AdminCall<NoBody, [CostlyQuestion]> { .init(.indexAdvise) }
+    package static var datasetQuality: AdminCall<QualityRequest, QualityStep> { .init(.datasetQuality) }
 
     package static var disclosureSearch: AdminCall<LogSearchRequest, LogPiece> { .init(.disclosureSearch) }
     package static var disclosureUsage: AdminCall<UsageRequest, [UsageSum]> { .init(.disclosureUsage) }

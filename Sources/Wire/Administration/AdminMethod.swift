@@ -28,11 +28,13 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case catalogueShow = "catalogue.show"
     case catalogueApply = "catalogue.apply"
     case catalogueChange = "catalogue.change"
+    case stewardship
     case accessExplain = "access.explain"
     case tokenCheck = "token.check"
     case indexList = "index.list"
     case indexExplain = "index.explain"
     case indexAdvise = "index.advise"
+    case datasetQuality = "dataset.quality"
     case disclosureSearch = "disclosure.search"
     case disclosureUsage = "disclosure.usage"
     case disclosureMarks = "disclosure.marks"
@@ -52,14 +54,15 @@ package enum AdminMethod: String, CaseIterable, Sendable {
         switch self {
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeAudit, .clusterFigures, .memberList, .catalogueList,
             .catalogueShow, .tokenCheck, .nodePosition, .disclosureUsage, .disclosureMarks, .disclosureVerify,
-            .disclosureMark, .indexList, .indexExplain, .indexAdvise:
+            .disclosureMark, .indexList, .indexExplain, .indexAdvise, .datasetQuality:
             .reads
         case .nodeBackupPiece, .accessExplain, .disclosureSearch:
             .discloses
         case .clusterForm, .clusterRescan, .memberAdd, .nodeBackupEnd:
             .changesIdempotently
         case .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup, .clusterGenesis, .clusterConfigure, .clusterUpgrade,
-            .memberPromote, .memberRemove, .memberReplace, .memberTransfer, .catalogueApply, .catalogueChange:
+            .memberPromote, .memberRemove, .memberReplace, .memberTransfer, .catalogueApply, .catalogueChange,
+            .stewardship:
             .changes
         }
     }
@@ -83,8 +86,9 @@ package enum AdminMethod: String, CaseIterable, Sendable {
         case .nodeIdentify, .nodeStatus, .nodeCertificates, .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup,
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
             .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
-            .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage, .disclosureMarks,
-            .disclosureVerify, .disclosureMark, .indexList, .indexExplain, .indexAdvise:
+            .stewardship, .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage,
+            .disclosureMarks,
+            .disclosureVerify, .disclosureMark, .indexList, .indexExplain, .indexAdvise, .datasetQuality:
             false
         }
     }

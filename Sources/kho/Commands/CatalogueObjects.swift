@@ -16,7 +16,7 @@ extension CatalogueNoun {
 }
 
 extension ObjectKind {
-    var plural: String { self == .agency ? "agencies" : name + "s" }
+    var plural: String { self == .agency ? "agencies" : self == .rules ? name : name + "s" }
 }
 
 enum AgencyNoun: CatalogueNoun {
@@ -50,22 +50,26 @@ enum AgreementNoun: CatalogueNoun {
     private static let term: @Sendable (Document) -> String? = { agreement in
         guard let state = agreement["state"]?.string, ["proposed", "approved", "suspended"].contains(state) else { return nil }
         if agreement["term"] == "past" { return "expired" }
+        if agreement["paused"] == true, state == "approved" { return "paused" }
         return agreement["term"] == "future" && state == "approved" ? "not yet valid" : nil
     }
 
-    /// Agreements with the members `term` (`past`, `current` or `future`) and `inForce`, at a time of the log in milliseconds.
+    /// Agreements with the members `term` (`past`, `current` or `future`), `inForce` and, during a pause, `paused`, at a time of the log in milliseconds.
     static func withTerms(_ agreements: [Document], at now: Int64) -> [Document] {
         agreements.map { agreement in
             func time(_ name: String) -> Int64? { agreement[name]?.string.flatMap { TimestampText.parse($0) } }
             let term = (time("until") ?? .max) <= now ? "past" : (time("from") ?? .min) > now ? "future" : "current"
-            let isInForce = term == "current" && agreement["state"] == "approved"
-            return .object((agreement.members ?? []) + [.init("term", .string(term)), .init("inForce", .bool(isInForce))])
+            func pause(_ name: String) -> Int64? { agreement["meta"]?["pause"]?[name]?.string.flatMap { TimestampText.parse($0) } }
+            let isPaused = (pause("from") ?? .max) <= now && now < (pause("until") ?? .min)
+            let isInForce = term == "current" && agreement["state"] == "approved" && !isPaused
+            let paused: [Document.Member] = isPaused ? [.init("paused", true)] : []
+            return .object((agreement.members ?? []) + [.init("term", .string(term)), .init("inForce", .bool(isInForce))] + paused)
         }
     }
 
     /// The same at the cluster's time, which after an outage is days behind every clock. Asks the nodes only if a term depends on it.
     static func withTerms(_ agreements: [Document], _ administration: Administration) async throws(CommandError) -> [Document] {
-        guard agreements.contains(where: { $0["from"] != nil || $0["until"] != nil }) else { return withTerms(agreements, at: 0) }
+        guard agreements.contains(where: { $0["from"] != nil || $0["until"] != nil || $0["meta"]?["pause"] != nil }) else { return withTerms(agreements, at: 0) }
         let look = try await ClusterLook.take(administration)
         return withTerms(agreements, at: look.nodes.compactMap { $0.replica?.logTime }.max() ?? 0)
     }
@@ -87,7 +91,7 @@ struct ListObjects<Noun: CatalogueNoun>: AsyncParsableCommand {
 
     func run() async throws {
         let administration = try cluster.administration()
-        var objects = try await administration.call(.catalogueList, ListRequest(kind: Noun.kind.name))
+        var objects = try await administration.call(.catalogueList, ListRequest(kind: Noun.kind.name, meta: true))
         if Noun.kind == .principal { objects = try await ClientCertificates.ends(administration).added(to: objects) }
         if Noun.kind == .agreement { objects = try await AgreementNoun.withTerms(objects, administration) }
         output.print(CatalogueReports.list(objects, kind: Noun.kind, columns: Noun.columns))
@@ -98,7 +102,8 @@ struct ListObjects<Noun: CatalogueNoun>: AsyncParsableCommand {
 struct ShowObject<Noun: CatalogueNoun>: AsyncParsableCommand {
     static var configuration: CommandConfiguration {
         CommandConfiguration(
-            commandName: "show", abstract: "Show one \(Noun.kind.name).", discussion: "-o yaml prints it in the form that kho \(Noun.kind.name) apply reads.")
+            commandName: "show", abstract: Noun.kind == .rules ? "Show the rules." : "Show one \(Noun.kind.name).",
+            discussion: "-o yaml prints it in the form that kho \(Noun.kind.name) apply reads.")
     }
     @Argument(help: ArgumentHelp(Noun.kind == .principal ? "Principal, as AGENCY/SYSTEM." : "Code of the \(Noun.kind.name)."))
     var code: String
@@ -109,7 +114,7 @@ struct ShowObject<Noun: CatalogueNoun>: AsyncParsableCommand {
         let administration = try cluster.administration()
         var document: Document
         do throws(CommandError) {
-            document = try await administration.call(.catalogueShow, ShowRequest(kind: Noun.kind.name, code: code))
+            document = try await administration.call(.catalogueShow, ShowRequest(kind: Noun.kind.name, code: code, meta: output.output != .yaml))
         } catch {
             var error = error
             if error.number == ErrorCode.notFound.rawValue { error.remedy = "kho \(Noun.kind.name) list" }
@@ -156,7 +161,7 @@ struct DatasetCommand: ParsableCommand {
         commandName: "dataset", abstract: "Manage datasets: owner, class and schema.",
         subcommands: [
             ListObjects<DatasetNoun>.self, ShowObject<DatasetNoun>.self, ApplyObjects<DatasetNoun>.self, DeleteObject<DatasetNoun>.self, DatasetOpenAPI.self,
-            DatasetInfer.self,
+            DatasetInfer.self, DatasetCheck.self, Review.self, Confirm.self, Pause.self,
         ])
 }
 
@@ -167,61 +172,4 @@ struct IssuerCommand: ParsableCommand {
             ListObjects<IssuerNoun>.self, ShowObject<IssuerNoun>.self, ApplyObjects<IssuerNoun>.self, Activate.self, Deactivate.self,
             DeleteObject<IssuerNoun>.self,
         ])
-}
-
-struct AgreementCommand: ParsableCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "agreement", abstract: "Manage agreements, which grant agencies access to datasets.",
-        subcommands: [
-            ListObjects<AgreementNoun>.self, ShowObject<AgreementNoun>.self, ApplyObjects<AgreementNoun>.self, Approve.self, Suspend.self, Revoke.self,
-            DeleteObject<AgreementNoun>.self,
-        ])
-
-    struct Approve: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Put an agreement into force.")
-        @OptionGroup var state: AgreementState
-        func run() async throws {
-            try await state.set(.approve)
-            await Grants(administration: try state.cluster.administration()).tell(ofAgreement: state.code)
-        }
-    }
-
-    struct Suspend: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(abstract: "Suspend an agreement until it is approved again.")
-        @OptionGroup var state: AgreementState
-        func run() async throws { try await state.set(.suspend) }
-    }
-
-    struct Revoke: AsyncParsableCommand {
-        static let configuration = CommandConfiguration(
-            abstract: "Revoke an agreement permanently.",
-            discussion: "Takes effect on all query nodes before the command returns: later reads show nothing that only this agreement allowed.")
-        @OptionGroup var state: AgreementState
-        func run() async throws { try await state.set(.revoke) }
-    }
-
-    struct AgreementState: ParsableArguments {
-        @Argument(help: "Agreement code.") var code: String
-        @Flag(help: "Show what would change; change nothing.") var dryRun = false
-        @OptionGroup var cluster: ClusterOptions
-        @OptionGroup var output: OutputOptions
-
-        func set(_ verb: ObjectChange.Verb) async throws {
-            let change = try ObjectChange.named(code, .agreement, verb)
-            let administration = try cluster.administration()
-            if dryRun {
-                // The refusal is to read and end as the command's own.
-                let run = ChangeRun(administration, told: { _, error in
-                    var error = error
-                    error.path = "code"
-                    return error.code == .refused ? CommandError(error, target: "agreement \(change.code)") : nil
-                })
-                try await run.carryOut(change, isDryRun: true, output)
-                return
-            }
-            let reply = try await administration.reply(.catalogueApply, change.request, target: "agreement \(code)")
-            for warning in reply.answer.object.warnings ?? [] { StandardStreams.warn(.relayed(warning)) }
-            output.print(CatalogueReports.applied([reply.document]))
-        }
-    }
 }

@@ -1,0 +1,27 @@
+/// Rules, stamps and pauses.
+extension Limits {
+    /// Bytes of the reason in a stamp.
+    package static let reasonBytes = 1_000
+    /// Holidays in the rules: those of some 60 years.
+    package static let holidays = 1_000
+    /// Days, working days, months or years of one period of the rules.
+    package static let periodUnits = 1_000
+    /// Agencies that the rules keep unnamed.
+    package static let unnamedAgencies = 1_000
+    /// Earlier references that an agreement remembers, so that an old file does not count as a new letter.
+    package static let pastReferences = 64
+    /// Proposals of an agency's stewards in 24 hours: each stays in the catalogue.
+    package static let proposalsADay = 20
+    /// Bytes of the document of a proposal or a decision: the longest condition, purpose and list of fields.
+    package static let actBytes = 32_768
+    /// Letters of `about.source`.
+    package static let sourceLetters = 1_000
+    /// Bytes of a STEWARD frame's body. Its document is taken apart on an event loop.
+    package static let stewardRequestBytes = 64 << 10
+    /// Bytes of one page of a steward method's answer: an eighth of a frame.
+    package static let stewardPageBytes = 1 << 20
+    /// Bytes of what is searched for in the listed datasets.
+    package static let catalogueWordsBytes = 600
+    /// Milliseconds between two changes of an agency's stewards on one node: each makes readers compile their plans.
+    package static let stewardChangeMilliseconds: UInt64 = 1_000
+}

@@ -1,0 +1,88 @@
+import Catalogue
+import Core
+import Wire
+
+/// The method `agreements`: agreements as their two parties and administrators see them.
+struct SeenAgreements {
+    let catalogue: Catalogue
+    let time: LogTime
+    let asker: Asker
+
+    private enum Side { case owner, consumer }
+
+    /// `{agreements, next?}`.
+    func page(_ query: AgreementQuery, bytesMax: Int) throws(StewardError) -> Document {
+        guard asker != .system, asker != .anonymous else { throw .denied }
+        let dataset = query.dataset.flatMap { catalogue.dataset(code: $0)?.id }
+        let seen = catalogue.agreements.filter { agreement in
+            query.code?.utf8.elementsEqual(agreement.code.utf8) != false
+                && (query.dataset == nil || agreement.dataset == dataset) && side(in: agreement) != nil
+        }
+        let sorted = Page.sorted(seen, after: query.after, code: \.code)
+        let page = Page.of(sorted, bytesMax: bytesMax, code: \.code) { document(of: $0) ?? .null }
+        return Page.document("agreements", page)
+    }
+
+    /// Nil if the asker does not see the agreement.
+    func document(of agreement: Agreement) -> Document? {
+        guard let side = side(in: agreement), let dataset = catalogue.dataset(agreement.dataset) else { return nil }
+        var members = catalogue.document(of: agreement).members(
+            named: Self.sharedMembers + (side == .owner ? ["where"] : []))
+        members.append(.init("owner", .string(catalogue.agency(dataset.owner)?.code ?? "")))
+        members += standing(of: agreement, on: dataset)
+        let stamps = [
+            ("proposed", agreement.proposed), ("decided", agreement.decided), ("suspended", agreement.suspended),
+        ]
+        for case (let name, let stamp?) in stamps { members.append(.init(name, shown(stamp).document)) }
+        var pauses = [("pause", agreement.pauses.pending(at: time))]
+        // A former consumer hears no news of the dataset.
+        if side == .owner || (agreement.state == .approved && agreement.until.map { time < $0 } != false) {
+            pauses.append(("datasetPause", dataset.pauses.pending(at: time)))
+        }
+        for case (let name, var pause?) in pauses {
+            pause.announced = shown(pause.announced)
+            members.append(.init(name, pause.document))
+        }
+        return .object(members)
+    }
+
+    /// By the log's time, which a steward cannot learn otherwise.
+    private func standing(of agreement: Agreement, on dataset: Dataset) -> [Document.Member] {
+        let isPast = agreement.until.map { $0 <= time } ?? false, isFuture = agreement.from.map { time < $0 } ?? false
+        let holds = agreement.state == .approved && !isPast && !isFuture
+        let isPaused = holds && (agreement.pauses.isInForce(at: time) || dataset.pauses.isInForce(at: time))
+        let term = isPast ? "past" : isFuture ? "future" : "current"
+        let members = [Document.Member("term", .string(term)), Document.Member("inForce", .bool(holds && !isPaused))]
+        return isPaused ? members + [.init("paused", true)] : members
+    }
+
+    private static let sharedMembers = [
+        "code", "dataset", "consumer", "consumerAgency", "actions", "fields", "purpose", "from", "until",
+        "recordsADay", "reference", "state",
+    ]
+
+    /// Administrators see what owners see.
+    private func side(in agreement: Agreement) -> Side? {
+        guard case .steward(let agency) = asker else { return asker == .administrator ? .owner : nil }
+        guard let dataset = catalogue.dataset(agreement.dataset) else { return nil }
+        if dataset.owner == agency { return .owner }
+        guard catalogue.consumerAgency(of: agreement) == agency else { return nil }
+        return dataset.listed || Self.isKnownToConsumer(agreement) ? .consumer : nil
+    }
+
+    /// Whether the agreement shows that its consumer has asked for it or has had the right. Any other may be an
+    /// administrator's draft, which must not tell of an unlisted dataset.
+    private static func isKnownToConsumer(_ agreement: Agreement) -> Bool {
+        agreement.state == .approved || agreement.decided?.act == .approve || agreement.answered?.act == .approve
+            || agreement.proposed?.isBySteward == true
+    }
+
+    /// An agency sees the names of its own staff alone.
+    private func shown(_ stamp: Stamp) -> Stamp {
+        guard case .steward(let agency) = asker else { return stamp }
+        var stamp = stamp
+        let own = (catalogue.agency(agency)?.code ?? "") + "/"
+        if !stamp.principal.utf8.starts(with: own.utf8) { stamp.endUser = nil }
+        return stamp
+    }
+}
