@@ -35,6 +35,7 @@ extension ReportDocument {
         ]
         self.init(
             title: "Catalogue of shared data", time: annex.time, logIndex: annex.index.map { UInt64(clamping: $0) },
+            notes: ["Only listed datasets are in this report."],
             sections: [
                 ReportSection(title: "Datasets by owner", columns: columns, groups: datasets),
                 ReportSection(

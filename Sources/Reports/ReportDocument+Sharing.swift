@@ -55,7 +55,7 @@ extension ReportDocument {
                     columns: ["dataset", ReportColumn("downloads", hasBars: true), "requests", "records"],
                     rows: datasets),
                 ReportSection(
-                    title: "Twelve months",
+                    title: "Twelve months", notes: ["Reads from before the disclosure log began are not counted."],
                     columns: ["month", ReportColumn("requests", hasBars: true)] + records + ["downloads"],
                     rows: months),
             ])

@@ -23,6 +23,14 @@ package struct ReportDocument: Sendable {
         self.sections = sections
     }
 
+    /// The report with what it lacks among its notes. The title says so too, since each sheet of a workbook has that.
+    package func lacking(_ gaps: [Message]) -> ReportDocument {
+        guard !gaps.isEmpty else { return self }
+        var report = self
+        (report.title, report.notes) = ("\(title) (incomplete)", notes + gaps)
+        return report
+    }
+
     /// The line with time and log index.
     package func stamp(in localization: Localization) -> String {
         let time = ReportCell.time(time).text(in: localization)

@@ -41,6 +41,7 @@ import Testing
     @Test func anAnswerOfNoDatasetIsIncomplete() throws {
         let none = try held([dataset("codes", namesPerson: false)])
         #expect(none.sources.isEmpty && none.failure?.status == .checkFailed)
+        #expect(none.document(at: 0).text(in: english).contains("No dataset could be searched"))
         #expect(try held([dataset("codes", namesPerson: false), dataset("people")]).failure == nil)
     }
 
@@ -72,7 +73,18 @@ import Testing
         data.sources[0].gap = HeldData.Gap(.unreachable(["10.0.0.1:7400: refused"]))
         let document = data.document(at: 0)
         #expect(document.sections[0].groups[0].rows[0][3] == .empty)
+        #expect(data.report.body["datasets"]?.array?.first?["found"] == .null)
         #expect(document.text(in: english).contains("KHO-8007") && !document.text(in: english).contains("10.0.0.1"))
+    }
+
+    @Test func aFieldThatTheOfficeMayOnlyWriteIsNotShownAsEmpty() throws {
+        var partial = dataset("people", isWhole: false)
+        let note = FieldDefinition(id: FieldID(2), name: "note", kind: .string, sensitivity: .personal)
+        (partial.schema, partial.writeOnly) = (Schema(version: 1, fields: [Self.field, note]), [note.id])
+        var data = try held([partial])
+        data.sources[0].records = [try RecordRowsTests().record("k", [(Self.field.id, .string("1"))])]
+        #expect(data.document(at: 0).sections[1].groups[0].rows == [[.text("number"), .text("1")]])
+        #expect(!data.report.rendered(.json).contains("note"))
     }
 
     private func shown(_ lines: [(principal: String, purpose: String)]) throws -> ShownData {

@@ -142,8 +142,8 @@ extension ProcessTests {
         try cluster.command(["node", "restore", backup, "--key", backupKey, "--config", first.configuration])
         for node in [first, query] { try cluster.start(node.name) }
         _ = try await succeed("disclosure", "report", year)
-        let short = try cluster.run(["disclosure", "report", year])
-        #expect(short.errors.contains("\(query.name) is no member"), "\(short.errors)")
+        let short = try cluster.run(["disclosure", "report", year, "-o", "json"])
+        #expect([short.errors, short.output].allSatisfy { $0.contains("\(query.name) is no member") }, "\(short)")
         _ = try await succeed("member", "add", "--learner", query.adminAddress)
         try await wait(for: "the missing mark", seconds: 40, saying: { "" }) { try await counted() == "so/app,4,5,0,0" }
         _ = try await succeed("export", "dan", as: "app")

@@ -143,5 +143,13 @@ extension ProcessTests {
         let partial = try cluster.run(search + ["--timeout", "3s"])
         #expect(partial.status == 2 && partial.output.contains("(incomplete)"), "\(partial.errors)")
         #expect(partial.output.contains("The log of the node \(query.name) could not be searched"))
+
+        // So it is in every form of the statistics.
+        let sharing = ["report", "sharing", String(today.text.prefix(7)), "--timeout", "3s", "-o", "json"]
+        let figures = try cluster.run(sharing + ["-f", folder + "/sharing.html"])
+        let warning = "the newest reads of \(query.name) may have no mark yet"
+        #expect(try json(figures)["warnings"] == [.string(warning)] && figures.errors.contains(warning))
+        let printed = try Files.text(folder + "/sharing.html")
+        #expect(printed.contains("(incomplete)</h1>") && printed.contains("Reads may be missing: \(warning)."))
     }
 }

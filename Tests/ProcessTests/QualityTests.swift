@@ -102,6 +102,7 @@ extension ProcessTests {
         let seen = try json(partial.output)
         #expect(seen["count"] == 12 && seen["unchecked"] == ["commune"] && seen["seesAll"] == false)
         #expect(partial.errors.contains("The codes of these fields were not checked: commune."))
+        #expect(seen["warnings"]?.array?.count == 2 && forms[1].contains("Only the chosen datasets"))
 
         // Mistakes leave an earlier file as it is.
         try Files.write("-----BEGIN CERTIFICATE-----\n", to: path("certificate.html"))

@@ -60,6 +60,18 @@ import Wire
         #expect(pages[2].contains("Thống kê chia sẻ dữ liệu tháng 11/2026"))
     }
 
+    @Test func whatAReportLacksIsInItsFileAndOnEachSheet() throws {
+        let vietnamese = Localization(.vietnamese)
+        let whole = reports(saying: "x", in: .vietnamese, isPublished: false)[2]
+        #expect(whole.lacking([]).page(in: vietnamese).text == whole.page(in: vietnamese).text)
+        let report = whole.lacking([.verbatim("q1?")])
+        let title = "Thống kê chia sẻ dữ liệu tháng 11/2026 (chưa đầy đủ)"
+        #expect(["<h1>\(title)</h1>", "<p>q1?</p>"].allSatisfy(report.page(in: vietnamese).text.contains))
+        let sheets = try WorkbookReader(try report.workbook(in: vietnamese)).sheets
+        #expect(sheets.count == 4 && sheets.allSatisfy { $0.rows[0].values.contains(.text(title)) })
+        #expect(sheets[0].rows.contains { $0.values.contains(.text("q1?")) })
+    }
+
     @Test func thePublishedFormsHaveNoColumnsForWhatTheyLack() {
         let english = Localization(.english)
         let made = reports(saying: "x", in: .english, isPublished: true)

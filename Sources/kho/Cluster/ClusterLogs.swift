@@ -55,7 +55,10 @@ struct ClusterLogs {
     }
 
     /// Has the nodes mark what they have logged and counted, and warns of query nodes that do not.
-    func markNow() async {
+    ///
+    /// - Returns: those warnings.
+    @discardableResult
+    func markNow() async -> [Message] {
         var marked: Set<String> = []
         await withTaskGroup(of: String?.self) { group in
             for node in nodes {
@@ -65,9 +68,10 @@ struct ClusterLogs {
             }
             for await case let name? in group { marked.insert(name) }
         }
-        for node in nodes where node.servesClients && !marked.contains(node.name) {
-            StandardStreams.warn("the newest reads of \(node.name) may have no mark yet")
-        }
+        let unmarked = nodes.filter { $0.servesClients && !marked.contains($0.name) }
+        let warnings = unmarked.map { node -> Message in "the newest reads of \(node.name) may have no mark yet" }
+        for warning in warnings { StandardStreams.warn(warning) }
+        return warnings
     }
 
     /// Has one node mark what it has logged and counted. False if something may still lack its mark.
@@ -100,10 +104,16 @@ struct ClusterLogs {
         return named + ["the cluster has no query node: reads of a former one are counted when it is added again"]
     }
 
-    /// Warns of nodes outside the cluster whose reads the statistics of the period may lack.
-    func warnOfAbsences(in period: Range<Int64>) async throws(CommandError) {
+    /// Has the nodes mark, and warns of those whose reads the statistics of the period may lack. After a restoration
+    /// or an outage, lines of any period may lack their marks.
+    ///
+    /// - Returns: the warnings, for the report itself.
+    func prepareStatistics(of period: Range<Int64>) async throws(CommandError) -> [Message] {
+        let unmarked = await markNow()
         let last = try await call(.disclosureMarks, .lastOfEachLog).marks
-        for warning in Self.absences(of: last, among: nodes, in: period) { StandardStreams.warn(warning) }
+        let absent = Self.absences(of: last, among: nodes, in: period)
+        for warning in absent { StandardStreams.warn(warning) }
+        return unmarked + absent
     }
 
     /// All pages as one.

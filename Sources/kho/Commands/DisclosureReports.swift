@@ -28,33 +28,36 @@ extension DisclosureCommand {
             guard Set(groups).isSubset(of: ["owner", "consumer", "dataset"]), Set(groups).count == groups.count else {
                 throw CommandError.usage("--by must be some of owner,consumer,dataset, not \"\(by)\"")
             }
-            let sums = try await sums(in: period)
+            let (sums, warnings) = try await sums(in: period)
             let columns: [Table.Column] = [
                 .init("REQUESTS", "requests", .count), .init("RECORDS", "records", .count),
                 .init("NOT FOUND", "keysNotFound", .count), .init("DOWNLOADS", "downloads", .count),
             ]
+            let body: Document = [
+                "period": .string(self.period), "usage": .array(Self.rows(sums, by: groups)),
+                "warnings": warnings.map(\.description).document,
+            ]
             output.print(
                 Report(
-                    schema: "kho.disclosure.report/1",
-                    body: ["period": .string(self.period), "usage": .array(Self.rows(sums, by: groups))], rows: "usage",
+                    schema: "kho.disclosure.report/1", body: body, rows: "usage",
                     columns: groups.map { Table.Column($0.uppercased(), $0) } + columns))
         }
 
-        private func sums(in period: Period) async throws(CommandError) -> [UsageSum] {
+        private func sums(in period: Period) async throws(CommandError) -> ([UsageSum], warnings: [Message]) {
             var access = nodes.access
             access.reach.endpoints = ReachOptions.split(endpoints)
             guard try !access.isConsumer() else {
                 let request = MonthRequest(month: self.period)
                 let sums = try await StewardPort(access).call(.usage, request.document, as: UsageList.self).usage
-                if period.includesToday { StandardStreams.note("reads of the last ten minutes may not be counted yet") }
-                return sums
+                guard period.includesToday else { return (sums, []) }
+                let note: Message = "reads of the last ten minutes may not be counted yet"
+                StandardStreams.note(note)
+                return (sums, [note])
             }
             let logs = try await nodes.logs()
-            // After a restoration or an outage, lines of any period may lack their marks.
-            await logs.markNow()
+            let warnings = try await logs.prepareStatistics(of: period.start..<period.end)
             let sums = try await logs.call(.disclosureUsage, UsageRequest(year: period.year, month: period.month))
-            try await logs.warnOfAbsences(in: period.start..<period.end)
-            return sums
+            return (sums, warnings)
         }
 
         private static func rows(_ sums: [UsageSum], by groups: [String]) -> [Document] {

@@ -7,20 +7,37 @@ import Reports
 import Wire
 
 extension ReportCommand {
-    /// What the reports on the catalogue share.
+    /// What all reports share.
     struct Selection: ParsableArguments {
         @Option(help: ArgumentHelp("Only the datasets of this agency.", valueName: "code"))
         var agency: String?
         @OptionGroup var report: ReportOptions
         @OptionGroup var cluster: ClusterOptions
 
-        var language: Language {
-            report.language.map { $0 == .en ? .english : .vietnamese } ?? Localization.current.language
+        /// Throws if an administrator names an unknown agency. A steward is told of no other agency.
+        func open() async throws(CommandError) -> (output: ReportOutput, port: StewardPort) {
+            try DisclosureCommand.refuseRepeats(of: ["--agency"])
+            var output = try report.open(try cluster.settings())
+            let port = try cluster.stewardPort()
+            if port.isConsumer {
+                output.selections = ["Only the datasets of the steward's agency are in this report."]
+            } else if let agency, let administration = port.administration {
+                let name = try await Self.name(ofAgency: agency, administration)
+                output.selections = ["Only the datasets of \(name) are in this report."]
+            }
+            return (output, port)
         }
 
-        func open() throws(CommandError) -> (output: ReportOutput, port: StewardPort) {
-            try DisclosureCommand.refuseRepeats(of: ["--agency"])
-            return (try report.open(try cluster.settings()), try cluster.stewardPort())
+        private static func name(
+            ofAgency code: String, _ administration: Administration
+        ) async throws(CommandError) -> String {
+            let agencies = try await administration.call(.catalogueList, ListRequest(kind: "agency"))
+            if let found = agencies.first(where: { $0["code"]?.string == code }) {
+                return found["name"]?.string ?? code
+            }
+            let known = agencies.compactMap { $0["code"]?.string }
+            let message = Message("there is no agency \(code)").suggesting(code, among: known)
+            throw CommandError(ErrorCode.notFound.rawValue, message, remedy: "kho agency list")
         }
     }
 
@@ -31,14 +48,14 @@ extension ReportCommand {
         @OptionGroup var selection: Selection
 
         func run() async throws {
-            let (output, port) = try selection.open()
+            let (output, port) = try await selection.open()
             let annex = try await Annex.whole { after async throws(CommandError) in
                 let request = AnnexRequest(agency: selection.agency, after: after)
                 return try await port.call(.annex, request.document, as: Annex.self)
             }
             let members = ["owner", "code", "name", "sharing", "description", "source", "frequency", "reviewed"]
             try output.write(
-                ReportDocument(annex, in: selection.language),
+                ReportDocument(annex, in: output.language),
                 data: ReportCommand.data("catalogue", annex.document, rows: "datasets", members))
             if let unlisted = annex.unlisted, !unlisted.isEmpty {
                 StandardStreams.note("not listed, and so not in the report: \(unlisted.joined(separator: ", "))")
@@ -56,7 +73,7 @@ extension ReportCommand {
         @OptionGroup var selection: Selection
 
         func run() async throws {
-            let (output, port) = try selection.open()
+            let (output, port) = try await selection.open()
             let request = DueRequest(agency: selection.agency, within: within)
             let due = try await port.call(.due, request.document, as: DueList.self)
             let members = ["agency", "duty", "dataset", "agreement", "consumer", "day", "overdue", "contact"]
@@ -78,20 +95,21 @@ extension ReportCommand {
             guard let period = try? DisclosureCommand.Period(month), period.month != nil else {
                 throw CommandError.usage("expected a month such as 2026-11, not \"\(month)\"")
             }
-            let (output, port) = try selection.open()
-            var logs: ClusterLogs?
-            if let administration = port.administration { logs = try await ClusterLogs(administration) }
-            await logs?.markNow()
+            let (output, port) = try await selection.open()
+            var warnings: [Message] = []
+            if let administration = port.administration {
+                warnings = try await ClusterLogs(administration).prepareStatistics(of: period.start..<period.end)
+            }
             let request = MonthRequest(month: month, agency: selection.agency)
             let figures = try await port.call(.sharing, request.document, as: SharingFigures.self)
-            try await logs?.warnOfAbsences(in: period.start..<period.end)
+            let body = (figures.document.members ?? []) + [.init("warnings", warnings.map(\.description).document)]
             let members = [
                 "agency", "name", "datasets", "agreements", "requests", "records", "downloads", "proposals", "approved",
                 "refused", "late",
             ]
             try output.write(
-                ReportDocument(figures, in: selection.language),
-                data: ReportCommand.data("sharing", figures.document, rows: "owners", members))
+                ReportDocument(figures, in: output.language).lacking(warnings.map { "Reads may be missing: \($0)." }),
+                data: ReportCommand.data("sharing", .object(body), rows: "owners", members))
         }
     }
 

@@ -16,13 +16,12 @@ extension ReportCommand {
                 """)
         @Argument(help: ArgumentHelp("Dataset codes (default: all).", valueName: "dataset"))
         var datasets: [String] = []
-        @Option(help: ArgumentHelp("Only the datasets of this agency.", valueName: "code"))
-        var agency: String?
-        @OptionGroup var report: ReportOptions
-        @OptionGroup var cluster: ClusterOptions
+        @OptionGroup var selection: Selection
 
         func run() async throws {
-            let output = try report.open(try cluster.settings())
+            var output = try await selection.open().output
+            if !datasets.isEmpty { output.selections.append("Only the chosen datasets are in this report.") }
+            let cluster = selection.cluster
             let administration = try cluster.administration()
             let codes = try await chosen(administration)
             let look = try await ClusterLook.take(administration)
@@ -44,7 +43,7 @@ extension ReportCommand {
             let result = QualityReport(
                 datasets: found, time: found.last?.time ?? WallClock.now(),
                 index: found.last?.index ?? state.appliedIndex)
-            try output.write(result.document, data: result.data(as: report.output.output))
+            try output.write(result.document, data: result.data(as: selection.report.output.output))
         }
 
         /// The codes, by owner.
@@ -52,14 +51,7 @@ extension ReportCommand {
             let all = try await administration.call(.catalogueList, ListRequest(kind: "dataset")).map {
                 (owner: $0["owner"]?.string ?? "", code: $0["code"]?.string ?? "")
             }
-            if let agency {
-                let known = try await administration.call(.catalogueList, ListRequest(kind: "agency"))
-                    .compactMap { $0["code"]?.string }
-                guard known.contains(agency) else {
-                    let message = Message("there is no agency \(agency)").suggesting(agency, among: known)
-                    throw CommandError(ErrorCode.notFound.rawValue, message, remedy: "kho agency list")
-                }
-            }
+            let agency = selection.agency
             for code in datasets {
                 guard let owner = all.first(where: { $0.code == code })?.owner else {
                     let message = Message("there is no dataset \(code)").suggesting(code, among: all.map(\.code))

@@ -37,18 +37,20 @@ extension HeldData.Gap {
 extension HeldData {
     /// The answer to the person. Its first section says of each dataset whether it was read in full.
     func document(at time: Int64) -> ReportDocument {
-        var notes: [Message] = ["Person's number: \(person.text)", "Case number: \(caseNumber)"]
+        let notes: [Message] = [
+            "Person's number: \(person.text)", "Case number: \(caseNumber)",
+            "This answer covers the datasets below. Data that is kept elsewhere is not in it.",
+        ]
+        var gaps: [Message] = []
+        if sources.isEmpty { gaps.append("No dataset could be searched by a person's number.") }
         if !sources.allSatisfy({ $0.gap == nil }) {
-            notes.append("Not every dataset below was searched in full. Ask the owners of those for the rest.")
+            gaps.append("Not every dataset below was searched in full. Ask the owners of those for the rest.")
         }
-        if !doubtful.isEmpty { notes.append("Some datasets outside the published catalogue could not be searched.") }
-        notes.append("This answer covers the datasets below. Data that is kept elsewhere is not in it.")
+        if !doubtful.isEmpty { gaps.append("Some datasets outside the published catalogue could not be searched.") }
         let rows = sources.map { source -> [ReportCell] in
-            let isUnread = source.gap != nil && source.gap != .partlyHidden && source.records.isEmpty
-            return [
+            [
                 .text(source.name), .text(source.ownerName), source.contact.map(ReportCell.text) ?? .empty,
-                // No 0 where nobody has looked.
-                isUnread ? .empty : .count(Int64(source.records.count)),
+                source.found.map(ReportCell.count) ?? .empty,
                 source.gap.map { .alert($0.message) } ?? .message("searched in full"),
             ]
         }
@@ -56,8 +58,9 @@ extension HeldData {
             title: "Datasets with data on persons",
             columns: ["dataset", "owning agency", "contact", "records", "result"], rows: rows)
         return ReportDocument(
-            title: isComplete ? "Data held on a person" : "Data held on a person (incomplete)", time: time,
-            logIndex: nil, notes: notes, sections: [summary] + sources.compactMap(\.section))
+            title: "Data held on a person", time: time, logIndex: nil, notes: notes,
+            sections: [summary] + sources.compactMap(\.section)
+        ).lacking(gaps)
     }
 
     /// The same for programs. CSV has the datasets without their records.
@@ -87,13 +90,21 @@ extension HeldData {
 }
 
 extension HeldData.Source {
+    /// Nil where nobody has looked: 0 would say that nothing is held.
+    fileprivate var found: Int64? { records.isEmpty && gap != nil && gap != .partlyHidden ? nil : Int64(records.count) }
+
+    /// A field that the caller may only write would look empty.
+    private var readable: [FieldDefinition] {
+        description.map { dataset in dataset.schema.fields.filter { !dataset.writeOnly.contains($0.id) } } ?? []
+    }
+
     /// Each record with a row for each field; nil without records.
     fileprivate var section: ReportSection? {
         guard let dataset = description, !records.isEmpty else { return nil }
         let groups = records.map { record in
             ReportSection.Group(
                 title: .verbatim("\(dataset.keyTitle ?? dataset.keyName): \(RecordRows.text(of: record.key))"),
-                rows: dataset.schema.fields.map { field in
+                rows: readable.map { field in
                     [.text(field.title.isEmpty ? field.name : field.title), ReportCell(record[field.id] ?? .null)]
                 })
         }
@@ -102,11 +113,11 @@ extension HeldData.Source {
     }
 
     fileprivate var document: Document {
-        let rows = description.map { RecordRows(dataset: $0, fields: $0.schema.fields) }
+        let rows = description.map { RecordRows(dataset: $0, fields: readable) }
         return [
             "dataset": .string(code), "name": .string(name), "ownerName": .string(ownerName),
             "contact": contact.map(Document.string) ?? .null, "gap": gap.map { .string($0.name) } ?? .null,
-            "found": .int(Int64(records.count)), "records": .array(records.compactMap { rows?.document(of: $0) }),
+            "found": found.document, "records": .array(records.compactMap { rows?.document(of: $0) }),
         ]
     }
 }

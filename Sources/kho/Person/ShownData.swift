@@ -93,8 +93,6 @@ struct ShownData {
         var notes: [Message] = ["Person's number: \(person.text)"]
         if let day = period.since { notes.append("Reads before \(day.text) are left out.") }
         if let day = period.until { notes.append("Reads after \(day.text) are left out.") }
-        notes += unsearched.map { "The log of the node \($0) could not be searched in full, so reads may be missing." }
-        if isOfCopy { notes.append("Only a copy of one node's log was searched, so reads may be missing.") }
         notes.append(
             "This answer covers the datasets of the published catalogue, from when each began to log persons' numbers.")
         let entries = entries
@@ -103,13 +101,16 @@ struct ShownData {
                 title: title, columns: ["day", "agency", "system", "dataset", "personal fields", "purpose"],
                 rows: entries.filter { $0.isShown == isShown }.map(\.cells))
         }
-        let isComplete = unsearched.isEmpty && !isOfCopy
+        var gaps: [Message] = unsearched.map {
+            "The log of the node \($0) could not be searched in full, so reads may be missing."
+        }
+        if isOfCopy { gaps.append("Only a copy of one node's log was searched, so reads may be missing.") }
         return ReportDocument(
-            title: isComplete ? "Who was shown a person's data" : "Who was shown a person's data (incomplete)",
-            time: time, logIndex: nil, notes: notes,
+            title: "Who was shown a person's data", time: time, logIndex: nil, notes: notes,
             sections: [
                 section("Data that was shown", isShown: true), section("Searches by the number", isShown: false),
-            ])
+            ]
+        ).lacking(gaps)
     }
 
     /// The same for programs.

@@ -41,8 +41,9 @@ struct FaultReport {
             [.text(RecordRows.text(of: fault.key)), .text(name(of: fault)), .message(.word(fault.kind.words))]
         }
         return ReportDocument(
-            title: "Faults in \(dataset.name) (\(dataset.code))", time: time, logIndex: index, notes: notes + gaps,
-            sections: [ReportSection(title: "Faults", columns: ["key", "field", "fault"], rows: rows)])
+            title: "Faults in \(dataset.name) (\(dataset.code))", time: time, logIndex: index, notes: notes,
+            sections: [ReportSection(title: "Faults", columns: ["key", "field", "fault"], rows: rows)]
+        ).lacking(gaps)
     }
 
     var data: Report {
@@ -56,6 +57,7 @@ struct FaultReport {
             "dataset": .string(dataset.code), "time": .int(time), "index": index.map { Int64(clamping: $0) }.document,
             "records": .int(Int64(search.records)), "seesAll": .bool(seesAll), "unchecked": unchecked.document,
             "count": .int(Int64(search.faultCount)), "faults": .array(rows),
+            "warnings": gaps.map(\.description).document,
         ]
         return Report(
             schema: "kho.dataset.check/1", body: body, rows: "faults",

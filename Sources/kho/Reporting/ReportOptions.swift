@@ -40,9 +40,15 @@ struct ReportOutput {
     fileprivate let file: OutputFile?
     fileprivate let options: OutputOptions
     fileprivate let localization: Localization
+    /// What the command line has left out of the report. They become its first notes.
+    var selections: [Message] = []
+
+    var language: Language { localization.language }
 
     /// Writes the file, or else prints the tables. `-o json`, `yaml` and `csv` print `data`, with or without a file.
     func write(_ document: ReportDocument, data: Report) throws(CommandError) {
+        var document = document
+        document.notes = selections + document.notes
         if let file {
             try file.write(bytes(of: document, for: file.path))
             try file.finish()
