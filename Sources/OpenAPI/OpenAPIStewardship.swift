@@ -10,7 +10,8 @@ struct OpenAPIStewardship {
         let after = Part.parameter("after", "The member `after` of the page before", Self.text)
         let words = Part.parameter("q", "Words that must all occur; capitals and tone marks do not count", Self.text)
         let dataset = Part.parameter("dataset", "Only those about this dataset", OpenAPIService.datasetCode)
-        let within = Part.parameter("within", "Days ahead for ends of terms", ["type": "integer", "minimum": 0])
+        let days: Document = ["type": "integer", "minimum": 0, "maximum": .int(Limits.termWarningDaysMax)]
+        let within = Part.parameter("within", "Days ahead for ends of terms", days)
         let month: Document = [
             "name": "month", "in": "query", "required": true, "description": "A month such as 2026-11, or a year",
             "schema": ["type": "string", "pattern": "^[0-9]{4}(-(0[1-9]|1[0-2]))?$"],

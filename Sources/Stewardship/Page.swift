@@ -4,7 +4,7 @@ import Core
 /// numbers would tell how many others there are.
 enum Page {
     /// Bytes of an answer beside its elements: the frame's header, the cursor and a few short members.
-    private static let surroundingBytes = 1_024
+    static let surroundingBytes = 1_024
 
     /// The first items that fit, one at the least, and the cursor after them if more follow.
     static func of<Item>(

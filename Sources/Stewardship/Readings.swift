@@ -5,7 +5,7 @@ import Wire
 
 /// The reading methods: functions of a snapshot and of who asks. Each judges the right itself.
 enum Readings {
-    /// - Parameter bytesMax: after so many bytes of elements a page ends.
+    /// - Parameter bytesMax: of the largest frame that the caller takes.
     static func answer(
         _ method: StewardMethod, _ body: Document, for asker: Asker, bytesMax: Int, _ view: borrowing ReadView
     ) throws(StewardError) -> Document {
@@ -15,8 +15,14 @@ enum Readings {
         case .agreements:
             let seen = SeenAgreements(catalogue: view.catalogue, time: view.state.time, asker: asker)
             return try seen.page(try request(body), bytesMax: bytesMax)
-        case .due: return try due(try request(body), for: asker, view).document
-        case .usage: return try usage(try request(body), for: asker, view).document
+        case .due:
+            let list = try due(try request(body), for: asker, view)
+            if let error = WireError.excess(of: list.duties, bytesMax: bytesMax) { throw .refused(error) }
+            return list.document
+        case .usage:
+            let list = try usage(try request(body), for: asker, view)
+            if let error = WireError.excess(of: list.usage, bytesMax: bytesMax) { throw .refused(error) }
+            return list.document
         case .annex: return try annex(try request(body), for: asker, bytesMax: bytesMax, view).document
         case .sharing: return try sharing(try request(body), for: asker, view).document
         case .published: return try published(view).document

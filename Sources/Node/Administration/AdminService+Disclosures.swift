@@ -1,6 +1,7 @@
 import Catalogue
 import Core
 import Disclosures
+import Stewardship
 import Store
 import Wire
 
@@ -47,7 +48,9 @@ extension AdminService {
         }
         var sums: [UsageKey: ReadCounts] = [:]
         for row in rows { sums[row.key, default: ReadCounts()] += row.counts }
-        return sums.sorted { $0.key < $1.key }.map { UsageSum($0.key, $0.value) }
+        let list = sums.sorted { $0.key < $1.key }.map { UsageSum($0.key, $0.value) }
+        if let error = WireError.excess(of: list, bytesMax: Limits.frameBytes) { throw Failure(error) }
+        return list
     }
 
     /// A page of one log's marks. It goes on from `log/file/bytes`.

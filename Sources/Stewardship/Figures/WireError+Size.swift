@@ -1,0 +1,31 @@
+import Core
+import Wire
+
+/// Duties and sums of reads have no pages, so that each list is of one state. A catalogue can outgrow their frame.
+extension WireError {
+    /// `TOO_LARGE` with what to do; nil if the duties fit a frame of so many bytes.
+    static func excess(of duties: [Duty], bytesMax: Int) -> WireError? {
+        if fits(duties, bytesMax) { return nil }
+        let count = duties.count
+        let detail =
+            "\(count) duties do not fit one answer of \(bytesMax) bytes: ask for one agency, or for fewer days ahead"
+        return WireError(.tooLarge, detail: detail)
+    }
+
+    /// The same for sums of reads.
+    package static func excess(of sums: [UsageSum], bytesMax: Int) -> WireError? {
+        if fits(sums, bytesMax) { return nil }
+        let count = sums.count
+        let detail =
+            "\(count) sums do not fit one answer of \(bytesMax) bytes: ask for one month, or use `kho report sharing`"
+        return WireError(.tooLarge, detail: detail)
+    }
+
+    private static func fits(_ rows: [some AdminValue], _ bytesMax: Int) -> Bool {
+        var room = bytesMax - Page.surroundingBytes
+        return rows.allSatisfy { row in
+            room -= row.document.encoded().count
+            return room >= 0
+        }
+    }
+}
