@@ -136,6 +136,7 @@ import Wire
         let (hasCatalogue, hasStatistics) = (pages == ["catalogue"], pages == ["statistics"])
         let publication = try Publication(document: try world.ask(.published, as: .anonymous))
         #expect(publication.hasCatalogue == hasCatalogue && publication.months.isEmpty != hasStatistics)
+        #expect(publication.openMonth == (hasStatistics ? "2026-12" : nil))
         #expect(try world.refusal(.annex, as: .anonymous) == (hasCatalogue ? nil : WireError(.denied)))
         #expect(
             try world.refusal(.sharing, Self.november, as: .anonymous) == (hasStatistics ? nil : WireError(.denied)))

@@ -69,7 +69,26 @@ import Wire
         let own = try json("disclosure", "report", month, as: "desk")["usage"]?.array ?? []
         #expect(own.map { $0["dataset"] } == ["firms"])
         #expect(sharing["owners"]?.array?.last?["requests"] == own.first?["requests"])
-        #expect(try await visitor.open("/mo/statistics/\(month)").status == 404)
+        #expect(sharing["warnings"] == [])
+
+        // Until a month has closed, the statistics say when they come.
+        let awaited = try await visitor.open(try await visitor.open("/mo/en/").link("Statistics of sharing"))
+        #expect(awaited.status == 200 && awaited.text.contains("No month has statistics yet. The first, those of"))
+        for path in ["/statistics/\(month)", "/statistics.xlsx"] {
+            let early = try await visitor.open("/mo" + path)
+            #expect(early.status == 404 && early.text.contains("Chưa có số liệu của tháng nào"))
+        }
+
+        // A report of a part says so, and a mistyped agency is named.
+        for report in [["catalogue"], ["due"], ["sharing", month], ["quality"]] {
+            let part = try served.cluster.run(["report"] + report + ["--agency", "tax"])
+            #expect(part.output.contains("Only the datasets of B are in this report."), "\(part.errors)")
+            let wrong = try served.cluster.run(["report"] + report + ["--agency", "taz"])
+            #expect(wrong.errors.contains(#"there is no agency taz; did you mean "tax"?"#), "\(wrong.errors)")
+        }
+        #expect(try served.cluster.run(["report", "due"], as: "desk").output.contains("of the steward's agency"))
+        let foreign = try served.cluster.run(["report", "due", "--agency", "owne"], as: "desk")
+        #expect(foreign.status == 77 && !foreign.errors.contains("did you mean"))
     }
 
     /// A month of a real cluster cannot be closed here, so its answers are given.
@@ -77,7 +96,7 @@ import Wire
         let asked = Questions()
         let reports = PublishedReports { method, request async throws(Problem) in
             var (publication, figures) = (Publication(), SharingFigures())
-            publication.months = ["2026-11", "2026-10", "2026-09"]
+            (publication.months, publication.openMonth) = (["2026-11", "2026-10", "2026-09"], "2026-12")
             guard method == .sharing, let month = request["month"]?.string else { return publication.document }
             asked.months.withLock { $0.append(month) }
             guard month != "2026-09" else { throw Problem(.unavailable) }
@@ -109,6 +128,7 @@ import Wire
         #expect(page.text.contains("tháng 11/2026"))
         #expect(
             try page.link("10/2026") == "/mo/statistics/2026-10" && page.link("English") == "/mo/en/statistics/2026-11")
+        #expect(try await open("/en/statistics/2026-12").text.contains("Its statistics appear on 2027-01-01."))
         #expect(asked.months.withLock { $0.sorted() } == ["2026-10", "2026-11"])
         #expect(try await open("/statistics/2026-09").status == 503)
     }

@@ -79,6 +79,7 @@ extension Readings {
             months.removeFirst()
         }
         publication.months = months.reversed().map(\.text)
+        publication.openMonth = CalendarMonth(at: view.state.time).text
         return publication
     }
 

@@ -2,6 +2,8 @@ import Core
 import Files
 import Messages
 import NIOCore
+import NIOHTTP1
+import Records
 import Reports
 import Wire
 
@@ -15,6 +17,11 @@ extension WebService {
             return nil
         }
         guard let reports = openData.reports, let asked = ReportAddress(path, publication) else { return nil }
+        if let month = asked.month, month == publication.openMonth {
+            // Only the address that the front page links to exists already.
+            let status: HTTPResponseStatus = path == ["statistics"] ? .ok : .notFound
+            return Self.page(pages.awaitedStatistics(of: month, publication, in: language), status: status)
+        }
         let localization = language.localization
         let name = language.path + asked.path + (asked.isWorkbook ? ".xlsx" : "")
         let body = try await copy.page(name) { () async throws(Problem) -> [UInt8] in
@@ -46,16 +53,15 @@ struct ReportAddress {
     let month: String?
     let isWorkbook: Bool
 
-    /// Nil for anything that is not published.
+    /// Nil for anything that is neither published nor the open month.
     init?(_ path: [String], _ publication: Publication) {
         guard let last = path.last else { return nil }
         isWorkbook = last.hasSuffix(".xlsx")
         let parts = path.dropLast() + [isWorkbook ? String(last.dropLast(5)) : last]
+        let months = publication.months + (publication.openMonth.map { [$0] } ?? [])
         if parts == ["catalogue"], publication.hasCatalogue {
             month = nil
-        } else if let found = publication.months.first(where: {
-            parts == ["statistics"] || parts == ["statistics", $0]
-        }) {
+        } else if let found = months.first(where: { parts == ["statistics"] || parts == ["statistics", $0] }) {
             month = found
         } else {
             return nil
@@ -96,12 +102,25 @@ extension OpenDataPages {
             """)
     }
 
+    /// Says when the statistics of the open month come.
+    fileprivate func awaitedStatistics(of month: String, _ publication: Publication, in language: Language) -> HTML {
+        let words = Words.of(language)
+        // 31 days after the first of a month is in the next one.
+        let later = CalendarDate(day: (CalendarDate(text: month + "-01")?.day ?? 0) + 31)
+        let day = Readable.date(CalendarDate(day: later.day - Int32(later.components.day) + 1), in: language)
+        let name = ReportDocument.month(month, in: language.localization.language)
+        let text = publication.months.isEmpty ? words.firstMonth(name, on: day) : words.openMonth(name, on: day)
+        return page(
+            title: words.statistics, path: "/statistics", trail: [], isIndexed: false, in: language,
+            "<h1>\(words.statistics)</h1><p>\(text)</p>")
+    }
+
     /// The front page's links to what is published.
     func reportLinks(_ publication: Publication, in language: Language) -> HTML {
         let words = Words.of(language)
         var links: [HTML] = []
         if publication.hasCatalogue { links.append("<a href=\"\(root(language))/catalogue\">\(words.catalogue)</a>") }
-        if !publication.months.isEmpty {
+        if publication.openMonth != nil {
             links.append("<a href=\"\(root(language))/statistics\">\(words.statistics)</a>")
         }
         return links.isEmpty ? "" : "<p>\(links.joined(by: " · "))</p>\n"
@@ -112,4 +131,18 @@ extension Words {
     fileprivate var catalogue: String { say("Danh mục dữ liệu dùng chung", "Catalogue of shared data") }
     fileprivate var statistics: String { say("Thống kê chia sẻ dữ liệu", "Statistics of sharing") }
     fileprivate var months: String { say("Các tháng", "Months") }
+
+    fileprivate func firstMonth(_ month: String, on day: String) -> String {
+        say(
+            "Chưa có số liệu của tháng nào. Số liệu đầu tiên, của tháng \(month), sẽ được công bố ngày \(day) "
+                + "nếu trong tháng có lượt khai thác dữ liệu.",
+            "No month has statistics yet. The first, those of \(month), appear on \(day) if data is read in that month."
+        )
+    }
+
+    fileprivate func openMonth(_ month: String, on day: String) -> String {
+        say(
+            "Tháng \(month) chưa kết thúc. Số liệu sẽ được công bố ngày \(day).",
+            "The month \(month) has not closed. Its statistics appear on \(day).")
+    }
 }

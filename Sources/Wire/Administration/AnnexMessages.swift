@@ -117,11 +117,14 @@ package struct Publication: AdminObject {
     package var hasCatalogue = false
     /// The months that have statistics, as `2026-11`, the newest first.
     package var months: [String] = []
+    /// The month that closes next; nil unless statistics are published.
+    package var openMonth: String?
 
     package init() {}
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
         coder.required("catalogue", &hasCatalogue)
         coder.required("months", &months)
+        coder.optional("openMonth", &openMonth)
     }
 }

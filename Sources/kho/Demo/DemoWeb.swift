@@ -91,9 +91,14 @@ struct DemoWeb {
             expected: "\(names) beside filters, found \(table)")
         let listed = Self.ask(open, "/catalogue")?.text ?? "nothing"
         try report.check(
-            "the province publishes \(open.url)/catalogue; statistics follow when a month has closed",
+            "the province publishes its catalogue: \(open.url)/catalogue",
             listed.contains("Hộ kinh doanh") && !listed.contains("Cán bộ") && !listed.contains("Điện thoại"),
             expected: "the listed datasets without closed fields, found \(listed)")
+        let statistics = Self.ask(open, "/statistics")
+        try report.check(
+            "it publishes statistics of each closed month: \(open.url)/statistics",
+            statistics?.status == 200 && statistics?.text.contains("Thống kê chia sẻ dữ liệu") == true,
+            expected: "the page of statistics, found \(statistics?.text ?? "nothing")")
         let record = Self.ask(bus, path(key), token)
         try report.check(
             "a record as JSON, as \(DemoCatalogue.tax.path) sees it: with its owner, without a telephone",
