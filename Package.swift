@@ -193,7 +193,7 @@ let package = Package(
         .target(name: "TestSupport", dependencies: ["Wire", "Transport", "Core", "CZlib"] + nio, path: "Tests/Support/TestSupport", swiftSettings: common),
         .target(name: "SimulatedDisk", dependencies: ["Core"], path: "Tests/Support/SimulatedDisk", swiftSettings: common),
         .target(
-            name: "CrashRig", dependencies: ["SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "SimulatedDisk", "Core"], path: "Tests/Support/CrashRig", swiftSettings: common),
+            name: "CrashRig", dependencies: ["Disclosures", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "SimulatedDisk", "Core"], path: "Tests/Support/CrashRig", swiftSettings: common),
         .executableTarget(
             name: "kho-crash", dependencies: ["CrashRig", "Core"], path: "Tests/Support/kho-crash", swiftSettings: common),
 
@@ -213,7 +213,7 @@ let package = Package(
         .testTarget(
             name: "FuzzTests",
             dependencies: [
-                "Checks", "Web", "Files", "Backup", "Configuration", "QueryService", "Tokens", "Wire", "Peers", "Admission", "Replica", "SegmentLog", "Raft", "Store", "Catalogue", "Records",
+                "Checks", "Web", "Stewardship", "Files", "Backup", "Configuration", "QueryService", "Tokens", "Wire", "Peers", "Admission", "Replica", "SegmentLog", "Raft", "Store", "Catalogue", "Records",
                 "LMDB", "Cryptography", "JSON", "Core",
             ] + nio, path: "Tests/Fuzz", exclude: ["README.md", "run", "Driver", "Cases"], swiftSettings: common),
         .testTarget(
@@ -268,7 +268,7 @@ let package = Package(
             name: "StewardshipTests", dependencies: ["Stewardship", "Wire", "Store", "Catalogue", "Records", "Cryptography", "Core"], path: "Tests/StewardshipTests", swiftSettings: common),
         .testTarget(name: "TokensTests", dependencies: ["TestSupport", "Tokens", "Catalogue", "Cryptography", "Core"], path: "Tests/TokensTests", swiftSettings: common),
         .testTarget(
-            name: "DisclosuresTests", dependencies: ["Disclosures", "SimulatedDisk", "Cryptography", "Core"], path: "Tests/DisclosuresTests", swiftSettings: common),
+            name: "DisclosuresTests", dependencies: ["CrashRig", "Disclosures", "SimulatedDisk", "Cryptography", "Core"], path: "Tests/DisclosuresTests", swiftSettings: common),
         .testTarget(name: "BackupTests", dependencies: ["Backup", "Core"], path: "Tests/BackupTests", swiftSettings: common),
         .testTarget(name: "ConfigurationTests", dependencies: ["Configuration", "Core"], path: "Tests/ConfigurationTests", swiftSettings: common),
         .testTarget(

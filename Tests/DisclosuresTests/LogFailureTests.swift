@@ -1,4 +1,5 @@
 import Core
+import CrashRig
 import Glibc
 import SimulatedDisk
 import Synchronization
@@ -10,55 +11,11 @@ import Testing
 @Suite struct LogFailureTests {
     private let disk = SharedDisk(seed: 1)
 
-    /// One process, with files that close by size and by day, marks and compression. Returns the confirmed keys.
-    private func live(_ rig: LogRig, _ life: String) throws -> [String] {
-        let log = rig.open { ($0.fileBytesMax, $0.markSumsMax) = (1_500, 3) }
-        defer { log.stop() }
-        var confirmed: [String] = []
-        for step in 0..<6 {
-            let key = "\(life)\(step)" + String(repeating: "x", count: 150 * step)
-            log.count(LogRig.reads(2, of: "d\(step)"))
-            if try log.shows(key, by: "a\(step)") { confirmed.append(key) }
-            if step == 1 { rig.pass(minutes: 10) }
-            if step == 3 { rig.pass(days: 1) }
-            guard step % 3 == 2, try log.cuts() else { continue }
-            do { try rig.propose(from: log) } catch is DiskError {}
-            try? rig.tidy(log)
-        }
-        return confirmed
-    }
-
-    @Test(arguments: [SimulatedDisk.Fault.kill, .fail(EIO)], [false, true])
-    func stoppedAtEveryCallOfTheDiskEachConfirmedLineStaysAndMarksEqualTheLines(
-        _ fault: SimulatedDisk.Fault, _ cutsPower: Bool
-    ) throws {
-        for call in 1... {
-            let seed = UInt64(call) << 1 | (cutsPower ? 1 : 0), note: Comment = "call \(call), seed \(seed)"
-            let disk = SharedDisk(seed: seed), rig = LogRig(disk)
-            try disk.with { $0.plan(fault, atCall: call) }
-            var confirmed: [String] = []
-            var hasFaulted = false
-            // The second process repairs what the first has left, or is itself stopped while it does so.
-            for life in ["a", "b"] {
-                confirmed += try live(rig, life)
-                try disk.with { disk in
-                    hasFaulted = hasFaulted || disk.faulted != nil
-                    if cutsPower { disk.cutPower() } else { disk.restart(evictingAll: true) }
-                }
-            }
-            guard hasFaulted else {
-                #expect(call > 100 && confirmed.count == 12)
-                break
-            }
-            let log = rig.open()
-            try rig.tidy(log)
-            try rig.propose(from: log)
-            log.stop()
-            #expect(try rig.keys().filter(confirmed.contains) == confirmed, note)
-            #expect(rig.breaks.withLock { $0 } == [] && Set(rig.files.map(\.log)).count == 1, note)
-            #expect(try disk.names(in: rig.folder).allSatisfy { $0.hasSuffix(".jsonl.gz") }, note)
-            try rig.expectMarksEqualLines(note)
-        }
+    @Test(arguments: [SimulatedDisk.Fault.kill, .fail(EIO)])
+    func stoppedAtEveryCallOfTheDiskEachConfirmedLineStaysAndMarksEqualTheLines(_ fault: SimulatedDisk.Fault) {
+        let figures = DisclosureRig(seed: 1, cuts: 1).run([fault])
+        #expect(figures.violations.isEmpty, "\(figures.violations.prefix(5))")
+        #expect(figures.points > 100 && figures.confirmedLines > figures.images, "\(figures)")
     }
 
     @Test func aTornLineIsCutOffAtTheStart() throws {

@@ -1,4 +1,5 @@
 import Core
+import SimulatedDisk
 import Synchronization
 import Testing
 

@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import SimulatedDisk
 import Synchronization
 import Testing
 

@@ -13,6 +13,12 @@ import Testing
         #expect(figures.points > 20 && figures.images > 40, "\(figures)")
     }
 
+    @Test func aStopDuringABuildLeavesIndexesChangesAndMarksAsTheyWere() {
+        let figures = StoreRig(seed: 3, cuts: 1, hasIndexes: true).run(from: 30, stride: 47)
+        #expect(figures.violations.isEmpty, "\(figures.violations.prefix(5))")
+        #expect(figures.unfinishedIndexes > 0 && figures.withChanges > 0 && figures.withMarks > 0, "\(figures.content)")
+    }
+
     /// The names that a first start makes, the state's own folder among them, are durable before anything in them counts: also those that
     /// another process made and this one found.
     @Test func theNamesOfAFirstStartAreDurable() {

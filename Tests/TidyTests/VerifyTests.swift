@@ -119,6 +119,7 @@ import Testing
             "crash": """
                 echo "log appends: 4000 kill points, 5000 images, 0 torn tails, 0 refusals, 0 violations"
                 echo "damage appends: 7000 kill points, 7000 images, 0 torn tails, 0 refusals, 0 violations"
+                echo "counted: unfinishedIndexes ${UNFINISHED:-4}, withChanges 3, withMarks 2, confirmedLines 10"
                 echo "total: 11000 kill points, 12000 images, 0 torn tails, 0 refusals, 0 violations; seeds 1..<2, 4 cuts a point, 1 s"
                 """,
         ]
@@ -157,6 +158,24 @@ import Testing
         for _ in 0..<2 { try run(["Cluster/verify", "--long", "--only", "crash"], in: folder.path) }
         #expect(asked(folder, "--seed") == ["1", "2", "3", "4"])
         #expect(asked(folder, "--cuts") == ["1", "4", "4", "4"])
+    }
+
+    @Test func aCrashRigThatMetNoUnfinishedIndexIsAFinding() throws {
+        let folder = try checkout()
+        let whole = try run(["Cluster/verify", "--only", "crash"], in: folder.path)
+        #expect(whole.status == 0 && whole.text.contains("  unfinishedIndexes 4, withChanges 3, withMarks 2, confirmedLines 10\n"), "\(whole.text)")
+        #expect(try run(["Cluster/verify", "--only", "crash"], in: folder.path, ["UNFINISHED": "0"]).status == 2)
+    }
+
+    @Test func whatIsBuiltIsNotBuiltAgainAndACommittedLedgerGoesOn() throws {
+        let folder = try checkout()
+        try folder.write("Cluster/build", "#!/bin/sh\nexit 1\n", isProgram: true)
+        for _ in 0..<2 {
+            let ran = try run(["Cluster/verify", "--long", "--only", "crash", "--built", "--ledger", "Cluster/Results/one"], in: folder.path)
+            #expect(ran.status == 0 && asked(folder, "--seed") == ["1", "2", "3"], "\(ran.text)")
+            try folder.write("README.md", UUID().uuidString)
+            try commit(folder)
+        }
     }
 
     @Test func machinesHaveSeedsOfTheirOwn() throws {

@@ -1,3 +1,4 @@
+import Core
 import Glibc
 
 // The way from libFuzzer to a target; which one, the environment variable KHO_FUZZ_TARGET says.
@@ -13,6 +14,22 @@ private let target: FuzzTarget = {
     }
     return found
 }()
+
+/// Puts the target's seeds into the folder KHO_FUZZ_CORPUS: those among the cases may be older than the code.
+@_cdecl("LLVMFuzzerInitialize")
+public func initialize(_ count: UnsafeMutableRawPointer?, _ arguments: UnsafeMutableRawPointer?) -> CInt {
+    guard let corpus = variable("KHO_FUZZ_CORPUS") else { return 0 }
+    do {
+        for (number, seed) in try target.seeds().enumerated() {
+            try SystemDisk.shared.open("\(corpus)/seed-\(number)", .replace).write(seed, at: 0)
+        }
+    } catch {
+        print("the seeds of \(target.name) cannot be written: \(error)")
+        fflush(nil)
+        _exit(1)
+    }
+    return 0
+}
 
 @_cdecl("LLVMFuzzerTestOneInput")
 public func testOneInput(_ start: UnsafePointer<UInt8>?, _ count: Int) -> CInt {

@@ -13,6 +13,7 @@ let catalogueTargets = [
             try expectStable("Agreement", bytes, decode: { try Agreement(decoding: $0) }, encode: { $0.encoded() })
             try expectStable("Issuer", bytes, decode: { try Issuer(decoding: $0) }, encode: { $0.encoded() })
             try expectStable("Withdrawal", bytes, decode: { try Withdrawal(decoding: $0) }, encode: { $0.encoded() })
+            try expectStable("Rules", bytes, decode: { try Rules(decoding: $0) }, encode: { $0.encoded() })
         },
         seeds: {
             let dataset = Dataset(
@@ -32,7 +33,7 @@ let catalogueTargets = [
             return [
                 Agency(id: AgencyID(2), code: "a", name: "A").encoded(), principal.encoded(), dataset.encoded(), agreement.encoded(),
                 Withdrawal(agreement).encoded(),
-            ]
+            ] + (try stampedObjects())
         }),
     FuzzTarget(
         name: "catalogue-change",
@@ -41,15 +42,18 @@ let catalogueTargets = [
                 "CatalogueChange", bytes, decode: { try $0.reading { reader throws(DecodingError) in try CatalogueChange(from: &reader) } },
                 encode: { change in written { change.encode(into: &$0) } })
             guard let change = try? bytes.reading({ reader throws(DecodingError) in try CatalogueChange(from: &reader) }) else { return }
-            var catalogue = try someCatalogue()
-            do throws(CatalogueError) {
-                _ = try catalogue.apply(change, at: LogIndex(9))
-            } catch where error.message.contains("cannot be read again") {
-                throw FuzzFinding(what: "the \(change.kind.name) keeps every rule and does not decode")
-            } catch {}
+            for var catalogue in [try firstLevel.get(), try newestLevel.get()] {
+                do throws(CatalogueError) {
+                    _ = try catalogue.apply(change, by: PrincipalID(2), at: LogIndex(9))
+                } catch where error.message.contains("cannot be read again") {
+                    throw FuzzFinding(what: "the \(change.kind.name) keeps every rule and does not decode")
+                } catch {}
+                _ = catalogue.rules?.firstDayOfPause(announcedAt: .zero)
+            }
         },
         seeds: {
-            let changes = someChanges + [
+            let changes = someChanges + stewardshipChanges + [
+                CatalogueChange(kind: .agreement, document: ["code": "g", "reference": "12/QĐ-UBND", "recordsADay": 5]),
                 CatalogueChange(verb: .suspend, kind: .agreement, document: ["code": "g"]),
                 CatalogueChange(kind: .agency, document: ["code": "c", "name": "Sở Xây dựng"]),
             ]
@@ -62,7 +66,7 @@ let catalogueTargets = [
                 "Act", bytes, decode: { try $0.reading { reader throws(DecodingError) in try Act(from: &reader) } },
                 encode: { act in written { act.encode(into: &$0) } })
             guard let act = try? bytes.reading({ reader throws(DecodingError) in try Act(from: &reader) }) else { return }
-            let catalogue = try stewardedCatalogue()
+            let catalogue = try newestLevel.get()
             for actor in catalogue.principals {
                 var changed = catalogue
                 do throws(ActError) {
@@ -74,19 +78,7 @@ let catalogueTargets = [
                 if actor.role == .consumer, !actor.steward { throw FuzzFinding(what: "a system acts that is no steward") }
             }
         },
-        seeds: {
-            let pause: [Document.Member] = [.init("from", "2026-02-01"), .init("until", "2026-02-03"), .init("reason", "r")]
-            let acts = [
-                Act(
-                    verb: .propose,
-                    document: ["dataset": "d", "consumerAgency": "b", "actions": ["get"], "fields": "*", "where": "rate > 1", "purpose": "p"]),
-                Act(verb: .approve, document: ["code": "g", "fields": ["name"], "where": "size < 2", "until": "2026-06-30", "recordsADay": 9]),
-                Act(verb: .revoke, document: ["code": "g", "reason": "r"], endUser: "u"), Act(verb: .review, document: ["code": "d"]),
-                Act(verb: .pauseAgreement, document: .object(pause + [.init("code", "g")])),
-                Act(verb: .pauseDataset, document: .object(pause + [.init("code", "d"), .init("urgent", true)])),
-            ]
-            return acts.map { act in written { act.encode(into: &$0) } }
-        }),
+        seeds: { someActs.map { act in written { act.encode(into: &$0) } } }),
     FuzzTarget(
         name: "document", run: { try expectStable("Document", $0, decode: { try Document(decoding: $0) }, encode: { $0.encoded() }) },
         seeds: {
@@ -103,19 +95,55 @@ private func someCatalogue() throws -> Catalogue {
     return catalogue
 }
 
-/// The same with a listed dataset, and a steward of its owner and of another agency.
+/// The same with rules, a listed dataset, and a steward of its owner and of another agency.
 private func stewardedCatalogue() throws -> Catalogue {
     var catalogue = try someCatalogue()
     catalogue.raise(to: .newest, at: LogIndex(3))
-    let changes = [
-        CatalogueChange(kind: .agency, document: ["code": "b"]),
-        CatalogueChange(kind: .principal, document: ["code": "steward", "agency": "a", "steward": true]),
-        CatalogueChange(kind: .principal, document: ["code": "steward", "agency": "b", "steward": true]),
-        CatalogueChange(kind: .dataset, document: ["code": "d", "listed": true, "about": ["source": "s"]]),
-    ]
-    for change in changes { _ = try catalogue.apply(change, at: LogIndex(4)) }
+    for change in stewardshipChanges { _ = try catalogue.apply(change, at: LogIndex(4)) }
     return catalogue
 }
+
+private let firstLevel = Result { try someCatalogue() }
+private let newestLevel = Result { try stewardedCatalogue() }
+
+/// Objects as the store has them after each of `someActs`: rules, stewards, stamps and pauses.
+private func stampedObjects() throws -> [[UInt8]] {
+    var catalogue = try newestLevel.get()
+    var objects = catalogue.principals.map { $0.encoded() } + [catalogue.rules?.encoded() ?? []]
+    for act in someActs {
+        let done = try catalogue.perform(act, by: PrincipalID(2), at: LogIndex(9), time: .zero)
+        objects += done.results.compactMap { $0.stored?.1 }
+    }
+    return objects
+}
+
+let someRules: Document = [
+    "code": "r", "review": "12 months", "renew": ["open": "3 months"], "answer": "2 working days", "notice": "7 working days",
+    "holidays": ["2027-01-01"], "publish": ["catalogue", "statistics"], "unnamed": ["b"],
+]
+
+private let stewardshipChanges = [
+    CatalogueChange(kind: .agency, document: ["code": "b"]),
+    CatalogueChange(kind: .principal, document: ["code": "steward", "agency": "a", "steward": true]),
+    CatalogueChange(kind: .principal, document: ["code": "steward", "agency": "b", "steward": true]),
+    CatalogueChange(kind: .dataset, document: ["code": "d", "listed": true, "about": ["source": "s"]]),
+    CatalogueChange(kind: .rules, document: someRules),
+]
+
+/// An administrator can carry them out in this order.
+private let someActs: [Act] = {
+    let pause: [Document.Member] = [.init("from", "2026-02-01"), .init("until", "2026-02-03"), .init("reason", "r")]
+    return [
+        Act(
+            verb: .propose,
+            document: ["dataset": "d", "consumerAgency": "b", "actions": ["get"], "fields": "*", "where": "rate > 1", "purpose": "p"]),
+        Act(verb: .approve, document: ["code": "g", "fields": ["name"], "where": "size < 2", "until": "2026-06-30", "recordsADay": 9]),
+        Act(verb: .pauseAgreement, document: .object(pause + [.init("code", "g"), .init("reference", "12/QĐ")])),
+        Act(verb: .suspend, document: ["code": "g", "reason": "r"]), Act(verb: .revoke, document: ["code": "g", "reason": "r"], endUser: "u"),
+        Act(verb: .review, document: ["code": "d"]), Act(verb: .confirm, document: ["code": "d"]),
+        Act(verb: .pauseDataset, document: .object(pause + [.init("code", "d"), .init("urgent", true)])),
+    ]
+}()
 
 private let someChanges = [
     CatalogueChange(

@@ -134,8 +134,8 @@ struct SnapshotReception {
     // MARK: The folder
 
     /// Calls with an empty store, which is gone afterwards.
-    static func withNewStore<T>(_ body: (StateStore) throws -> T) throws -> T {
-        let directory = folder + "/seeds"
+    static func withNewStore<T>(named name: String = "seeds", _ body: (StateStore) throws -> T) throws -> T {
+        let directory = folder + "/" + name
         defer { remove(directory) }
         return try body(try StateStore(directory: directory, cluster: cluster, options: options))
     }

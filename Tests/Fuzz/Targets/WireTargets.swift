@@ -101,6 +101,12 @@ private func wireSeeds() throws -> [[UInt8]] {
         try out.writeFrame(message, stream: 3)
         return out.bytes
     }
+    var summary = DatasetSummary(ownerName: "A", about: AboutDataset())
+    (summary.person, summary.pause) = ("id", .init(from: 1, until: 2, reason: "r"))
+    summary.about?.source = "s"
+    let described = DatasetDescription(
+        id: DatasetID(7), code: "d", name: "D", owner: "a", keyName: "id", sharing: .open, actions: DatasetActions(rawValue: 1),
+        schema: Schema(version: 1, fields: [FieldDefinition(id: FieldID(1), name: "f", kind: .string)]), summary: summary)
     return [
         try frame(Hello(client: "c", clientVersion: "1")), try frame(Bind(token: [1, 2])), try frame(Ping(number: 1)), try frame(OpenSession(handle: 1)),
         try frame(Get(preamble: preamble, key: [65])), try frame(MultiGet(preamble: preamble, keys: [[65], [66, 67]])),
@@ -122,5 +128,6 @@ private func wireSeeds() throws -> [[UInt8]] {
         try frame(StewardReply(body: ["datasets": [["code": "d"]], "next": "d"])),
         try frame(Count(preamble: preamble, selection: Selection(), group: "a")),
         try frame(Counted(info: info, records: 3, groups: [Value.null, .bool(true), .string("x")].map { .init(value: $0, records: 1) })),
+        try frame(Description(info: info, datasets: [described])),
     ]
 }

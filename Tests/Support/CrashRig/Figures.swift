@@ -12,6 +12,10 @@ package struct Figures: Sendable, CustomStringConvertible {
     package var differing = 0
     /// Images in which a torn tail was found and erased.
     package var tornTails = 0
+    /// Images of a state with an index that is being built or cleared, with stored changes, and with marks.
+    package var unfinishedIndexes = 0, withChanges = 0, withMarks = 0
+    /// Confirmed lines of a disclosure log that were looked for in its images.
+    package var confirmedLines = 0
     /// Each in words, with what repeats it.
     package var violations: [String] = []
 
@@ -24,7 +28,16 @@ package struct Figures: Sendable, CustomStringConvertible {
         all.ends += share.ends
         all.differing += share.differing
         all.tornTails += share.tornTails
+        all.unfinishedIndexes += share.unfinishedIndexes
+        all.withChanges += share.withChanges
+        all.withMarks += share.withMarks
+        all.confirmedLines += share.confirmedLines
         all.violations += share.violations
+    }
+
+    /// What the images had in them.
+    package var content: String {
+        "unfinishedIndexes \(unfinishedIndexes), withChanges \(withChanges), withMarks \(withMarks), confirmedLines \(confirmedLines)"
     }
 
     package var description: String {

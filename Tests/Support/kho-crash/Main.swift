@@ -38,6 +38,7 @@ import Glibc
         }
         for violation in total.violations.prefix(50) { print("VIOLATION \(violation)") }
         let seconds = Int(MonotonicTime.now().milliseconds(since: started) / 1_000)
+        print("counted: \(total.content)")
         print("total: \(total); seeds \(options.seed)..<\(seed), \(options.cuts) cuts a point, \(seconds) s")
         exit(total.violations.isEmpty ? 0 : 1)
     }
@@ -117,10 +118,14 @@ struct Options {
                 return figures
             })
         }
-        let state = StoreRig(seed: seed, cuts: cuts, isThorough: !isQuick)
-        shares.append(Share(name: "state") { state.run() })
-        let images = isQuick ? 200 : 1_000
-        shares.append(Share(name: "damaged state") { StateDamageRig(seed: seed).run(images: images) { Judge.run($0) } })
+        for (suffix, hasIndexes) in [("", false), (" with indexes", true)] {
+            let state = StoreRig(seed: seed, cuts: cuts, isThorough: !isQuick, hasIndexes: hasIndexes)
+            shares.append(Share(name: "state" + suffix) { state.run() })
+            let (damage, images) = (StateDamageRig(seed: seed, hasIndexes: hasIndexes), isQuick ? 200 : 1_000)
+            shares.append(Share(name: "damaged state" + suffix) { damage.run(images: images) { Judge.run($0) } })
+        }
+        let disclosures = DisclosureRig(seed: seed, cuts: cuts)
+        shares.append(Share(name: "disclosures") { disclosures.run() })
         shares.append(Share(name: "full disk") {
             var figures = Figures()
             for share in 0..<20 as Range<UInt64> { figures += FullDiskRig(seed: seed &* 20 &+ share).run() }

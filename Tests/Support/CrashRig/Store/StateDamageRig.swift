@@ -11,8 +11,11 @@ import Store
 /// in a process of its own for that (`judge`), which may not take longer than a minute either.
 package struct StateDamageRig: Sendable {
     let seed: UInt64
+    /// Whether the state has an index, changes and marks.
+    let hasIndexes: Bool
+    private var title: String { "damaged state\(hasIndexes ? " with indexes" : "") seed \(seed)" }
 
-    package init(seed: UInt64) { self.seed = seed }
+    package init(seed: UInt64, hasIndexes: Bool = false) { (self.seed, self.hasIndexes) = (seed, hasIndexes) }
 
     /// How an image was judged: the exit code of the process that did.
     package enum Judgement: Int32, Sendable {
@@ -30,13 +33,13 @@ package struct StateDamageRig: Sendable {
     package func run(images count: Int, _ run: ([String]) -> Int32?) -> Figures {
         var figures = Figures()
         do {
-            let history = try StoreHistory(seed: seed, count: 200)
+            let history = try StoreHistory(seed: seed, count: 200, hasIndexes: hasIndexes)
             let sound = TemporaryFolder()
             let truth = try make(history, in: sound.path)
             var random = SeededRandom(seed: seed)
             for _ in 0..<count { try judge(one: sound.path, truth, run, &figures, &random) }
         } catch {
-            figures.violations.append("damaged state seed \(seed): a life without a fault failed: \(error)")
+            figures.violations.append("\(title): a life without a fault failed: \(error)")
         }
         return figures
     }
@@ -62,7 +65,7 @@ package struct StateDamageRig: Sendable {
         try SystemDisk.shared.open(path, .readWrite).write([bytes[byte]], at: byte)
         figures.points += 1
         figures.images += 1
-        let what = "damaged state seed \(seed): bit \(bit) of byte \(byte) of \(name)"
+        let what = "\(title): bit \(bit) of byte \(byte) of \(name)"
         // A process that ends leaves a mark; the next start reads everything first, and the one after that refuses.
         for _ in 0..<3 {
             guard let code = run([image.path] + truth) else { return figures.violations.append("\(what): it takes longer than a minute") }

@@ -13,28 +13,22 @@ final class StoreHistory {
     /// The digest of everything in the store after the entry of this index.
     private(set) var digests: [UInt64: UInt32] = [:]
     private let folder = TemporaryFolder()
-    private let store: StateStore
+    let store: StateStore
+    /// Milliseconds from one entry to the next.
+    private let step: Int
+    private var owner = PrincipalID(0)
 
     /// `count` writes behind those that make a dataset. With an even seed it keeps changes, and a day passes with each
     /// entry, so that they expire.
     ///
-    /// - Parameter hasIndexes: among the writes an index is built, replaced by another, and cleared.
+    /// - Parameter hasIndexes: it keeps changes whatever the seed. Among the writes a unique index is built, replaced by
+    ///   another and cleared, and a disclosure log's marks are taken.
     init(seed: UInt64, count: Int, hasIndexes: Bool = false) throws {
         store = try StateStore(directory: folder.path + "/state", cluster: Self.cluster, options: Self.options, disk: RecordingDisk.unrecorded(folder.path))
-        digests[0] = try Self.digest(store)
         var random = SeededRandom(seed: seed)
-        let keepsChanges = seed % 2 == 0
-        let step = keepsChanges ? 86_400_000 : 1
-        func apply(_ command: Command) throws {
-            entries.append(LogEntry(
-                index: LogIndex(UInt64(entries.count + 1)), term: Term(1), kind: .command, time: LogTime(milliseconds: Int64(1_000 + entries.count * step)),
-                payload: command.encoded()))
-            _ = try store.apply([entries[entries.count - 1]])
-            digests[UInt64(entries.count)] = try Self.digest(store)
-        }
-        func change(_ kind: ObjectKind, _ document: Document) throws {
-            try apply(.catalogue(.init(actor: PrincipalID(2), change: CatalogueChange(verb: .apply, kind: kind, document: document))))
-        }
+        let keepsChanges = seed % 2 == 0 || hasIndexes
+        step = keepsChanges ? 86_400_000 : 1
+        digests[0] = try Self.digest(store)
         try apply(.genesis(.init(clusterName: "test", tokenKey: [UInt8](repeating: 7, count: 32), agency: "ops", system: "admin")))
         try change(.agency, ["code": "a"])
         try change(.principal, ["code": "sys", "agency": "a"])
@@ -50,22 +44,11 @@ final class StoreHistory {
             principal = view.catalogue.principal(path: "a/sys")?.id
             dataset = view.catalogue.dataset(code: "units")?.id
         }
-        guard let principal, let dataset else { throw StoreError.corrupt(path: folder.path, what: "the world was not made") }
-        func write(_ operations: [WriteOperation]) throws {
-            try apply(.write(WriteCommand(principal: principal, session: .none, sequence: 0, policyIndex: LogIndex(0), operations: operations)))
-        }
-        if hasIndexes {
-            try apply(.level(.withdrawals, actor: PrincipalID(2)))
-            // More than one step takes, so that the keys below lie on both sides of the cursor.
-            try write((0..<600).map { WriteOperation(kind: .put, dataset: dataset, key: Array("u\($0)".utf8), condition: .none, fields: []) })
-        }
+        guard let principal, let dataset else { throw failure("the world was not made") }
+        owner = principal
+        if hasIndexes { try load(dataset) }
         for turn in 0..<count {
-            if hasIndexes, turn % 60 == 10 {
-                try change(.dataset, ["code": "units", "indexes": [["fields": [turn == 10 ? "name" : "fold(name)"]]]])
-            } else if hasIndexes, turn % 20 == 0 {
-                let index = try store.withReadView { view throws(StoreError) in try view.nextIndexWork(isLowOnSpace: false) }
-                if let index { try apply(.indexStep(index: index)) }
-            }
+            if hasIndexes { try interleave(turn, dataset) }
             let isDelete = random.next() % 4 == 0
             // Large ones live on pages of their own.
             let size = random.next() % 8 == 0 ? Int.random(in: 3_000...9_000, using: &random) : Int.random(in: 1...400, using: &random)
@@ -76,6 +59,27 @@ final class StoreHistory {
             try write([operation])
         }
     }
+
+    @discardableResult
+    func apply(_ command: Command) throws -> CommandOutcome? {
+        entries.append(LogEntry(
+            index: LogIndex(UInt64(entries.count + 1)), term: Term(1), kind: .command, time: LogTime(milliseconds: Int64(1_000 + entries.count * step)),
+            payload: command.encoded()))
+        let outcome = try store.apply([entries[entries.count - 1]])[0]
+        digests[UInt64(entries.count)] = try Self.digest(store)
+        return outcome
+    }
+
+    func change(_ kind: ObjectKind, _ document: Document) throws {
+        try apply(.catalogue(.init(actor: PrincipalID(2), change: CatalogueChange(verb: .apply, kind: kind, document: document))))
+    }
+
+    @discardableResult
+    func write(_ operations: [WriteOperation]) throws -> CommandOutcome? {
+        try apply(.write(WriteCommand(principal: owner, session: .none, sequence: 0, policyIndex: LogIndex(0), operations: operations)))
+    }
+
+    func failure(_ what: String) -> StoreError { .corrupt(path: folder.path, what: "\(what) at entry \(entries.count)") }
 
     /// A snapshot of a store to which the entries through this index were applied: header and chunks.
     func snapshot(through index: Int) throws -> (SnapshotHeader, [[UInt8]]) {

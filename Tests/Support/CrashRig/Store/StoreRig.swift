@@ -11,8 +11,12 @@ package struct StoreRig: Sendable {
     let cuts: Int
     /// Whether every call of a recovery is a point of its own, or one by chance.
     let isThorough: Bool
+    /// Whether the history has indexes, changes and marks.
+    let hasIndexes: Bool
+    private var title: String { "state\(hasIndexes ? " with indexes" : "") seed \(seed)" }
 
-    package init(seed: UInt64, cuts: Int = 3, isThorough: Bool = false) {
+    package init(seed: UInt64, cuts: Int = 3, isThorough: Bool = false, hasIndexes: Bool = false) {
+        self.hasIndexes = hasIndexes
         self.seed = seed
         self.cuts = cuts
         self.isThorough = isThorough
@@ -22,7 +26,7 @@ package struct StoreRig: Sendable {
     package func run(from first: Int = 1, through last: Int = .max, stride step: Int = 1) -> Figures {
         var figures = Figures()
         do {
-            let history = try StoreHistory(seed: seed, count: 120, hasIndexes: seed % 4 == 3)
+            let history = try StoreHistory(seed: seed, count: 120, hasIndexes: hasIndexes)
             let snapshot = try history.snapshot(through: 90)
             let whole = StoreLife(history, snapshot, seed: seed)
             try whole.run()
@@ -30,7 +34,7 @@ package struct StoreRig: Sendable {
                 for fault in [SimulatedDisk.Fault.kill, .fail(EIO), .fail(ENOSPC)] { point(call, fault, history, snapshot, &figures) }
             }
         } catch {
-            figures.violations.append("state seed \(seed): a life without a fault failed: \(error)")
+            figures.violations.append("\(title): a life without a fault failed: \(error)")
         }
         return figures
     }
@@ -45,9 +49,9 @@ package struct StoreRig: Sendable {
         shadow.plan(fault, atCall: call)
         do {
             try life.run()
-            if fault == .kill, !shadow.isKilled { figures.violations.append("state seed \(seed): call \(call) never came") }
+            if fault == .kill, !shadow.isKilled { figures.violations.append("\(title): call \(call) never came") }
         } catch {}
-        let name = "state seed \(seed) call \(call) \(fault) \(shadow.faulted.map { "\($0.operation) \($0.path)" } ?? "")"
+        let name = "\(title) call \(call) \(fault) \(shadow.faulted.map { "\($0.operation) \($0.path)" } ?? "")"
         // Whether LMDB writes a page again with the bytes that it has cannot be seen from beside; so the cache shows what the disk has.
         shadow.restart(evictingAll: true)
         for cut in 0...cuts {
@@ -74,6 +78,7 @@ package struct StoreRig: Sendable {
                     figures.violations.append("\(name): \(objection)")
                     return calls
                 }
+                try figures.count(contentOf: store)
                 try life.replay(store)
                 if try StoreHistory.digest(store) != life.history.digests[UInt64(life.history.entries.count)] {
                     figures.violations.append("\(name): after the replay from \(store.checkpointed.index) the state is another one")

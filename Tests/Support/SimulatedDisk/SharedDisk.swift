@@ -1,17 +1,16 @@
 import Core
 import Glibc
-import SimulatedDisk
 import Synchronization
 
 /// A simulated disk for several threads, whose syncs of files can be held up.
-final class SharedDisk: Disk {
+package final class SharedDisk: Disk {
     private let disk: Mutex<SimulatedDisk>
-    let holdsSyncs = Atomic(false)
-    let isSyncHeld = Atomic(false)
+    package let holdsSyncs = Atomic(false)
+    package let isSyncHeld = Atomic(false)
 
-    init(seed: UInt64) { disk = Mutex(SimulatedDisk(seed: seed)) }
+    package init(seed: UInt64) { disk = Mutex(SimulatedDisk(seed: seed)) }
 
-    func with<T>(_ body: (SimulatedDisk) throws(DiskError) -> T) throws(DiskError) -> T {
+    package func with<T>(_ body: (SimulatedDisk) throws(DiskError) -> T) throws(DiskError) -> T {
         var result: T?
         try disk.withLock { disk throws(DiskError) in result = try body(disk) }
         guard let result else { unreachable("the body has run") }
@@ -61,25 +60,27 @@ final class SharedDisk: Disk {
         }
     }
 
-    func open(_ path: String, _ mode: OpenMode) throws(DiskError) -> any OpenFile {
+    package func open(_ path: String, _ mode: OpenMode) throws(DiskError) -> any OpenFile {
         File(try with { disk throws(DiskError) in try disk.open(path, mode) }, self)
     }
-    func openFolder(_ path: String) throws(DiskError) -> any OpenFolder {
+    package func openFolder(_ path: String) throws(DiskError) -> any OpenFolder {
         Folder(try with { disk throws(DiskError) in try disk.openFolder(path) }, self)
     }
-    func borrow(descriptor: Int32, path: String) -> any OpenFile { unreachable("a log borrows no descriptor") }
-    func makeFolder(_ path: String) throws(DiskError) -> Bool {
+    package func borrow(descriptor: Int32, path: String) -> any OpenFile { unreachable("a log borrows no descriptor") }
+    package func makeFolder(_ path: String) throws(DiskError) -> Bool {
         try with { disk throws(DiskError) in try disk.makeFolder(path) }
     }
-    func removeFolder(_ path: String) throws(DiskError) {
+    package func removeFolder(_ path: String) throws(DiskError) {
         try with { disk throws(DiskError) in try disk.removeFolder(path) }
     }
-    func rename(_ old: String, to new: String) throws(DiskError) { unreachable("a log renames nothing") }
-    func remove(_ path: String) throws(DiskError) { try with { disk throws(DiskError) in try disk.remove(path) } }
-    func exists(_ path: String) throws(DiskError) -> Bool {
+    package func rename(_ old: String, to new: String) throws(DiskError) { unreachable("a log renames nothing") }
+    package func remove(_ path: String) throws(DiskError) {
+        try with { disk throws(DiskError) in try disk.remove(path) }
+    }
+    package func exists(_ path: String) throws(DiskError) -> Bool {
         try with { disk throws(DiskError) in try disk.exists(path) }
     }
-    func names(in folder: String) throws(DiskError) -> [String] {
+    package func names(in folder: String) throws(DiskError) -> [String] {
         try with { disk throws(DiskError) in try disk.names(in: folder) }
     }
 }
