@@ -139,6 +139,8 @@ package struct Verdict: Sendable {
             "caughtUpAfterHealMilliseconds": figures(catchUps.compactMap(\.milliseconds)), "snapshotsUnderLoad": .int(Int64(catchUps.reduce(0) { $0 + $1.snapshots })),
             "healsWithoutWrite": .int(Int64(healsWithoutWrite)), "leaderLogMax": .int(Int64(leaderLogMax)),
             "leaderSegmentsMax": .int(Int64(leaderSegmentsMax)), "leaderStateMax": .int(Int64(leaderStateMax)), "violations": .array(checks.flatMap(\.violations).map { .string($0) }),
+            // These have the figures of a scenario with `log_faults`, `copies` or `[index]`.
+            "claims": reads == nil ? .null : .array(checks.map { .string($0.claim) }),
         ]
     }
 }

@@ -114,7 +114,7 @@ import Testing
         try folder.write("Sources/Core/Core.swift", "let core = 1\n")
         try folder.write("Sources/Core/README.md", "# Core\n")
         let says = [
-            "sim": #"echo "$(($2 - ${LACKING:-0})) seeds (0 with LMDB), 10 events, 5 reads: 0 violations, 1234 events/s in 1 processes, 3 s""#,
+            "sim": #"echo "counted: elections 1, $COUNTED"; echo "$(($2 - ${LACKING:-0})) seeds (0 with LMDB), 10 events, 5 reads: 0 violations, 1234 events/s in 1 processes, 3 s""#,
             "search": #"echo "states 100  transitions 200  depth 12  seconds 1  states/s 100""#,
             "crash": """
                 echo "log appends: 4000 kill points, 5000 images, 0 torn tails, 0 refusals, 0 violations"
@@ -176,6 +176,19 @@ import Testing
             try folder.write("README.md", UUID().uuidString)
             try commit(folder)
         }
+    }
+
+    @Test func theLongFormSimulatesStewardsConsumersAndGroupsAndDemandsThem() throws {
+        let folder = try checkout()
+        let source = try #require(try run(["Cluster/verify", "--table"], in: folder.path).text.firstMatch(of: /source (\S+)/)).1
+        let groups = sim(first: 1, jobs: 2, source: String(source), seeds: 97_000).replacing("--jobs", with: "--groups --jobs")
+        try folder.write(".build-release/verify/sim.jsonl", groups)
+        // Consumers have done their part, and stewards nothing.
+        let ran = try run(["Cluster/verify", "--long", "--only", "sim"], in: folder.path, ["COUNTED": "wholeCopies 1, changedRecords 1, removedKeys 1, gaps 1"])
+        let row = rows("sim", ran.text)[0]
+        #expect(ran.status == 2 && row.hasPrefix("sim 8 100000 seeds") && row.hasSuffix("3 found something"), "\(ran.text)")
+        #expect(row.contains("600 seeds with stewards, 400 with consumers, 97000 with groups"), "\(ran.text)")
+        #expect(asked(folder, "--first") == ["1001", "2001", "2201", "2401", "2601", "2801", "3001"])
     }
 
     @Test func machinesHaveSeedsOfTheirOwn() throws {

@@ -68,6 +68,9 @@ extension World {
         }
         if settings.hasConsumers {
             let model = record.model
+            if settings.hasStewards, let command = StewardsWorkload.next(model, work: indexWork(at: reached(at: clients[number].place)), &dice) {
+                return wish(number, .command(command))
+            }
             if model.founded == foundation.count, let command = ChangesWorkload.change(of: model.policy, now: model.applied.time.milliseconds, &dice) {
                 return wish(number, .command(command))
             }

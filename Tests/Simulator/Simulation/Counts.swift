@@ -29,6 +29,12 @@ extension World {
         package var wholeCopies = 0, changedRecords = 0, removedKeys = 0, gaps = 0
         /// Groups of several commands; those of which a leader took only some, and those that a change of leader cut in two.
         package var groups = 0, splitGroups = 0, cutGroups = 0
+        /// Stewards' acts that changed something, of all verbs those behind a token; and acts of callers without the right.
+        package var proposals = 0, narrowings = 0, suspensions = 0, stewardPauses = 0, tokenActs = 0, deniedActs = 0
+        /// Marks of disclosure logs that counted, and those that did not continue their log.
+        package var marks = 0, staleMarks = 0
+        /// Steps of indexes; audited states with an index that was being built or cleared; refused duplicates; the partner's scans that an index served.
+        package var indexSteps = 0, unfinishedIndexes = 0, duplicates = 0, indexedScans = 0
 
         package init() {}
 
@@ -47,6 +53,9 @@ extension World {
             ("drains", \.drains), ("truncations", \.truncations), ("jointChanges", \.jointChanges), ("removedLeaders", \.removedLeaders), ("fences", \.fences),
             ("wholeCopies", \.wholeCopies), ("changedRecords", \.changedRecords), ("removedKeys", \.removedKeys), ("gaps", \.gaps),
             ("groups", \.groups), ("splitGroups", \.splitGroups), ("cutGroups", \.cutGroups),
+            ("proposals", \.proposals), ("narrowings", \.narrowings), ("suspensions", \.suspensions), ("stewardPauses", \.stewardPauses),
+            ("tokenActs", \.tokenActs), ("deniedActs", \.deniedActs), ("marks", \.marks), ("staleMarks", \.staleMarks),
+            ("indexSteps", \.indexSteps), ("unfinishedIndexes", \.unfinishedIndexes), ("duplicates", \.duplicates), ("indexedScans", \.indexedScans),
         ]
         /// Only real stores are looked at.
         private static let ofStores = ["looks", "shown", "withheld"]
@@ -54,6 +63,11 @@ extension World {
         private static let ofConsumers = ["wholeCopies", "changedRecords", "removedKeys", "gaps"]
         /// No world has groups, unless all are asked to.
         private static let ofGroups = ["groups", "splitGroups", "cutGroups"]
+        /// No world has stewards, unless all are asked to.
+        static let ofStewards = [
+            "proposals", "narrowings", "suspensions", "stewardPauses", "tokenActs", "deniedActs",
+            "marks", "staleMarks", "indexSteps", "unfinishedIndexes", "duplicates", "indexedScans",
+        ]
         /// A real store is never put back or copied.
         private static let ofModels = ["putBacks", "twins", "twinRefusals"]
         /// It takes a flipped bit just in what was synced last before a power cut.
@@ -72,9 +86,9 @@ extension World {
         }
 
         /// What never happened, and should have in many worlds with all faults.
-        package func missing(withStores: Bool, withConsumers: Bool = false, withGroups: Bool = false) -> [String] {
+        package func missing(withStores: Bool, withConsumers: Bool = false, withGroups: Bool = false, withStewards: Bool = false) -> [String] {
             let excused: [String] = Self.rare + (withStores ? [] : Self.ofStores) + (withConsumers ? Self.ofModels : Self.ofConsumers)
-                + (withGroups ? [] : Self.ofGroups)
+                + (withGroups ? [] : Self.ofGroups) + (withStewards ? [] : Self.ofStewards)
             return Self.named.filter { self[keyPath: $0.path] == 0 && !excused.contains($0.name) }.map(\.name)
         }
 

@@ -28,16 +28,20 @@ struct ModelState {
 
     private(set) var applied = AppliedState()
     private(set) var membership = Membership.empty
-    /// Of `ChangesWorkload.foundation` or its beginning, how many have taken effect.
+    /// Of `World.foundation`, how many have taken effect.
     private(set) var founded = 0
     private(set) var policy = Policy()
     private(set) var records: [[UInt8]: Record] = [:]
     private(set) var sessions: [SessionID: Session] = [:]
+    private(set) var usage = ModelUsage()
+    /// Batches of its load that the dataset `bulk` has. The model keeps no more of it.
+    private(set) var bulkBatches = 0
     /// Of all that the state holds. Two states with the same applied index have the same.
     private(set) var digest: UInt64 = 0
 
-    mutating func apply(_ entry: LogEntry) -> CommandOutcome? {
-        let outcome = outcome(of: entry)
+    /// - Parameter code: the one that a store has given, if the entry is a proposal.
+    mutating func apply(_ entry: LogEntry, code: String? = nil) -> CommandOutcome? {
+        let outcome = outcome(of: entry, code: code)
         applied.position = LogPosition(index: entry.index, term: entry.term)
         applied.time = entry.time
         return outcome
@@ -46,7 +50,7 @@ struct ModelState {
     /// Becomes another state at the same index.
     mutating func rot() { mix(99, digest) }
 
-    private mutating func outcome(of entry: LogEntry) -> CommandOutcome? {
+    private mutating func outcome(of entry: LogEntry, code: String?) -> CommandOutcome? {
         switch entry.kind {
         case .empty, .time: return nil
         case .membership:
@@ -66,13 +70,14 @@ struct ModelState {
         case .level:
             policy.isRaised = true
             return found(7, entry)
-        case let .act(act, _) where act.verb == .pauseAgreement:
-            let before = policy
-            guard policy.pause(act.document, at: entry.time.milliseconds) else { return .rejected(Rejection(.catalogue)) }
-            notePolicy(changedFrom: before, entry)
+        case let .act(act, actor): return perform(act, by: actor, hasToken: false, entry, code: code)
+        case let .byToken(_, .act(act, actor)): return perform(act, by: actor, hasToken: true, entry, code: code)
+        case let .mark(mark):
+            usage.take(mark)
             return .catalogueChanged(.null)
+        case .indexStep: return .written(entry.index)
         // The workload has none of these.
-        case .catalogueChanges, .byToken, .mark, .indexStep, .act: return .rejected(Rejection(.invalid, text: "not in the model"))
+        case .catalogueChanges, .byToken: return .rejected(Rejection(.invalid, text: "not in the model"))
         case let .openSession(principal): return open(principal, entry)
         case let .write(write): return applyOnce(write, entry)
         }
@@ -93,6 +98,13 @@ struct ModelState {
         let outcome = found(Workload.step(change), entry)
         notePolicy(changedFrom: before, entry)
         return outcome
+    }
+
+    private mutating func perform(_ act: Act, by actor: PrincipalID, hasToken: Bool, _ entry: LogEntry, code: String?) -> CommandOutcome {
+        let before = policy
+        if let reason = policy.perform(act, by: actor, hasToken: hasToken, at: entry.time.milliseconds, code: code) { return .rejected(Rejection(reason)) }
+        notePolicy(changedFrom: before, entry)
+        return .catalogueChanged(.null)
     }
 
     private mutating func notePolicy(changedFrom before: Policy, _ entry: LogEntry) {
@@ -157,6 +169,10 @@ struct ModelState {
     private mutating func apply(_ write: WriteCommand, _ entry: LogEntry) -> CommandOutcome {
         guard knows(write.principal) else { return .rejected(Rejection(.unauthenticated)) }
         guard !write.operations.isEmpty else { return .rejected(Rejection(.invalid)) }
+        if write.operations[0].dataset == StewardsWorkload.bulk {
+            if write.operations[0].key == Array("\(1_000 + 100 * bulkBatches)".utf8) { bulkBatches += 1 }
+            return .written(entry.index)
+        }
         let rights = rights(of: write.principal, at: entry.time)
         var keys: [[UInt8]] = []
         for (place, operation) in write.operations.enumerated() {
@@ -181,8 +197,20 @@ struct ModelState {
             if operation.kind == .update, record.map(rights.shows) != true { return .rejected(Rejection(.notFound, operation: place)) }
         }
         // All of it or nothing.
+        let before = policy.indexes["things"] == StewardsWorkload.unique ? (records, digest) : nil
         for operation in write.operations { carryOut(operation, entry) }
-        return .written(entry.index)
+        guard let before, let place = firstDuplicate(among: keys, since: before.0) else { return .written(entry.index) }
+        (records, digest) = before
+        return .rejected(Rejection(.duplicate, operation: place))
+    }
+
+    /// The first record that got a name and a count which another one has kept, or got before it. Null equals nothing.
+    private func firstDuplicate(among keys: [[UInt8]], since old: [[UInt8]: Record]) -> Int? {
+        func values(_ record: Record?) -> [Value]? { record.flatMap { $0.name == .null || $0.count == .null ? nil : [$0.name, $0.count] } }
+        return keys.indices.first { place in
+            guard let new = values(records[keys[place]]), new != values(old[keys[place]]) else { return false }
+            return records.contains { key, other in values(other) == new && (values(old[key]) == new || keys[..<place].contains(key)) }
+        }
     }
 
     private mutating func carryOut(_ operation: WriteOperation, _ entry: LogEntry) {

@@ -11,7 +11,7 @@ struct Policy: Equatable {
     static let reading: Set<String> = ["get", "scan", "count", "watch", "export"]
 
     enum Sharing: String { case open, sharedByDefault, sharedOnRequest }
-    enum State: String { case approved, suspended, revoked }
+    enum State: String { case proposed, approved, suspended, revoked }
 
     struct Agreement: Equatable {
         let code: String
@@ -24,6 +24,8 @@ struct Policy: Equatable {
         var state: State
         /// The last one that was announced.
         var pause: Range<Int64>?
+        /// Nil for one that an administrator has made.
+        var proposal: Proposal?
     }
 
     /// One source of rights, in force.
@@ -39,12 +41,18 @@ struct Policy: Equatable {
     private(set) var sharing: Sharing?
     /// Nil before there is a partner.
     private(set) var isActive: Bool?
-    private(set) var agreements: [Agreement] = []
+    var agreements: [Agreement] = []
     /// The level is the newest. Only `ChangesWorkload` raises it, and the oracle knows of its rules only what that needs.
     var isRaised = false
     private(set) var keepsChanges = false
     /// The partner's attribute.
     private(set) var district: String?
+    /// Whether the owner's steward has its flag, and whether the issuer of its tokens is active.
+    private(set) var hasSteward = false, takesTokens = true
+    /// The last one that was announced.
+    var datasetPause: Range<Int64>?
+    /// The member `indexes` of the datasets that have any, by code.
+    private(set) var indexes: [String: Document] = [:]
 
     // MARK: Changes
 
@@ -53,11 +61,16 @@ struct Policy: Equatable {
         let document = change.document
         switch (change.verb, change.kind) {
         case (.apply, .dataset):
+            let code = document["code"]?.string ?? ""
+            if let list = document["indexes"] { indexes[code] = list == [] ? nil : list }
+            guard code == "things" else { break }
             sharing = document["class"]?.string.flatMap(Sharing.init) ?? sharing
             keepsChanges = document["changes"]?.bool ?? keepsChanges
         case (.apply, .principal) where document["agency"]?.string == "b":
             if !isRaised { isActive = document["active"]?.bool ?? true }
             district = document["attributes"]?["district"]?.string ?? district
+        case (.apply, .principal): hasSteward = document["steward"]?.bool ?? hasSteward
+        case (.activate, .issuer), (.deactivate, .issuer): takesTokens = change.verb == .activate
         case (.activate, .principal), (.deactivate, .principal): isActive = change.verb == .activate
         case (.apply, .agreement): return agree(document)
         case (let verb, .agreement):
@@ -73,6 +86,8 @@ struct Policy: Equatable {
         guard let code = document["code"]?.string else { return false }
         let place = agreements.firstIndex { $0.code == code }
         let old = place.map { agreements[$0] }
+        // What a steward has decided, a file without a new reference leaves as it is.
+        if old?.proposal != nil { return true }
         if old?.state == .revoked { return false }
         let names = document["fields"]?.array?.compactMap(\.string)
         let agreement = Agreement(
@@ -85,27 +100,16 @@ struct Policy: Equatable {
         return true
     }
 
-    /// Announces an agreement's pause, at a time of the log. False if that is refused.
-    mutating func pause(_ document: Document, at time: Int64) -> Bool {
-        guard let place = agreements.firstIndex(where: { $0.code == document["code"]?.string }),
-            let asked = document["from"]?.string.flatMap(TimestampText.parse), let until = document["until"]?.string.flatMap(TimestampText.parse),
-            until > time
-        else { return false }
-        let (from, old) = (max(asked, time), agreements[place].pause)
-        if let old, max(old.lowerBound, time) == from, old.upperBound == until { return true }
-        guard old?.contains(time) != true || from == time else { return false }
-        agreements[place].pause = from..<until
-        return true
-    }
-
     /// The end of the latest pause that is over.
-    func resumed(by time: Int64) -> Int64? { agreements.compactMap { $0.pause?.upperBound }.filter { $0 <= time }.max() }
+    func resumed(by time: Int64) -> Int64? {
+        (agreements.map(\.pause) + [datasetPause]).compactMap { $0?.upperBound }.filter { $0 <= time }.max()
+    }
 
     // MARK: Rights
 
     /// The partner's rights at a time of the log, in milliseconds.
     func grants(at time: Int64) -> [Grant] {
-        guard isActive == true, let sharing else { return [] }
+        guard isActive == true, let sharing, datasetPause?.contains(time) != true else { return [] }
         var grants: [Grant] = []
         // The name is public, the count internal (Workload.withPartner).
         switch sharing {
@@ -118,7 +122,8 @@ struct Policy: Equatable {
             if let until = agreement.until, time >= until { continue }
             if agreement.pause?.contains(time) == true { continue }
             // No record has an empty name.
-            let rows = agreement.rows == .nameIsOwn ? .nameIs(district ?? "") : agreement.rows
+            var rows = agreement.rows == .nameIsOwn ? .nameIs(district ?? "") : agreement.rows
+            if let further = agreement.proposal?.further, !further.isEmpty { rows = .allOf([rows] + further) }
             grants.append(Grant(actions: agreement.actions, fields: agreement.fields, rows: rows, agreement: agreement.code))
         }
         return grants
@@ -165,7 +170,7 @@ struct Rights {
 }
 
 /// Conditions on records: of agreements, and of the partner's own filters.
-enum Rows: Equatable {
+enum Rows: Equatable, Sendable {
     case every
     case countAtLeast(Int64)
     case countBelow(Int64)
@@ -175,6 +180,8 @@ enum Rows: Equatable {
     case nameBegins(String)
     /// The name is the partner's attribute. A grant has the value in its place.
     case nameIsOwn
+    /// Of a grant that approvals have narrowed. It is never written.
+    case allOf([Rows])
 
     static let all: [Rows] =
         (0..<7).flatMap { [.countAtLeast($0 << 32), .countBelow($0 << 32)] }
@@ -183,7 +190,7 @@ enum Rows: Equatable {
     /// As it is written; nil for every record.
     var text: String? {
         switch self {
-        case .every: nil
+        case .every, .allOf: nil
         case let .countAtLeast(number): "count >= \(number)"
         case let .countBelow(number): "NOT count >= \(number)"
         case let .nameIs(text): "name = '\(text)'"
@@ -196,7 +203,7 @@ enum Rows: Equatable {
 
     var field: FieldID? {
         switch self {
-        case .every: nil
+        case .every, .allOf: nil
         case .countAtLeast, .countBelow: Policy.count
         case .nameIs, .nameIsNot, .nameIsNull, .nameBegins, .nameIsOwn: Policy.name
         }
@@ -204,6 +211,7 @@ enum Rows: Equatable {
 
     /// Whether the record fulfils it, as far as it shows these fields; nil: unknown, which is no.
     func holds(_ record: ModelState.Record, shown: Set<FieldID>) -> Bool? {
+        if case let .allOf(parts) = self { return parts.allSatisfy { $0.holds(record, shown: shown) == true } }
         guard let field else { return true }
         guard shown.contains(field) else { return nil }
         switch (self, field == Policy.name ? record.name : record.count) {

@@ -22,6 +22,7 @@ struct Record {
         let entry: LogEntry
         let outcome: CommandOutcome?
         let digest: UInt64
+        let usage: ModelUsage
     }
 
     /// At `index - 1`, one for each term.
@@ -140,10 +141,14 @@ struct Record {
         if place >= committed.count || committed[place].term != entry.term { world.fail("\(node) applies \(entry.index), which is not committed") }
         if place == applied.count {
             let before = model.applied.time
-            let expected = model.apply(entry)
+            var code: String?
+            if case let .catalogueChanged(answer)? = outcome { code = answer["code"]?.string }
+            let old = world.settings.hasStewards ? (model.policy, model.usage) : nil
+            let expected = model.apply(entry, code: code)
+            if let old { world.count(entry, expected, from: old, to: model) }
             if before > .zero, entry.time.milliseconds - before.milliseconds >= Limits.logTimeStepMilliseconds { world.counts.timeSteps += 1 }
             if case let .rejected(rejection) = expected, rejection.reason == .sessionEnded { world.counts.endedSessions += 1 }
-            applied.append(Applied(entry: entry, outcome: expected, digest: model.digest))
+            applied.append(Applied(entry: entry, outcome: expected, digest: model.digest, usage: model.usage))
             tookEffect(entry, expected, world)
             world.countEntry(of: entry.payload)
             if entry.kind == .membership { appliedMemberships.append(entry.index) }
@@ -162,6 +167,8 @@ struct Record {
         guard index.rawValue > 0, Int(index.rawValue) <= applied.count else { return }
         if applied[Int(index.rawValue) - 1].digest != digest { world.fail("the state of \(node) at \(index) is not what the log makes") }
     }
+
+    func usage(at index: LogIndex) -> ModelUsage { index.rawValue > 0 && index <= appliedIndex ? applied[Int(index.rawValue) - 1].usage : ModelUsage() }
 
     mutating func compare(figures text: String, at index: LogIndex, of node: NodeID, _ world: World) {
         if index == appliedIndex, text != model.figures { world.fail("the store of \(node) at \(index) has the digest \(text), the model \(model.figures)") }
@@ -213,7 +220,7 @@ struct Record {
             guard entry.kind == .command else { return false }
             switch try? Command(decoding: entry.payload) {
             case let .write(write): return write.operations.contains { $0.dataset == ModelState.dataset && (key == nil || $0.key == key) }
-            case .openSession: return false
+            case .openSession, .mark, .indexStep: return false
             default: return true
             }
         }?.index

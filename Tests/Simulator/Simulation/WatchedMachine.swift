@@ -100,7 +100,8 @@ final class WatchedMachine: StateMachine, @unchecked Sendable {
         guard let store = machine as? StateStore else { return }
         do throws(StoreError) {
             let text = try store.withReadView { view throws(StoreError) in
-                try view.figures().filter { $0.figures.records > 0 }.map { "\($0.dataset) \($0.figures.records) \($0.figures.digest)" }
+                if world.settings.hasStewards { try world.audit(view, of: node) }
+                return try view.figures().filter { $0.figures.records > 0 && $0.dataset != StewardsWorkload.bulk }.map { "\($0.dataset) \($0.figures.records) \($0.figures.digest)" }
                     .joined(separator: ";")
             }
             world.record.compare(figures: text, at: index, of: node, world)

@@ -101,12 +101,18 @@ extension World {
     ) throws(StoreError) {
         guard let text = filter.text, let condition = try? Condition.parse(text, resolve: { plan.schema.field(named: $0) }) else { return }
         var found: [(key: [UInt8], bytes: [UInt8])] = []
-        _ = try view.scan(from: .at([]), through: plan, examinedMax: 1_000) { key, shown in
-            guard shown.fulfils(condition) else { return true }
+        func take(_ key: RawSpan, _ shown: borrowing MaskedRecord) -> Bool {
             var out: [UInt8] = []
             shown.write(into: &out, requested: nil)
             found.append((key.withUnsafeBytes { Array($0) }, out))
             return true
+        }
+        if settings.hasStewards, let question = try? Question(.scan, filter: text, through: plan) {
+            var search = try view.search(question, through: plan)
+            _ = try view.find(&search, from: .at([]), keys: ([], nil, []), examinedMax: 1_000, take)
+            if search.effort.index != nil { counts.indexedScans += 1 }
+        } else {
+            _ = try view.scan(from: .at([]), through: plan, examinedMax: 1_000) { key, shown in shown.fulfils(condition) ? take(key, shown) : true }
         }
         let wanted = Workload.keys.filter { key in
             guard let (known, fields) = expected(key, moment, for: "scan") else { return false }

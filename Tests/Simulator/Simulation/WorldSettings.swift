@@ -47,6 +47,8 @@ package struct WorldSettings: Sendable {
     package var mayHaveConsumers = true
     /// Whether the level is raised, and consumers keep copies by the feed of changes.
     package var hasConsumers: Bool { usesStore && !usesRights && mayHaveConsumers }
+    /// Whether a world with consumers also has stewards, marks of disclosure logs and indexes. No seed chooses that.
+    package var hasStewards = false
     var hasPartner: Bool { usesRights || hasConsumers }
     /// Whether the partner is shown a part of every record before anything is agreed on.
     let isOpenAtFirst: Bool
@@ -158,6 +160,6 @@ package struct WorldSettings: Sendable {
     var leaseMilliseconds: UInt64 { promiseMilliseconds * 4 / 5 }
 
     package var summary: String {
-        "\(voters) voters\(votersLeast == 1 ? ", one of them at first" : ""), \(learners) query nodes\(spares > 0 ? ", \(spares) to come" : ""), \(clients) clients, \(usesStore ? "LMDB" : "model")\(usesRights ? " with rights" : hasConsumers ? " with consumers" : ""), \(usesSegmentLog ? "segment log" : "model log"), \(usesLeases ? "leases" : "no leases")\(readsDirectly ? ", direct reads" : "")\(usesGroups ? ", groups" : ""), promises of \(promiseMilliseconds) ms\(queueMessages.map { ", queues of \($0)" } ?? ""), faults: \(faults.names.isEmpty ? "none" : faults.names)"
+        "\(voters) voters\(votersLeast == 1 ? ", one of them at first" : ""), \(learners) query nodes\(spares > 0 ? ", \(spares) to come" : ""), \(clients) clients, \(usesStore ? "LMDB" : "model")\(usesRights ? " with rights" : hasStewards ? " with stewards" : hasConsumers ? " with consumers" : ""), \(usesSegmentLog ? "segment log" : "model log"), \(usesLeases ? "leases" : "no leases")\(readsDirectly ? ", direct reads" : "")\(usesGroups ? ", groups" : ""), promises of \(promiseMilliseconds) ms\(queueMessages.map { ", queues of \($0)" } ?? ""), faults: \(faults.names.isEmpty ? "none" : faults.names)"
     }
 }

@@ -22,6 +22,8 @@ struct Arguments {
     var usesLeases = false
     /// Every world has real stores and consumers.
     var hasConsumers = false
+    /// And stewards, marks of disclosure logs and indexes.
+    var hasStewards = false
     /// Nodes propose the commands of their clients in groups.
     var usesGroups = false
     var isTraced = false
@@ -46,6 +48,7 @@ struct Arguments {
           --store             real stores on LMDB instead of the model in memory
           --store-permille P  of a thousand seeds, so many with real stores (default 0)
           --consumers         real stores, and consumers that keep copies; without it a fifth of the worlds with real stores
+          --stewards          as --consumers, with stewards' acts, marks of disclosure logs and indexes; without it no world has them
           --groups            nodes gather their clients' commands and propose them together; without it one by one
           --jobs J            processes at a time (default 1)
           --demand-all        fails if something that is counted never happened; by itself from 1,000 seeds of 10,000 events or more
@@ -83,6 +86,7 @@ struct Arguments {
             case "--store": storePermille = 1_000
             case "--store-permille": storePermille = try small(word, 1_000)
             case "--consumers": hasConsumers = true
+            case "--stewards": (hasConsumers, hasStewards) = (true, true)
             case "--groups": usesGroups = true
             case "--trace": isTraced = true
             case "--demand-all": demandsAll = true
@@ -123,7 +127,7 @@ struct Arguments {
         if let faults { words += ["--faults", faults.names.isEmpty ? "none" : faults.names] }
         if haste != 1 { words += ["--haste", "\(haste)"] }
         if usesLeases { words.append("--leases") }
-        if hasConsumers { words.append("--consumers") }
+        if hasConsumers { words.append(hasStewards ? "--stewards" : "--consumers") }
         if usesGroups { words.append("--groups") }
         if let cutsMapOf { words += ["--cut-map", "\(cutsMapOf)"] }
         return words
@@ -134,6 +138,7 @@ struct Arguments {
         settings.haste = UInt64(haste)
         if usesLeases { settings.usesLeases = true }
         if hasConsumers { settings.usesRights = false }
+        settings.hasStewards = hasStewards
         settings.usesGroups = usesGroups
         if seed == cutsMapOf { settings.defect = .mapIsCut }
         return settings

@@ -44,7 +44,7 @@ enum ChangesWorkload {
     static func change(of policy: Policy, now: Int64, _ dice: inout Dice) -> Command? {
         if let repair = repair(of: policy, now: now, &dice) { return dice.permille(400) ? repair : nil }
         guard dice.permille(120) else { return nil }
-        var agreement = dice.pick(policy.agreements)
+        var agreement = dice.pick(policy.agreements.filter { $0.proposal == nil })
         switch dice.below(16) {
         case 0...1: return command(.suspend, .agreement, ["code": .string(agreement.code)])
         case 2...3: return pause(agreement.code, now: now, &dice)
@@ -74,7 +74,7 @@ enum ChangesWorkload {
                     rows: dice.pick(conditions), state: .approved))
         }
         if policy.district == nil { return district(&dice) }
-        for var agreement in policy.agreements {
+        for var agreement in policy.agreements where agreement.proposal == nil {
             if agreement.state == .suspended { return command(.approve, .agreement, ["code": .string(agreement.code)]) }
             guard now < agreement.from ?? now || now >= agreement.until ?? .max else { continue }
             (agreement.from, agreement.until) = (nil, nil)
