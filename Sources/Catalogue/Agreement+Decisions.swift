@@ -14,8 +14,9 @@ extension Agreement {
     func answering(_ act: Stamp.Act, reason: String?, _ acting: Acting) throws(CatalogueError) -> Agreement {
         if state == .revoked, decided?.act == act { return self }
         guard state == .proposed else {
-            throw CatalogueError(
-                path: "code", message: "the agreement is no proposal any more: its state is \(state.rawValue)")
+            let fact = "the agreement is no proposal any more: its state is \(state.rawValue)"
+            let way = act == .refuse ? "; to end it, revoke it" : "; to end it, ask its owner to revoke it"
+            throw CatalogueError(path: "code", message: state == .approved || state == .suspended ? fact + way : fact)
         }
         var new = self
         new.decide(.revoked, acting.stamp(act, reason: reason))
@@ -43,7 +44,7 @@ extension Agreement {
         if state != .suspended || (isSuspendedBySteward && !acting.isSteward) {
             (new.state, new.suspended) = (.suspended, acting.stamp(.suspend, reason: reason))
         }
-        if acting.isSteward { new.isOwnersDecision = true }
+        if acting.isSteward { (new.isOwnersDecision, new.ownersWord) = (true, .suspension) }
         return new
     }
 
@@ -106,6 +107,15 @@ extension Agreement {
                 message: "an agreement remembers at most \(Limits.pastReferences) earlier references; make another one")
         }
         pastReferences.append(former)
+    }
+
+    /// Takes a reference that the old agreement never had for the owner's letter. The one that a proposal comes with is
+    /// that of the request.
+    mutating func noteLetter(since old: Agreement?) {
+        if reference == nil, old?.reference != nil, !isOwnersDecision { ownersWord = nil }
+        guard old?.isNew(reference: reference) ?? (reference != nil && state != .proposed) else { return }
+        // A letter that leaves the agreement out of force need not have lifted the owner's suspension.
+        if ownersWord == nil || state == .approved { ownersWord = .consent }
     }
 
     /// Takes the reference with which an administrator changes the agreement.

@@ -7,6 +7,7 @@ extension Catalogue {
         let old = self.agreement(code: agreement.code)
         if old?.state == .revoked { throw Agreement.staysRevoked }
         if let old { try agreement.rememberReference(of: old) }
+        agreement.noteLetter(since: old)
         if let acting { agreement.stamp(replacing: old, acting) }
         var result = try result(agreement, replacing: old, code: agreement.code)
         if document["fields"] == "*", agreement.state != .revoked, let dataset = dataset(agreement.dataset) {

@@ -20,8 +20,15 @@ extension Catalogue {
             let isDone = acting.isSteward ? old.decided?.isBySteward == true : !old.isNew(reference: reference)
             if isDone { return old }
         }
-        if !acting.isSteward { try new.take(reference: reference, mustBeNew: old.isOwnersDecision) }
         new.decide(.approved, acting.stamp(.approve, reason: reason))
+        if acting.isSteward {
+            new.ownersWord = .consent
+        } else {
+            // An administrator that only gives back what administrators have taken overrides nobody.
+            let overrides = old.isOwnersDecision && (isNarrowed || old.ownersWord == .suspension)
+            try new.take(reference: reference, mustBeNew: overrides)
+            new.noteLetter(since: old)
+        }
         // The file that proposed it still has the wider terms.
         if isNarrowed { new.isOwnersDecision = true }
         return new

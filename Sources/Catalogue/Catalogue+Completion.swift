@@ -176,6 +176,10 @@ extension Catalogue {
         whole = whole.replacing("state", by: .string(kept.rawValue))
         let reason =
             switch (state, kept) {
+            case (.approved, _) where old.ownersWord == .suspension:
+                "the owner has suspended it; with its new letter: kho agreement approve \(code) --reference NUMBER"
+            case (_, .approved) where old.isOwnersDecision:
+                "the file is older than the owner's approval; kho agreement show \(code) -o yaml"
             case (.approved, _): "the file says approved; kho agreement approve \(code)"
             case (_, .approved): "the file says proposed; write state: approved, or kho agreement suspend \(code)"
             default: "the file says proposed; write state: \(kept.rawValue)"

@@ -270,7 +270,7 @@ extension Agreement: CatalogueObject {
     }
 
     /// The tagged members in which format 2 ends.
-    private enum Tag: UInt8 { case starBound = 1, recordsADay, reference, proposed, decided, suspended, pauses, ownersDecision, pastReferences, answered }
+    private enum Tag: UInt8 { case starBound = 1, recordsADay, reference, proposed, decided, suspended, pauses, ownersDecision, pastReferences, answered, ownersWord }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
         var members: [(tag: Tag, value: [UInt8])] = []
@@ -288,6 +288,7 @@ extension Agreement: CatalogueObject {
             members.append((.pastReferences, out.bytes))
         }
         if let answered { members.append((.answered, answered.encoded())) }
+        if let ownersWord { members.append((.ownersWord, [ownersWord.rawValue])) }
         return members
     }
 
@@ -306,6 +307,9 @@ extension Agreement: CatalogueObject {
             case .suspended: suspended = try Stamp(decoding: value)
             case .pauses: pauses = try Pauses(decoding: value)
             case .answered: answered = try Stamp(decoding: value)
+            case .ownersWord:
+                guard value.count == 1, let word = OwnersWord(rawValue: value[0]) else { throw .invalid(at: reader.position, "unknown word of the owner") }
+                ownersWord = word
             case .ownersDecision:
                 guard value.isEmpty else { throw .invalid(at: reader.position, "the owner's decision has no value") }
                 isOwnersDecision = true

@@ -205,6 +205,9 @@ package struct Agreement: Equatable, Sendable {
         case agency(AgencyID)
     }
 
+    /// What the dataset's owner has said of an agreement, through its steward or by a letter.
+    package enum OwnersWord: UInt8, Sendable { case consent = 1, suspension }
+
     package var id: AgreementID
     package var code: String
     package var dataset: DatasetID
@@ -237,6 +240,8 @@ package struct Agreement: Equatable, Sendable {
     package var pauses = Pauses()
     /// Whether a steward has once decided on it, or an approval has narrowed it. Files then need a new reference.
     package var isOwnersDecision = false
+    /// The last one; nil if the owner has said nothing. An administrator's own suspension does not hide it.
+    package var ownersWord: OwnersWord?
     /// The references that it had before, at most `Limits.pastReferences`.
     package var pastReferences: [String] = []
 
@@ -244,6 +249,7 @@ package struct Agreement: Equatable, Sendable {
     package mutating func keepStewardship(of other: Agreement) {
         (proposed, decided, suspended, pauses) = (other.proposed, other.decided, other.suspended, other.pauses)
         (isOwnersDecision, pastReferences, answered) = (other.isOwnersDecision, other.pastReferences, other.answered)
+        ownersWord = other.ownersWord
     }
 }
 

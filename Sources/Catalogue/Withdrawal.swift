@@ -88,7 +88,10 @@ extension Catalogue {
         guard let asked = word == .null ? .approved : word.string.flatMap({ AgreementState(rawValue: $0) }),
             asked != .revoked
         else { return unchanged }
-        if withdrawal.isRevoked { return kept("state", "revoked", .staysRevoked) }
+        if withdrawal.isRevoked {
+            let reason = "it was deleted, and a file makes it again only as revoked; use another code for a new one"
+            return kept("state", "revoked", CatalogueNote(kept: "state revoked", reason: reason))
+        }
         // A proposal would be approved by the next file.
         guard asked == .approved || asked == .proposed else { return unchanged }
         let reason = "\(deleted); kho agreement approve \(code)"
