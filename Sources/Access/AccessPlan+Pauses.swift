@@ -13,11 +13,15 @@ extension AccessPlan {
         package var next: Pause?
         /// The end of the dataset's last pause. No position of WATCH from before it is good.
         package var resumed: LogTime?
-        /// Whether the dataset's pause has taken every grant.
-        var isOfDataset = false
+        /// The end of the dataset's pause, if that has taken every grant.
+        var datasetEnd: LogTime?
+        /// What each paused agreement grants again, and when.
+        var agreementEnds: [(actions: Actions, time: LogTime)] = []
         /// The plan without the dataset's pause if that is in force, otherwise without those of agreements; nil if no
         /// pause has taken a grant. It has no policy index, so the store refuses to read by it.
         var lifted: AccessPlan?
+
+        var isOfDataset: Bool { datasetEnd != nil }
 
         mutating func note(_ pause: Pause?) {
             if let pause, next.map({ pause.from < $0.from }) ?? true { next = pause }
@@ -41,4 +45,11 @@ extension AccessPlan {
     /// Whether only a pause keeps the principal from such a write.
     @inline(never)
     package func isPaused(write: WriteKind) -> Bool { !allows(write) && withoutPauses.allows(write) }
+
+    /// When the pauses that keep the principal from the action end: the dataset's, and the first of its agreements'.
+    package func endOfPause(for action: Actions) -> LogTime? {
+        let missing = action.subtracting(withoutDatasetPause.actions)
+        let agreements = pausing.agreementEnds.filter { !$0.actions.isDisjoint(with: missing) }.map(\.time)
+        return [pausing.datasetEnd, agreements.min()].compactMap { $0 }.max()
+    }
 }

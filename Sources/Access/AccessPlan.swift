@@ -91,7 +91,7 @@ package final class AccessPlan: Sendable {
     private static func compile(
         for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, level: Level, heeding: HeededPauses
     ) -> AccessPlan {
-        var (pausing, isAgreementPaused) = (Pausing(), false)
+        var pausing = Pausing()
         var grants: [Grant] = []
         var terms: [(agreement: AgreementID, from: LogTime?)] = []
         var validUntil: LogTime?
@@ -125,8 +125,8 @@ package final class AccessPlan: Sendable {
                 if let from = agreement.from, time < from { continue }
                 if let until = agreement.until, time >= until { continue }
                 expect(agreement.pauses.pending(at: time))
-                if heeding != .none, agreement.pauses.isInForce(at: time) {
-                    isAgreementPaused = true
+                if heeding != .none, let pause = agreement.pauses.last, pause.isInForce(at: time) {
+                    pausing.agreementEnds.append((agreement.actions, pause.until))
                     continue
                 }
                 terms.append((agreement.id, [agreement.from, agreement.pauses.resumed(by: time)].compactMap { $0 }.max()))
@@ -136,10 +136,11 @@ package final class AccessPlan: Sendable {
                         condition: agreement.condition?.substituting(attributes), source: .agreement(code: agreement.code)))
             }
         }
+        let isAgreementPaused = !pausing.agreementEnds.isEmpty
         if !grants.isEmpty || isAgreementPaused, !grants.contains(where: { $0.source == .owner }) {
             expect(dataset.pauses.pending(at: time))
             pausing.resumed = dataset.pauses.resumed(by: time)
-            pausing.isOfDataset = heeding == .all && dataset.pauses.isInForce(at: time)
+            if heeding == .all, dataset.pauses.isInForce(at: time) { pausing.datasetEnd = dataset.pauses.last?.until }
         }
         if pausing.isOfDataset || isAgreementPaused {
             let fewer: HeededPauses = pausing.isOfDataset ? .ofAgreements : .none

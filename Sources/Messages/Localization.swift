@@ -65,9 +65,23 @@ package struct Localization: Sendable {
         language == .english ? text : Notation.time(text) ?? Notation.measure(text) ?? text
     }
 
-    /// The time at which a term ends. In Vietnamese a term of whole days is given by its last day.
+    /// A time such as `2026-12-31T08:00:00Z` as the clocks in Vietnam show it, in English too. Other texts stay.
+    package func local(_ time: String) -> String {
+        guard let local = Notation.time(time) else { return time }
+        guard language == .english else { return local }
+        let parts = local.split(separator: " ")
+        return parts[0].split(separator: "/").reversed().joined(separator: "-") + " \(parts[1]) (UTC+7)"
+    }
+
+    /// The time at which a term begins. A term of whole days is given by its first day.
+    package func start(ofTerm time: String) -> String {
+        Notation.lastDay(time) == nil ? local(time) : String(local(time).prefix { $0 != " " })
+    }
+
+    /// The time at which a term ends. A term of whole days is given by its last day.
     package func end(ofTerm time: String) -> String {
-        language == .english ? time : Notation.lastDay(time) ?? measure(time)
+        guard let day = Notation.lastDay(time) else { return local(time) }
+        return language == .english ? String(time.prefix { $0 != "T" }) : day
     }
 
     /// Whether the answer to a question is yes. `c` is so in Vietnamese only: in English it may mean "cancel".

@@ -77,9 +77,16 @@ struct Answering {
     func fail(_ code: ErrorCode, position: Int? = nil) { connection.fail(stream, WireError(code, position: position)) }
 
     /// The error for want of a right, with a line for the auditor. The same where there is no such dataset.
-    func deny(_ dataset: DatasetID, isPaused: Bool = false) {
+    func deny(_ dataset: DatasetID, with error: WireError = WireError(.denied)) {
         worker.audit(connection.denial(of: party, by: handle, on: stream, request.operation, dataset))
-        connection.fail(stream, isPaused ? .paused : WireError(.denied))
+        connection.fail(stream, error)
+    }
+
+    /// The same for an action that the plan lacks, which may be due to a pause alone.
+    @inline(never)
+    private func deny(_ action: Actions, on dataset: DatasetID, by plan: AccessPlan?) {
+        guard let plan, plan.isPaused(action) else { return deny(dataset) }
+        deny(dataset, with: .paused(until: plan.endOfPause(for: action)))
     }
 
     /// The caller is not a principal, or no longer: every refusal for that goes through here, with a line for the auditor.
@@ -124,7 +131,7 @@ struct Answering {
         let found = plans.plan(principal: principal, dataset: dataset, in: view.catalogue, at: view.state.time)
         guard let plan = found, plan.actions.contains(action) else {
             // An older state may not know of the right yet, nor of the dataset.
-            if basis.isNewest { deny(dataset, isPaused: found?.isPaused(action) ?? false) } else { again() }
+            if basis.isNewest { deny(action, on: dataset, by: found) } else { again() }
             return nil
         }
         guard !basis.isNewest else { return plan }

@@ -15,10 +15,15 @@ enum WriteCheck {
         var unique: FieldDefinition?
         /// Nothing but a pause forbids it.
         var isPaused = false
+        var endOfPause: LogTime?
 
         /// Follows from the catalogue and the operation's fields, never from a value.
         var error: WireError {
-            if isPaused { return WireError(Rejection(.paused, operation: operation)) }
+            if isPaused {
+                var error = WireError.paused(until: endOfPause)
+                error.operation = operation
+                return error
+            }
             let detail = unique.map {
                 "field \($0.name) is unique: to update it or put records, ask the dataset's owner for the action probe"
             }
@@ -64,7 +69,8 @@ enum WriteCheck {
             guard let plan, plan.allows(AccessPlan.WriteKind(operation, in: write.bytes)) else {
                 let unique = uniqueField(barring: operation, in: write.bytes, plan, view)
                 let isPaused = plan?.isPaused(write: AccessPlan.WriteKind(operation, in: write.bytes)) ?? false
-                return Denial(operation: place, dataset: operation.dataset, code: .denied, unique: unique, isPaused: isPaused)
+                let end = isPaused ? plan?.endOfPause(for: .write) : nil
+                return Denial(operation: place, dataset: operation.dataset, code: .denied, unique: unique, isPaused: isPaused, endOfPause: end)
             }
             if !plan.probed.isEmpty, operation.kind != .delete {
                 let fields = operation.kind == .put ? FieldMask.all : operation.mask(in: write.bytes)

@@ -146,7 +146,6 @@ extension WireError {
     }()
 
     /// `PAUSED`, 2005: the caller has the right, but the dataset or its agreement is paused. Its `code` is `denied`.
-    /// `DatasetSummary.pause` says until when.
     public static let paused: WireError = {
         var error = WireError(.denied)
         error.number = 2005
@@ -154,6 +153,18 @@ extension WireError {
         error.vietnamese = "việc chia sẻ đang tạm ngừng"
         return error
     }()
+
+    /// The same with the pause's end in `detail`, as `until 2027-03-02T17:00:00Z`.
+    package static func paused(until end: LogTime?) -> WireError {
+        var error = paused
+        if let end { error.detail = "until " + TimestampText.write(end.milliseconds) }
+        return error
+    }
+
+    /// The time that `paused(until:)` has written; nil for any other error.
+    package var endOfPause: String? {
+        number == Self.paused.number && detail.hasPrefix("until ") ? String(detail.dropFirst("until ".count)) : nil
+    }
 
     /// `NO_CHANGES`, 3008: the dataset does not keep its changes, so it cannot be followed. Its `code` is `invalidRequest`.
     public static let noChanges: WireError = {

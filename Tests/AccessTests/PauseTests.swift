@@ -42,6 +42,18 @@ import Testing
         }
     }
 
+    @Test(arguments: [(Int64(15), Int64(20)), (30, 30)])
+    func aRightComesBackWhenBothPausesHaveEnded(_ ofDataset: Int64, _ expected: Int64) throws {
+        var world = try world("sharedOnRequest", pausing: .agreement)
+        #expect(world.plan(at: Self.time(10)).endOfPause(for: .get) == Self.time(20))
+        var (dataset, pause) = (world.dataset, Self.pause)
+        pause.until = Self.time(ofDataset)
+        dataset.pauses.set(pause, at: .zero)
+        world.catalogue.put(dataset)
+        #expect(world.plan(at: Self.time(10)).endOfPause(for: .write) == Self.time(expected))
+        #expect(world.plan("c/sys", at: Self.time(10)).endOfPause(for: .get) == nil)
+    }
+
     @Test func aPausedAgreementLeavesTheOtherRightsAndIsNotDescribedBesideThem() throws {
         let plan = try world("open", pausing: .agreement).plan(at: Self.time(10))
         #expect(try World.shown(plan) == [1])

@@ -49,7 +49,41 @@ import Testing
 
     @Test func aTermOfWholeDaysIsListedByItsLastDay() {
         var table = Table(columns: AgreementNoun.columns, rows: [["until": "2027-12-31T17:00:00Z"]])
+        table.localization = Localization(.english)
+        #expect(table.rendered().contains(" 2027-12-31 "))
         table.localization = Localization(.vietnamese)
         #expect(table.rendered().contains("hết 31/12/2027"))
+    }
+
+    /// An administrator has the stamps in `meta`, and a steward beside the other members.
+    @Test(arguments: [false, true])
+    func stampsAreLinesForPeopleAndStayDocumentsForPrograms(inMeta: Bool) {
+        let approval: Document = ["act": "approve", "at": "2027-01-04T18:00:00Z", "by": "a/s", "as": "steward"]
+        let suspension: Document = [
+            "act": "suspend", "at": "2027-01-04T01:00:00.500Z", "by": "o/a", "as": "administrator", "endUser": "cb-7",
+            "reason": "no such agreement\n",
+        ]
+        let pause: Document = [
+            "from": "2027-02-28T17:00:00Z", "until": "2027-03-02T17:00:00Z",
+            "announced": ["act": "pause", "at": "2027-02-01T00:00:00Z", "by": "a/s", "as": "steward", "reason": "r"],
+        ]
+        let stamps: Document = ["decided": approval, "suspended": suspension, "pause": pause]
+        let report = CatalogueReports.show(Self.agreement("g", inMeta ? ["meta": stamps] : stamps), kind: .agreement)
+        #expect(
+            report.rendered(.table, in: Localization(.english)) == """
+                code          g
+                dataset       d
+                suspended on  2027-01-04 08:00:00 (UTC+7), o/a (administrator, cb-7): "no such agreement\\n"
+                approved on   2027-01-05 01:00:00 (UTC+7), a/s (steward)
+                pause         from 2027-03-01 until 2027-03-02
+                announced on  2027-02-01 07:00:00 (UTC+7), a/s (steward): "r"
+
+                """)
+        let vietnamese = report.rendered(.table, in: Localization(.vietnamese))
+        let parts = [
+            "phê duyệt lúc  05/01/2027 01:00:00, a/s (đầu mối)", "từ 01/03/2027 đến hết 02/03/2027", "no such",
+        ]
+        for part in parts { #expect(vietnamese.contains(part), "\(vietnamese)") }
+        for format in [OutputFormat.json, .yaml, .csv] { #expect(report.rendered(format).contains("04T18:00:00Z")) }
     }
 }

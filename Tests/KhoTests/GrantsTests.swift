@@ -8,12 +8,12 @@ import Testing
     @Test func everyLimitIsSaid() {
         let agreement: Document = [
             "code": "g", "dataset": "d", "consumer": "a/s", "actions": ["get", "scan"], "fields": ["x", "y"],
-            "where": "x = 'v'", "from": "2026-01-01T00:00:00Z", "until": "2027-01-01T00:00:00Z",
+            "where": "x = 'v'", "from": "2026-01-01T00:00:00Z", "until": "2027-01-01T17:00:00Z",
         ]
         #expect(
             Grants.lines(of: agreement).map(\.description) == [
                 "agreement g grants a/s access to dataset d:", "granted actions: get, scan", "granted fields: x, y",
-                "records where x = 'v'", "valid from 2026-01-01T00:00:00Z until 2027-01-01T00:00:00Z",
+                "records where x = 'v'", "valid from 2026-01-01 07:00:00 (UTC+7) until 2027-01-01",
             ])
     }
 

@@ -64,13 +64,19 @@ import Testing
         #expect(!report.rendered(.table).contains("\u{1B}"))
     }
 
+    @Test func aMissingMemberIsSaidInVietnamese() {
+        let error = CommandError(WireError(.refused, path: "fields[0].sensitivity", detail: "missing"))
+        #expect(error.text(in: Localization(.vietnamese)).contains("fields[0].sensitivity: bị thiếu"))
+    }
+
     @Test func aPauseIsToldWithItsReasonUntranslated() {
         let pause: Document = [
             "from": "2027-02-28T17:00:00Z", "until": "2027-03-02T17:00:00Z",
             "announced": ["reason": "no such agreement"],
         ]
-        let told = StewardReports.pauses(of: ["code": "g", "dataset": "d", "datasetPause": pause])
-        let text = told.map(Localization(.vietnamese).text).joined()
+        let vietnamese = Localization(.vietnamese)
+        let told = StewardReports.pauses(of: ["code": "g", "dataset": "d", "datasetPause": pause], in: vietnamese)
+        let text = told.map(vietnamese.text).joined()
         #expect(told.count == 1 && text.hasPrefix("tập dữ liệu d "), "\(text)")
         #expect(text.contains("hết 02/03/2027") && text.hasSuffix("\"no such agreement\""), "\(text)")
     }

@@ -116,7 +116,13 @@ extension ProcessTests {
         let first = try object(kho("agreement", "propose", "-f", request(), "-o", "json", as: "tax"))
         let again = try object(kho("agreement", "propose", "-f", request(), "-o", "json", as: "tax"))
         #expect(first["effect"] == "created" && again["effect"] == "unchanged" && again["code"] == first["code"])
-        try kho("get", "ho", "1", as: "tax", status: 1, says: "KHO-2004")
+        try kho("get", "ho", "1", as: "tax", status: 1, says: "KHO-2004: dataset ho is listed, but")
+        for hidden in ["kin", "kim"] {
+            try kho("get", hidden, "1", as: "tax", status: 1, says: "KHO-2004: there is no dataset \(hidden) that")
+        }
+        let noAdministration = cluster.environment(as: "tax").filter { $0.key != "KHO_ADMIN_ENDPOINTS" }
+        let applied = try ChildProcess.run(cluster.kho, ["dataset", "list"], environment: noAdministration)
+        #expect(applied.status == 78 && applied.errors.contains("kho agreement propose"), "\(applied.errors)")
         return try #require(first["code"]?.string)
     }
 
@@ -136,6 +142,8 @@ extension ProcessTests {
         #expect(rows == ["key,name", "1,An"])
         #expect(try kho("agreement", "show", code, as: "owner").output.contains("commune = 'a'"))
         #expect(try !kho("agreement", "show", code, "-o", "json", as: "tax").output.contains("commune"))
+        try kho("agreement", "refuse", code, "--reason=r", as: "owner", status: 65, says: "\(code): the agreement is")
+        try kho("agreement", "delete", code, "--yes", status: 1, says: "KHO-3007: agreement \(code) is approved;")
         try kho("agreement", "show", "none", as: "tax", status: 1, says: "your agency has no agreement none")
     }
 
@@ -146,12 +154,15 @@ extension ProcessTests {
         #expect(try kho("agreement", "list", as: "tax").output.contains("Chờ hồ sơ"))
         try kho("agreement", "approve", code, status: 65, says: "--reference")
         try kho("agreement", "approve", code, "--reference", "12/CV", says: "granted fields: name\n")
+        try kho("agreement", "suspend", code)
+        try kho("agreement", "approve", code, says: "granted fields: name\n")
 
         let today = CalendarDate(day: Int32((WallClock.now() + 7 * 3_600_000) / 86_400_000)).text
         let (until, reason) = ("--until=2099-12-31", "--reason=Bảo trì")
         try kho("agreement", "pause", code, "--from", today, until, reason, as: "owner", status: 65, says: "notice")
         try kho("agreement", "pause", code, "--urgent", until, reason, as: "owner", says: "has a pause from")
-        try kho("get", "ho", "1", as: "tax", status: 77, says: "KHO-2005")
+        try kho("get", "ho", "1", as: "tax", status: 77, says: "KHO-2005: sharing is paused until 2099-12-31\n")
+        #expect(try kho("agreement", "show", code).output.contains(" until 2099-12-31\n"))
         #expect(try kho("agreement", "list", as: "tax", says: "\"Bảo trì\"").output.contains("  paused  "))
         try kho("agreement", "pause", code, "--cancel", as: "owner")
         try kho("get", "ho", "1", as: "tax")
@@ -161,6 +172,7 @@ extension ProcessTests {
         try kho("get", "ho", "1", as: "owner")
         let partly = try kho("dataset", "review", "ho", "none", as: "owner", status: 77, says: "dataset none: ")
         #expect(partly.output.contains("updated"))
+        #expect(try kho("dataset", "show", "ho").output.contains("(UTC+7), so/owner (steward)"))
     }
 
     func refuseAndWithdraw() throws {

@@ -185,6 +185,14 @@ extension ProcessTests {
         defer { second.process.destroy() }
         expected = ""
         try await hear(Followed.text(Followed.whole))
+        let pause = ["agreement", "pause", followed.code]
+        _ = try await world.succeed(pause + ["--urgent", "--until", "2099-12-31", "--reason", "r"])
+        try await wait(for: "a warning", seconds: 30) { said().contains("until 2099-12-31; kho watch keeps trying") }
+        _ = try await world.succeed(pause + ["--cancel"])
+        try await hear(
+            Followed.text(
+                Followed.begins, Followed.row("1", "An", field: "owner"), Followed.row("2", "Lan", field: "owner"),
+                Followed.whole))
         _ = try await world.succeed(["agreement", "revoke", followed.code])
         let revoked = try await second.end(seconds: 30)
         #expect(revoked.status == 77 && revoked.errors.contains("watch and scan"), "\(revoked.errors)")

@@ -29,6 +29,11 @@ package struct Report: Sendable {
     /// A line above the table.
     package var heading: String?
     package var emphasis: (@Sendable (String, Document) -> Emphasis?)?
+    /// What people read in place of the members of a body that is one row, or else below the table. Labels are words of
+    /// Kho's own; texts are in the reader's language already.
+    package var lines: (@Sendable (Localization) -> [Line])?
+
+    package typealias Line = (label: String, text: String)
 
     package init(
         schema: String, body: Document, rows: String? = nil, columns: [Table.Column] = [], heading: String? = nil,
@@ -59,10 +64,14 @@ package struct Report: Sendable {
             return out
         case .table:
             var out = heading.map { Emphasis.heading.applied(to: Self.shown($0, localization), terminal.coloursOutput) + "\n" } ?? ""
-            guard rows != nil || !columns.isEmpty else { return out + list(colours: terminal.coloursOutput, localization) }
+            let own = lines.map { lines in
+                Self.aligned(lines(localization).map { (localization.word($0.label), HumanText.escaped($0.text)) })
+            }
+            guard rows != nil || !columns.isEmpty else { return out + (own ?? list(colours: terminal.coloursOutput, localization)) }
             var table = table
             table.localization = localization
             out += table.rendered(colours: terminal.coloursOutput)
+            if let own, !own.isEmpty { out += "\n" + own }
             return out
         }
     }
@@ -82,18 +91,19 @@ package struct Report: Sendable {
 
     /// A single object: its members below one another.
     private func list(colours: Bool, _ localization: Localization) -> String {
-        let members = (listed ?? body).members ?? []
-        let names = members.map { listed == nil ? localization.word(HumanText.escaped($0.name)) : HumanText.escaped($0.name) }
-        let width = names.map(HumanText.width).max() ?? 0
-        var out = ""
-        for (name, member) in zip(names, members) {
-            let gap = String(repeating: " ", count: width - HumanText.width(name) + 2)
+        Self.aligned(((listed ?? body).members ?? []).map { member in
+            let name = HumanText.escaped(member.name)
             let text =
                 listed == nil
                 ? Table.text(of: member, words: words.union(Self.usualWords), localization)
                 : Table.text(member.value, .plain, localization)
-            out += name + gap + (emphasis?(member.name, member.value).map { $0.applied(to: text, colours) } ?? text) + "\n"
-        }
-        return out
+            let shown = emphasis?(member.name, member.value).map { $0.applied(to: text, colours) } ?? text
+            return (listed == nil ? localization.word(name) : name, shown)
+        })
+    }
+
+    private static func aligned(_ lines: [Line]) -> String {
+        let width = lines.map { HumanText.width($0.label) }.max() ?? 0
+        return lines.map { $0.label + String(repeating: " ", count: width - HumanText.width($0.label) + 2) + $0.text + "\n" }.joined()
     }
 }

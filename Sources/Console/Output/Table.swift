@@ -15,6 +15,8 @@ package struct Table: Sendable {
         case bytes
         /// Milliseconds since 1970, as a time: in UTC, or in Vietnamese that of Vietnam.
         case time
+        /// The time at which a term ends, as its last day or as the clocks in Vietnam show it.
+        case end
         /// Milliseconds, as `0.3 ms`.
         case milliseconds
         /// Words and sentences of Kho's own, in the reader's language. All other texts are data and stay as they are.
@@ -117,7 +119,7 @@ package struct Table: Sendable {
         let cells = rows.map { row in columns.map { $0.cell(in: row, localization) } }
         let right = columns.map { column in
             if let alignment = column.alignment { return alignment == .right }
-            return column.style != .plain && column.style != .words && column.style != .time
+            return ![.plain, .words, .time, .end].contains(column.style)
                 || rows.contains { $0.isNumber(column) } && rows.allSatisfy { $0.isNumber(column) || column.value(in: $0) == .null }
         }
         let isFirst = widths == nil
@@ -152,6 +154,7 @@ package struct Table: Sendable {
         case let (.int(number), .count): localization.number(HumanText.grouped(number))
         case let (.int(number), .bytes): localization.measure(ByteSize.text(Int(number)))
         case let (.string(moment), .time): localization.measure(HumanText.escaped(moment))
+        case let (.string(moment), .end): localization.end(ofTerm: HumanText.escaped(moment))
         case let (.int(number), .time): localization.measure(TimestampText.write(number))
         case let (.int(number), .milliseconds): localization.measure("\(number).0 ms")
         case let (.double(number), .milliseconds): localization.measure(tenths(number) + " ms")

@@ -56,7 +56,7 @@ struct Grants {
         let consumer = text("consumer") ?? (text("consumerAgency") ?? "") + "/*"
         let records: Message = if let condition = text("where") { "records where \(condition)" } else { "every record" }
         let term: Message =
-            switch (text("from"), text("until")) {
+            switch (text("from").map(Localization.current.start), text("until").map(Localization.current.end)) {
             case (let from?, let until?): "valid from \(from) until \(until)"
             case (let from?, nil): "valid from \(from), without an end"
             case (nil, let until?): "valid until \(until)"

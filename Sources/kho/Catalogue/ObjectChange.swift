@@ -131,6 +131,7 @@ extension [ObjectChange] {
         error.path = change.place == nil ? "" : rest
         var told = CommandError(error, target: "\(words: change.kind.name) \(change.code)")
         told.place = change.place
+        if error.path.isEmpty, error.detail.hasPrefix(change.objectName + " ") { told.object = nil }
         // What a node refuses in a file is the file's fault.
         if change.place != nil, error.code == .refused || error.code == .invalidRequest { told.status = .badData }
         return told

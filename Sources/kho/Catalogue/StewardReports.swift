@@ -36,13 +36,14 @@ enum StewardReports {
     }
 
     /// A sentence for each pause that is announced or in force: the agreement's own, and its dataset's.
-    static func pauses(of agreement: Document) -> [Message] {
+    static func pauses(of agreement: Document, in localization: Localization = .current) -> [Message] {
         [("pause", "agreement", "code"), ("datasetPause", "dataset", "dataset")].compactMap { member, kind, code in
-            guard let pause = agreement[member], let from = pause["from"]?.string, let until = pause["until"]?.string
-            else { return nil }
+            guard let pause = agreement[member], let span = StewardshipLines.span(of: pause, localization) else {
+                return nil
+            }
             let object: Message = "\(words: kind) \(agreement[code]?.string ?? "")"
             let reason = pause["announced"]?["reason"]?.string ?? ""
-            return "\(object) has a pause from \(from) until \(until): \"\(reason)\""
+            return "\(object) has a pause \(span): \"\(reason)\""
         }
     }
 }

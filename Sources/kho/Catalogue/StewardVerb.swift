@@ -31,8 +31,10 @@ struct StewardVerb {
     {
         let kind = [.pauseDataset, .review, .confirm].contains(method) ? "dataset" : "agreement"
         return try await Self.each(of: codes, output) { code throws(CommandError) in
-            try await port.call(
-                method, .object([.init("code", .string(code))] + members), target: "\(words: kind) \(code)")
+            let target: Message = "\(words: kind) \(code)"
+            return try await port.call(method, .object([.init("code", .string(code))] + members), target: target) {
+                CommandError(refusal: $0, of: target)
+            }
         }
     }
 
@@ -52,6 +54,16 @@ struct StewardVerb {
             }
         }
         return answers
+    }
+}
+
+extension CommandError {
+    /// A node's refusal of a verb for the state of its object, whose code was typed and is no member of a file. Nil for
+    /// any other error.
+    init?(refusal error: WireError, of target: Message) {
+        guard error.code == .refused, error.path == "code" else { return nil }
+        self.init(error, target: target)
+        message = .relayed(error.detail)
     }
 }
 

@@ -27,31 +27,27 @@ enum CatalogueReports {
         guard kind == .dataset else {
             var report = Report(schema: "kho.\(kind.name)/1", body: document)
             report.listed = document
+            if kind == .agreement { report.lines = { StewardshipLines(object: document, localization: $0).agreement } }
             return report
         }
         func text(_ name: String) -> String { document[name]?.string ?? "" }
         let title = document["keyTitle"] == nil ? "" : "\ntitle of the key: \(text("keyTitle"))"
         let changes = document["changes"] == true ? "\nchanges are kept for kho watch" : ""
-        var care = document["listed"] == true ? "\nlisted: every registered system can find it" : ""
-        for name in ["reviewed", "confirmed"] {
-            guard let stamp = document["meta"]?[name], let time = stamp["at"]?.string, let who = stamp["by"]?.string else { continue }
-            care += name == "reviewed" ? "\nreviewed at \(time) by \(who)" : "\nconfirmed at \(time) by \(who)"
-        }
-        if let pause = document["meta"]?["pause"], let from = pause["from"]?.string, let until = pause["until"]?.string {
-            care += "\npaused from \(from) until \(until)"
-        }
+        let care = document["listed"] == true ? "\nlisted: every registered system can find it" : ""
         let indexes = (document["indexes"]?.array ?? []).map { index in
             let (fields, unique) = (try? [String](document: index["fields"] ?? []), try? [String](document: index["unique"] ?? []))
             return "\nwith the index " + IndexCommand.line(fields: fields ?? [], unique: unique ?? [])
         }
         let builds = indexes.isEmpty ? "" : indexes.joined() + "\nkho index list \(text("code")) shows whether they are built"
-        return Report(
+        var report = Report(
             schema: "kho.dataset/1", body: document, rows: "fields",
             columns: [
                 .init("FIELD", "name"), .init("KIND", "kind"), .init("REQUIRED", "required"), .init("SENSITIVITY", "sensitivity"),
                 .init("CODE LIST", "codeList"), .init("TITLE", "title"),
             ],
             heading: "\(text("code"))  \(text("name"))  owner \(text("owner")), class \(text("class")), \(text("kind")), key \(text("key"))\(title)\(changes)\(care)\(builds)")
+        report.lines = { StewardshipLines(object: document, localization: $0).history }
+        return report
     }
 
     /// What changes did: `{kind, code, effect, index}` each, with `place` where it came from a file.

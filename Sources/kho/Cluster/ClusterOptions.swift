@@ -81,6 +81,12 @@ struct ClusterAccess: Sendable {
     func administration() throws(CommandError) -> Administration {
         let settings = try settings()
         guard let endpoints = settings.adminEndpoints else {
+            guard try !isConsumer() else {
+                throw .configuration(
+                    "this command is for administrators, and the certificate is a consumer's",
+                    details: ["a consumer finds datasets with kho catalogue, and its steward asks for one with kho agreement propose"],
+                    remedy: CommandError.asAdministrator)
+            }
             throw settings.missing("administration addresses", flag: "--admin-endpoints", variable: "KHO_ADMIN_ENDPOINTS")
         }
         let watch = ContextWatch(

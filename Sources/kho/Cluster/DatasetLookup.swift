@@ -6,16 +6,27 @@ import Messages
 
 extension KhoClient {
     /// The dataset of this code as the caller sees it. One that there is not and one of which the caller sees nothing give the same error, which
-    /// names the nearest code that the caller does see.
+    /// names the nearest code that the caller does see. Only a listed one is known to exist.
     func dataset(named code: String) async throws(CommandError) -> DatasetDescription {
         let codes: [String]
         do throws(KhoError) {
             if let dataset = try await describe(code: code) { return dataset }
             codes = try await describe().map(\.code)
         } catch { throw CommandError(error) }
+        if await isListed(code) {
+            throw CommandError(
+                ErrorCode.notFound.rawValue, "dataset \(code) is listed, but no agreement in force gives you a right to it",
+                remedy: "as your agency's steward: kho agreement list, or kho agreement propose")
+        }
         throw CommandError(
             ErrorCode.notFound.rawValue, Message("there is no dataset \(code) that you may see").suggesting(code, among: codes),
             remedy: NearestName.of(code, among: codes).map { "repeat the command with dataset \($0)" } ?? "ask the owner of the dataset for an agreement")
+    }
+
+    /// False too where the node cannot or will not tell.
+    private func isListed(_ code: String) async -> Bool {
+        let found = try? await steward(.catalogue, ["words": .string(code)])
+        return found?["datasets"]?.array?.contains { $0["code"]?.string?.utf8.elementsEqual(code.utf8) == true } == true
     }
 }
 

@@ -5,6 +5,8 @@ import Messages
 extension CommandError {
     static let unreachableNumber: UInt16 = 8007
 
+    static let asAdministrator: Message = "--context, or --cert and --key, with an administrator's certificate; kho context show names the one in use"
+
     /// Nobody answers.
     static func unreachable(_ message: Message, details: [Message], remedy: Message? = nil) -> CommandError {
         CommandError(unreachableNumber, message, details: details, remedy: remedy, status: .unreachable)
@@ -45,7 +47,11 @@ extension CommandError {
         let isDetailed = [.refused, .invalidRequest, .notFound, .unauthenticated].contains(error.code) && !error.detail.isEmpty
         self.init(error.number, isDetailed ? located : .relayed(error.english), remedy: Self.remedy(error), status: Self.status(of: error))
         object = target
-        if !isDetailed, !error.detail.isEmpty { details.append(located) }
+        if let end = error.endOfPause {
+            message = "sharing is paused until \(Localization.current.end(ofTerm: end))"
+        } else if !isDetailed, !error.detail.isEmpty {
+            details.append(located)
+        }
         if let rule = error.rule.map({ Message.relayed($0.text) }) { details.append(error.field.map { "field \($0): \(rule)" } ?? rule) }
         if let operation = error.operation { details.append("operation \(operation + 1) of the batch") }
         if let position = error.position { details.append("at byte \(position) of the filter") }
@@ -73,8 +79,8 @@ extension CommandError {
     private static func remedy(_ error: WireError) -> Message? {
         switch error.code {
         case _ where error.isRevocation: "copy the newer certificate and its key over the files that kho context show names"
-        case .unauthenticated? where !error.detail.isEmpty: "--context, or --cert and --key, with an administrator's certificate; kho context show names the one in use"
-        case .denied? where !error.detail.isEmpty && error.field == nil: "kho context show"
+        case .unauthenticated? where !error.detail.isEmpty: asAdministrator
+        case .denied? where !error.detail.isEmpty && error.field == nil && error.endOfPause == nil: "kho context show"
         default: (ErrorGuide.entry(error.number) ?? error.code.flatMap { ErrorGuide.entry($0.rawValue) })?.hint.map(Message.relayed)
         }
     }

@@ -24,7 +24,7 @@ struct AgreementCommand: ParsableCommand {
             guard try all.cluster.access.isConsumer() else { return try await all.run() }
             let agreements = try await all.cluster.stewardPort().agreements()
             all.output.print(StewardReports.list(agreements))
-            agreements.flatMap(StewardReports.pauses).forEach(StandardStreams.note)
+            agreements.flatMap { StewardReports.pauses(of: $0) }.forEach(StandardStreams.note)
         }
     }
 

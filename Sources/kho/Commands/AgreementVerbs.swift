@@ -156,12 +156,14 @@ extension AgreementCommand {
                 let run = ChangeRun(administration) { _, error in
                     var error = error
                     error.path = "code"
-                    return error.code == .refused ? CommandError(error, target: "agreement \(code)") : nil
+                    return CommandError(refusal: error, of: "agreement \(code)")
                 }
                 try await run.carryOut(change, isDryRun: true, output)
                 return
             }
-            let reply = try await administration.reply(.catalogueApply, change.request, target: "agreement \(code)")
+            let reply = try await administration.reply(.catalogueApply, change.request, target: "agreement \(code)") {
+                CommandError(refusal: $0, of: "agreement \(code)")
+            }
             for warning in reply.answer.object.warnings ?? [] { StandardStreams.warn(.relayed(warning)) }
             output.print(CatalogueReports.applied([reply.document]))
         }

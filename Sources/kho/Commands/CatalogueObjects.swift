@@ -43,11 +43,11 @@ enum AgreementNoun: CatalogueNoun {
     static let kind = ObjectKind.agreement
     static let columns: [Table.Column] = [
         .init("CODE", "code"), .init("DATASET", "dataset"), .init("CONSUMER", "consumerText"), .init("ACTIONS", "actions"),
-        .init("STATE", "state", .words, shown: term), .init("UNTIL", "until"), .init("PURPOSE", "purpose"),
+        .init("STATE", "state", .words, shown: term), .init("UNTIL", "until", .end), .init("PURPOSE", "purpose"),
     ]
 
     /// Why an agreement that may be in force by its state is not; nil if it may be.
-    private static let term: @Sendable (Document) -> String? = { agreement in
+    static let term: @Sendable (Document) -> String? = { agreement in
         guard let state = agreement["state"]?.string, ["proposed", "approved", "suspended"].contains(state) else { return nil }
         if agreement["term"] == "past" { return "expired" }
         if agreement["paused"] == true, state == "approved" { return "paused" }

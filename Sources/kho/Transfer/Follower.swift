@@ -31,6 +31,8 @@ struct Follower {
     private var look: Look?
     /// The number of the error that was last told, until an answer comes.
     private var trouble: UInt16?
+    /// Doubles with each try during a pause of sharing: that may last seconds or weeks, and each refusal is audited.
+    private var patience = Self.pause
 
     /// Between two tries: while the cluster is away, and at a daily limit, which its owner may raise.
     private static let pause = Duration.seconds(1), pauseAtLimit = Duration.seconds(60)
@@ -49,14 +51,16 @@ struct Follower {
         }
         while command.follow || !lines.endsWhole {
             do throws(CommandError) { try await step() } catch {
-                guard command.follow, [.unreachable, .tryAgain].contains(error.status) else { throw error }
+                let isPaused = error.number == WireError.paused.number
+                guard command.follow, isPaused || [.unreachable, .tryAgain].contains(error.status) else { throw error }
+                patience = isPaused && trouble == error.number ? min(patience * 2, Self.pauseAtLimit) : Self.pause
                 if trouble != error.number {
                     StandardStreams.warn("\(error.headline); kho watch keeps trying")
                     for detail in error.details { StandardStreams.tell("  \(detail)") }
                 }
                 trouble = error.number
                 let isLimit = error.number == WireError.limitReached.number
-                try? await Task.sleep(for: isLimit ? Self.pauseAtLimit : Self.pause)
+                try? await Task.sleep(for: isLimit ? Self.pauseAtLimit : patience)
             }
         }
     }

@@ -1,0 +1,62 @@
+import Console
+import KhoClient
+import Messages
+
+/// An agreement, and the stamps and pauses of an object, as lines for people. Days and times are those of Vietnam.
+struct StewardshipLines {
+    let object: Document
+    let localization: Localization
+
+    private static let acts = [
+        "propose": "proposed on", "withdraw": "withdrawn on", "approve": "approved on", "refuse": "refused on",
+        "suspend": "suspended on", "revoke": "revoked on", "review": "reviewed on", "confirm": "confirmed on",
+        "pause": "announced on",
+    ]
+
+    /// The terms of an agreement, and then its history.
+    var agreement: [Report.Line] {
+        func text(_ name: String) -> String? { object[name]?.string }
+        func list(_ name: String) -> String? { object[name]?.array?.compactMap(\.string).joined(separator: ", ") }
+        let state = AgreementNoun.term(object) ?? text("state")
+        let terms: [(label: String, text: String?)] = [
+            ("code", text("code")), ("dataset", text("dataset")), ("owner", text("owner")),
+            ("consumer", text("consumer") ?? text("consumerAgency").map { $0 + "/*" }), ("actions", list("actions")),
+            ("fields", list("fields")), ("condition", text("where")), ("purpose", text("purpose")),
+            ("reference", text("reference")), ("valid from", text("from").map(localization.start)),
+            ("valid until", text("until").map(localization.end)),
+            ("records a day", object["recordsADay"]?.int.map { localization.number(HumanText.grouped($0)) }),
+            ("state", state.map(localization.word)),
+            ("in force", object["inForce"].map { $0 == true ? localization.yes : localization.no }),
+        ]
+        return terms.compactMap { label, text in text.map { (label, $0) } } + history
+    }
+
+    /// The stamps, oldest first, and then each pause with the stamp of its announcement.
+    var history: [Report.Line] {
+        // A steward's answer has them beside the other members.
+        let meta = object["meta"] ?? object
+        func time(_ stamp: Document) -> Int64 { stamp["at"]?.string.flatMap { TimestampText.parse($0) } ?? 0 }
+        let stamps = ["proposed", "decided", "suspended", "reviewed", "confirmed"].compactMap { meta[$0] }
+        var lines = stamps.sorted { time($0) < time($1) }.map(line)
+        for (member, label) in [("pause", "pause"), ("datasetPause", "pause of the dataset")] {
+            guard let pause = meta[member], let span = Self.span(of: pause, localization) else { continue }
+            lines += [(label, localization.text(span)), line(of: pause["announced"] ?? .null)]
+        }
+        return lines
+    }
+
+    /// `from 2027-03-01 until 2027-03-02`; nil if the document is no pause.
+    static func span(of pause: Document, _ localization: Localization) -> Message? {
+        guard let from = pause["from"]?.string, let until = pause["until"]?.string else { return nil }
+        return "from \(localization.start(ofTerm: from)) until \(localization.end(ofTerm: until))"
+    }
+
+    /// When, who and why.
+    private func line(of stamp: Document) -> Report.Line {
+        func text(_ name: String) -> String { stamp[name]?.string ?? "" }
+        let role = localization.word(text("as") == "steward" ? "steward" : "administrator")
+        let who = [role, text("endUser")].filter { !$0.isEmpty }.joined(separator: ", ")
+        let why = stamp["reason"] == nil ? "" : ": \"\(text("reason"))\""
+        return (Self.acts[text("act")] ?? "time", "\(localization.local(text("at"))), \(text("by")) (\(who))\(why)")
+    }
+}
