@@ -8,7 +8,7 @@ extension ErrorGuide {
                 "The command needs a confirmation, and runs without a terminal.",
             ],
             remedies: [
-                "Run the command that the error recommends, or see `--help` behind the command.",
+                "Run the command that the error recommends, or see `--help` after the command.",
                 "Give `--yes` in scripts that are meant to change or delete something.",
             ]),
         Entry(

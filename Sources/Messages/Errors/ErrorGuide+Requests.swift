@@ -182,7 +182,7 @@ extension ErrorGuide {
         Entry(
             3005, "the request is not valid",
             causes: ["An argument is missing, has another form than expected, or is out of its range."],
-            remedies: ["Correct what the error names; `--help` behind the command shows the arguments."]),
+            remedies: ["Correct what the error names; `--help` after the command shows the arguments."]),
         Entry(
             3006, "the request or its answer is too large",
             causes: ["A record has more than 1 MiB.", "One request writes or reads too many records."],
