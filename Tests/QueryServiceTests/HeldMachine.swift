@@ -9,14 +9,19 @@ import Synchronization
 final class HeldMachine: StateMachine {
     private let store: StateStore
     private let isHeld = Atomic(false)
+    private let commandCount = Atomic(0)
 
     init(_ store: StateStore) { self.store = store }
 
     /// From the next entries on.
     func hold(_ isHeld: Bool) { self.isHeld.store(isHeld, ordering: .relaxed) }
 
+    /// How many commands it was given, whether or not they were taken.
+    var commands: Int { commandCount.load(ordering: .sequentiallyConsistent) }
+
     func stage(_ entries: [LogEntry]) throws(StoreError) -> [CommandOutcome?] {
         while isHeld.load(ordering: .relaxed) { usleep(500) }
+        commandCount.add(entries.count { $0.kind == .command }, ordering: .sequentiallyConsistent)
         return try store.stage(entries)
     }
 

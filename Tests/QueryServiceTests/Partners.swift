@@ -37,6 +37,8 @@ final class Partners: Sendable {
     func cut(_ isCut: Bool) { state.withLock { $0.isCut = isCut } }
     /// Whether the first voter applies nothing from the next entries on.
     func hold(_ isHeld: Bool) { state.withLock { $0.served }?.hold(isHeld) }
+    /// The commands that have reached the first voter's state machine.
+    var commands: Int { state.withLock { $0.served }?.commands ?? 0 }
     /// The messages that the first voter sends while `body` runs.
     func messages(during body: () async throws -> Void) async rethrows -> [[UInt8]] {
         state.withLock { $0.sent = [] }
