@@ -64,10 +64,11 @@ import Testing
         #expect(Localization(.vietnamese).word("no node leads; something new") == "không có nút chủ; something new")
     }
 
-    /// No text that a node or a file brings may keep the tool busy.
-    @Test(.timeLimit(.minutes(1))) func aLookUpEnds() {
+    /// No text that a node or a file brings may keep the tool busy. Trying every way to split these would never end.
+    @Test func aLookUpEnds() {
         for text in [": ", ", ", "a: ", "no answer, ", "no answer: "] {
-            _ = Vietnamese.cell(String(repeating: text, count: 200) + "x")
+            let given = String(repeating: text, count: 200) + "x"
+            #expect((Vietnamese.cell(given) ?? given).hasSuffix("x"))
         }
     }
 }

@@ -98,6 +98,15 @@ import Testing
         }
     }
 
+    /// `Tests/run` gives these only the processor time that the others leave: a second's work can take minutes.
+    @Test func testsWithoutClocksHaveNoTimeLimit() throws {
+        let lists = try package.text("Tests/run").split(separator: "\n").filter { $0.contains(/^clockless\+?=/) }
+        let targets = lists.flatMap { $0.split(separator: "'")[1].split(separator: "|") }
+        let files = try targets.flatMap { try Checkout.read("Tests/\($0)Tests", of: package.root) }
+        #expect(files.count > 100)
+        for file in files { #expect(file.places(of: Array((".time" + "Limit(").utf8)).isEmpty, "\(file.path) has a time limit") }
+    }
+
     /// The units of the packages hide the rest of `/proc` (`ProcSubset=pid`).
     @Test func ofProcOnlyTheOwnProcessIsRead() throws {
         for file in try package.swiftFiles(below: "Sources") {
@@ -154,7 +163,7 @@ struct Checkout {
             .filter { FileManager.default.fileExists(atPath: URL(fileURLWithPath: #filePath).deletingLastPathComponent()
                 .appendingPathComponent("../../Sources/\($0)").path) }
         let root = root
-        files = Result { try Self.read(root) }
+        files = Result { try Self.read("Sources", of: root) }
     }
 
     func dependencies(of room: String) -> Set<String> {
@@ -173,10 +182,10 @@ struct Checkout {
     /// In the order of their paths; each file was read once for all tests.
     func swiftFiles(below folder: String) throws -> [SourceFile] { try files.get().filter { $0.path.hasPrefix(folder + "/") } }
 
-    private static func read(_ root: URL) throws -> [SourceFile] {
-        guard let paths = FileManager.default.enumerator(atPath: root.appendingPathComponent("Sources").path) else { return [] }
+    static func read(_ folder: String, of root: URL) throws -> [SourceFile] {
+        guard let paths = FileManager.default.enumerator(atPath: root.appendingPathComponent(folder).path) else { return [] }
         return try paths.compactMap { $0 as? String }.filter { $0.hasSuffix(".swift") }.sorted().map {
-            SourceFile(path: "Sources/\($0)", bytes: [UInt8](try Data(contentsOf: root.appendingPathComponent("Sources/\($0)"))))
+            SourceFile(path: "\(folder)/\($0)", bytes: [UInt8](try Data(contentsOf: root.appendingPathComponent("\(folder)/\($0)"))))
         }
     }
 }
