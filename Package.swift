@@ -191,6 +191,7 @@ let package = Package(
 
         // What tests and the simulator put in the place of the world, and what tests of several rooms use.
         .target(name: "TestSupport", dependencies: ["Wire", "Transport", "Core", "CZlib"] + nio, path: "Tests/Support/TestSupport", swiftSettings: common),
+        .target(name: "TestSeed", dependencies: ["Core"], path: "Tests/Support/TestSeed", swiftSettings: common),
         .target(name: "SimulatedDisk", dependencies: ["Core"], path: "Tests/Support/SimulatedDisk", swiftSettings: common),
         .target(
             name: "CrashRig", dependencies: ["Disclosures", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "SimulatedDisk", "Core"], path: "Tests/Support/CrashRig", swiftSettings: common),
@@ -222,19 +223,19 @@ let package = Package(
         .testTarget(name: "BenchReportTests", dependencies: ["BenchReport", "BenchMeasure", "Core"], path: "Tests/BenchReportTests", swiftSettings: common),
         .testTarget(name: "ChecksTests", dependencies: ["Checks", "Core"], path: "Tests/ChecksTests", swiftSettings: common),
         .testTarget(
-            name: "KhoClientTests", dependencies: ["TestSupport", "KhoClient", "Wire", "Transport", "Records", "Core"] + nio, path: "Tests/KhoClientTests",
+            name: "KhoClientTests", dependencies: ["TestSeed", "TestSupport", "KhoClient", "Wire", "Transport", "Records", "Core"] + nio, path: "Tests/KhoClientTests",
             swiftSettings: common),
-        .testTarget(name: "WireTests", dependencies: ["Wire", "Records", "Core"], path: "Tests/WireTests", swiftSettings: common),
+        .testTarget(name: "WireTests", dependencies: ["TestSeed", "Wire", "Records", "Core"], path: "Tests/WireTests", swiftSettings: common),
 
         .testTarget(name: "AdmissionTests", dependencies: ["Admission", "Core"], path: "Tests/AdmissionTests", swiftSettings: common),
         .testTarget(
-            name: "PeersTests", dependencies: ["TestSupport", "Harness", "Peers", "Admission", "Transport", "Core", log] + nio, path: "Tests/PeersTests", swiftSettings: common),
+            name: "PeersTests", dependencies: ["TestSeed", "TestSupport", "Harness", "Peers", "Admission", "Transport", "Core", log] + nio, path: "Tests/PeersTests", swiftSettings: common),
         .testTarget(
             name: "ProcessTests",
-            dependencies: ["TestSupport", "kho", "Console", "Messages", "Imports", "Files", "Harness", "Faults", "KhoClient", "Wire", "Transport", "DemoData", "JSON", "Core"], path: "Tests/ProcessTests",
+            dependencies: ["TestSeed", "TestSupport", "kho", "Console", "Messages", "Imports", "Files", "Harness", "Faults", "KhoClient", "Wire", "Transport", "DemoData", "JSON", "Core"], path: "Tests/ProcessTests",
             swiftSettings: common),
         .testTarget(
-            name: "ScenarioTests", dependencies: ["kho", "khod", "kho-http", "kho-steps", "kho-check", "Scenarios", "Faults", "Harness", "Core"], path: "Tests/ScenarioTests", swiftSettings: common),
+            name: "ScenarioTests", dependencies: ["TestSeed", "kho", "khod", "kho-http", "kho-steps", "kho-check", "Scenarios", "Faults", "Harness", "Core"], path: "Tests/ScenarioTests", swiftSettings: common),
         .testTarget(
             name: "FaultTests", dependencies: ["Scenarios", "Faults", "Harness", "Checks", "Configuration", "KhoClient", "Core"], path: "Tests/FaultTests", swiftSettings: common),
         // Clients of every language are given the same steps; this is the Swift one's program.
@@ -245,7 +246,7 @@ let package = Package(
             path: "Tests/ConformanceTests", exclude: ["kho-steps"], swiftSettings: common),
         .testTarget(name: "KhoTests", dependencies: ["kho", "Console", "Reports", "Messages", "Files", "KhoClient", "Records", "JSON", "Core", arguments], path: "Tests/KhoTests", swiftSettings: common),
         .testTarget(
-            name: "ConsoleTests", dependencies: ["Console", "Reports", "Wire", "Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core"], path: "Tests/ConsoleTests",
+            name: "ConsoleTests", dependencies: ["TestSeed", "Console", "Reports", "Wire", "Messages", "Files", "Configuration", "Catalogue", "Records", "JSON", "Core"], path: "Tests/ConsoleTests",
             swiftSettings: common),
         .testTarget(
             name: "ReportsTests", dependencies: ["TestSupport", "Reports", "Messages", "Files", "Wire", "Records", "Core"], path: "Tests/ReportsTests", swiftSettings: common),
@@ -258,11 +259,11 @@ let package = Package(
             ], path: "Tests/NodeTests",
             swiftSettings: common),
         .testTarget(
-            name: "WebTests", dependencies: ["kho-http", "Web", "Reports", "Messages", "OpenAPI", "Imports", "Files", "Harness", "TestSupport", "KhoClient", "Wire", "Records", "JSON", "Core", http1] + nio,
+            name: "WebTests", dependencies: ["TestSeed", "kho-http", "Web", "Reports", "Messages", "OpenAPI", "Imports", "Files", "Harness", "TestSupport", "KhoClient", "Wire", "Records", "JSON", "Core", http1] + nio,
             path: "Tests/WebTests", swiftSettings: common),
         .testTarget(name: "ImportsTests", dependencies: ["Imports", "Files", "KhoClient", "Core"], path: "Tests/ImportsTests", swiftSettings: common),
         .testTarget(
-            name: "FilesTests", dependencies: ["TestSupport", "Files", "Configuration", "Wire", "Records", "JSON", "Core"], path: "Tests/FilesTests", exclude: ["Samples"],
+            name: "FilesTests", dependencies: ["TestSeed", "TestSupport", "Files", "Configuration", "Wire", "Records", "JSON", "Core"], path: "Tests/FilesTests", exclude: ["Samples"],
             swiftSettings: common),
         .testTarget(
             name: "StewardshipTests", dependencies: ["Stewardship", "Wire", "Store", "Catalogue", "Records", "Cryptography", "Core"], path: "Tests/StewardshipTests", swiftSettings: common),
@@ -277,24 +278,24 @@ let package = Package(
                 "TestSupport", "QueryService", "Tokens", "KhoClient", "Reads", "Disclosures", "Wire", "TLSServer", "Transport", "Replica", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Core",
             ] + nio, path: "Tests/QueryServiceTests", swiftSettings: common),
         .testTarget(
-            name: "SimulatorTests", dependencies: ["Simulation", "kho-sim", "Replica", "Store", "Core"], path: "Tests/SimulatorTests", swiftSettings: common),
+            name: "SimulatorTests", dependencies: ["TestSeed", "Simulation", "kho-sim", "Replica", "Store", "Core"], path: "Tests/SimulatorTests", swiftSettings: common),
         .testTarget(
             name: "ReplicaTests",
             dependencies: ["Simulation", "Replica", "Raft", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Core", "CKhoPlatform"],
             path: "Tests/ReplicaTests", swiftSettings: common),
         .testTarget(
             name: "RaftTests", dependencies: ["Raft", "Core"], path: "Tests/RaftTests", exclude: ["Transcripts"], swiftSettings: common),
-        .testTarget(name: "SegmentLogTests", dependencies: ["SegmentLog", "CrashRig", "SimulatedDisk", "Core"], path: "Tests/SegmentLogTests", swiftSettings: common),
+        .testTarget(name: "SegmentLogTests", dependencies: ["TestSeed", "SegmentLog", "CrashRig", "SimulatedDisk", "Core"], path: "Tests/SegmentLogTests", swiftSettings: common),
         .testTarget(
-            name: "StoreTests", dependencies: ["kho-crash", "Store", "CrashRig", "Harness", "Access", "Catalogue", "Records", "LMDB", "Core"], path: "Tests/StoreTests", swiftSettings: common),
+            name: "StoreTests", dependencies: ["TestSeed", "kho-crash", "Store", "CrashRig", "Harness", "Access", "Catalogue", "Records", "LMDB", "Core"], path: "Tests/StoreTests", swiftSettings: common),
         .testTarget(name: "AccessTests", dependencies: ["Access", "Catalogue", "Records", "Core"], path: "Tests/AccessTests", swiftSettings: common),
         .testTarget(name: "CatalogueTests", dependencies: ["Catalogue", "Records", "Core"], path: "Tests/CatalogueTests", swiftSettings: common),
-        .testTarget(name: "RecordsTests", dependencies: ["Records", "Core"], path: "Tests/RecordsTests", swiftSettings: common),
+        .testTarget(name: "RecordsTests", dependencies: ["TestSeed", "Records", "Core"], path: "Tests/RecordsTests", swiftSettings: common),
         .testTarget(name: "DemoDataTests", dependencies: ["DemoData", "Records"], path: "Tests/DemoDataTests", swiftSettings: common),
         .testTarget(name: "LMDBTests", dependencies: ["LMDB", "Core"], path: "Tests/LMDBTests", swiftSettings: common),
         .testTarget(name: "CryptographyTests", dependencies: ["TestSupport", "Cryptography", "Core"], path: "Tests/CryptographyTests", swiftSettings: common),
         .testTarget(name: "PrometheusTests", dependencies: ["Prometheus", "Core"], path: "Tests/PrometheusTests", swiftSettings: common),
-        .testTarget(name: "JSONTests", dependencies: ["JSON", "Core"], path: "Tests/JSONTests", swiftSettings: common),
+        .testTarget(name: "JSONTests", dependencies: ["TestSeed", "JSON", "Core"], path: "Tests/JSONTests", swiftSettings: common),
         .testTarget(name: "CoreTests", dependencies: ["Core"], path: "Tests/CoreTests", swiftSettings: common),
     ]
 )

@@ -3,6 +3,7 @@ import Console
 import Core
 import Foundation
 import Records
+import TestSeed
 import Testing
 
 @testable import Files
@@ -96,7 +97,7 @@ struct InferredFile {
     }
 
     @Test func everyValueOfARandomTableIsStored() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<60 {
             let styles = (0..<Int.random(in: 1...6, using: &random)).map { _ in Int.random(in: 0...9, using: &random) }

@@ -1,5 +1,6 @@
 import Core
 import JSON
+import TestSeed
 import Testing
 
 @testable import Console
@@ -113,7 +114,7 @@ import Testing
     }
 
     @Test func randomDocumentsSurviveJSONAndYAML() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<300 {
             let document = Self.document(&random, depth: 4)

@@ -1,5 +1,6 @@
 import Core
 import Files
+import TestSeed
 import Testing
 
 @testable import Files
@@ -98,7 +99,7 @@ import Testing
     ]
 
     @Test func whatIsWrittenIsReadAgain() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<200 {
             let rows = (0..<Int.random(in: 1..<5, using: &random)).map { _ -> [String?] in

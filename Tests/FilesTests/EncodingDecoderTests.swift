@@ -1,4 +1,5 @@
 import Core
+import TestSeed
 import Testing
 
 @testable import Files
@@ -35,7 +36,7 @@ import Testing
             Array("ma_so,ten\0\0\0\0\0\0".utf8),
         ]
         for head in heads { #expect(TextEncoding.certain(head) == nil, "\(head)") }
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<1000 {
             let bytes = (0..<256).map { _ in UInt8.random(in: 0...0x7F, using: &random) } + [0]
@@ -115,7 +116,7 @@ import Testing
 
     /// Random bytes, among them many that letters are made of: nothing stops, and blocks make no difference.
     @Test func anyBytesAreTaken() {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let frequent: [UInt8] =
             Array("aeiouyqgnh ?".utf8) + [0xC3, 0xC2, 0xE1, 0xBA, 0xBB, 0xCC, 0x80, 0x81, 0xA3, 0xB5, 0xF9, 0xE2, 0xEF]

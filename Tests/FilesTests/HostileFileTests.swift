@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Records
+import TestSeed
 import Testing
 
 @testable import Files
@@ -53,7 +54,7 @@ import Testing
 
     /// Cut at any place, or with any byte changed, a file gives records, rejects or a refusal.
     @Test func damagedFilesEndInOrder() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let samples = [
             "excel-vietnamese-csv-utf-8.csv", "excel-unicode-text.txt", "json-array.json", "every-cell-quoted.csv",

@@ -1,5 +1,6 @@
 import Core
 import Records
+import TestSeed
 import Testing
 
 @testable import Files
@@ -143,7 +144,7 @@ import Testing
     /// The share of refused files by size: one row has little evidence, twenty have enough.
     @Test(arguments: [(1, 0.75), (5, 0.35), (20, 0.02), (60, 0)])
     func noValueIsMisread(_ count: Int, _ refusedMost: Double) throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let files = 40
         for writer in Self.writers {

@@ -1,6 +1,7 @@
 import Core
 import JSON
 import Records
+import TestSeed
 import Testing
 
 @testable import Files
@@ -145,7 +146,7 @@ import Testing
 
     @Test(arguments: formats)
     func randomRecordsAreWrittenAsTheirValuesAre(_ format: RecordFormat) throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<2_000 {
             var columns = Self.columns

@@ -1,6 +1,7 @@
 import Catalogue
 import Core
 import Records
+import TestSeed
 import Testing
 
 @testable import Files
@@ -24,7 +25,7 @@ import Testing
 
     @Test(arguments: Form.allCases)
     func randomRecordsComeBack(_ form: Form) throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<60 {
             let records = RandomRecords(&random)

@@ -1,4 +1,5 @@
 import Core
+import TestSeed
 import Testing
 
 @testable import Files
@@ -156,7 +157,7 @@ import Testing
 
     /// Bytes of the container and of its parts that anything may have changed: rows or a refusal, and an end.
     @Test func randomChanges() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let made = Made(
             #"<row r="1" hidden="1"><c r="A1" t="s" s="0"><v>1</v></c><c r="B1" s="1"><v>45000.5</v></c></row>"#

@@ -1,4 +1,5 @@
 import Core
+import TestSeed
 import Testing
 
 @testable import Files
@@ -92,7 +93,7 @@ import Testing
 
     /// Against Swift's own reading and writing of numbers.
     @Test func randomNumbersAreRoundedTo15Digits() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<20_000 {
             let digits = UInt64.random(in: 1..<1_000_000_000_000_000, using: &random)

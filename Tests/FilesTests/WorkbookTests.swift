@@ -1,5 +1,6 @@
 import Core
 import Records
+import TestSeed
 import TestSupport
 import Testing
 
@@ -93,7 +94,7 @@ import Testing
     }
 
     @Test func randomRecordsComeBack() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         var columns = RecordTextTests.columns
         columns.fields.removeAll { $0.kind == .timestamp }

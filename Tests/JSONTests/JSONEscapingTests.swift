@@ -1,5 +1,6 @@
 import Core
 import JSON
+import TestSeed
 import Testing
 
 /// The bytes of each rule are released output.
@@ -84,7 +85,7 @@ import Testing
 
     @Test(arguments: JSONEscaping.allCases)
     func theReaderGetsTheSameText(_ rule: JSONEscaping) throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<200 {
             let scalars = (0..<20).compactMap { _ in

@@ -1,5 +1,6 @@
 import Core
 import Records
+import TestSeed
 import TestSupport
 import Testing
 
@@ -177,7 +178,7 @@ extension ClientTests {
         }
 
         @Test func whateverANodeAnswersEveryCallEnds() async throws {
-            let seed = SystemRandom.uint64()
+            let seed = TestSeed.value
             let random = Shared(SeededRandom(seed: seed))
             let node = try await ScriptedNode.start(
                 .init { seen, connection in

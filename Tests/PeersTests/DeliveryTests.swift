@@ -2,6 +2,7 @@ import Core
 import Dispatch
 import NIOPosix
 import Synchronization
+import TestSeed
 import TestSupport
 import Testing
 
@@ -16,7 +17,7 @@ import Testing
     }
 
     @Test func bothLanesDeliverInOrderBothWays() async throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         try await with(Node(1), Node(2)) { nodes in
             try await connect(nodes[0], nodes[1])

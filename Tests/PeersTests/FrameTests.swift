@@ -2,13 +2,14 @@ import Admission
 import Core
 import Dispatch
 import NIOCore
+import TestSeed
 import Testing
 
 @testable import Peers
 
 @Suite struct FrameTests {
     @Test func framesComeThroughHoweverTheyAreCut() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<50 {
             var stream = ByteBuffer()

@@ -2,6 +2,7 @@ import Console
 import Core
 import Glibc
 import Harness
+import TestSeed
 import TestSupport
 import Testing
 
@@ -159,8 +160,7 @@ import Testing
     /// Each round kills first starts some milliseconds after one of the files of the first start has appeared, from
     /// the first file to the last. `KHO_SEED` repeats a run, and `KHO_ROUNDS` makes it longer.
     @Test func aFirstStartThatIsKilledFinishesAtTheNext() async throws {
-        var seed = Environment.value("KHO_SEED").flatMap { UInt64($0) } ?? SystemRandom.uint64()
-        print("KHO_SEED=\(seed)")
+        var seed = TestSeed.value
         func draw(_ bound: UInt64) -> UInt64 {
             seed = seed &* 6_364_136_223_846_793_005 &+ 1_442_695_040_888_963_407
             return (seed >> 33) % bound

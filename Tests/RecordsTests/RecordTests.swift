@@ -1,4 +1,5 @@
 import Core
+import TestSeed
 import Testing
 
 @testable import Records
@@ -52,7 +53,7 @@ import Testing
     }
 
     @Test func randomRecordsSurviveTheirBytes() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<300 {
             var fields: [(FieldID, Value, ValueKind)] = []
@@ -234,7 +235,7 @@ import Testing
         ]
         for bytes in others { #expect(!isPlain(bytes), "\(bytes)") }
         // Of any bytes: plain ones are text in NFC.
-        let seed = UInt64.random(in: 0...UInt64.max)
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let pieces: [[UInt8]] = [Array("abcdefgh".utf8), Array("é".utf8), Array("ễ".utf8), Array("x".utf8), [0xC3], [0xBB], [0xE1], [0x80], Array("\u{302}".utf8)]
         var plain = 0

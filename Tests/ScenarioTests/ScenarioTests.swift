@@ -3,6 +3,7 @@ import Faults
 import Foundation
 import Harness
 import Scenarios
+import TestSeed
 import Testing
 
 /// Short forms of seven scenarios with real processes. They run after all other tests, one after the other; `Cluster/verify` runs the long forms.
@@ -55,7 +56,7 @@ import Testing
         var scenario = try Scenario.load(file)
         // Tests claim no times: a machine may be slow. The program does claim it.
         scenario.bounds.leaderWithinMilliseconds = 600_000
-        let seed = SystemRandom.uint64() >> 16
+        let seed = TestSeed.value >> 16
         let folder = try TemporaryFolder(prefix: "kho-scenario-test")
         print("\(name): seed \(seed)")
         let run = await Run(scenario, seconds: nil, seed: seed, folder: folder.path, programs: try programs) { _ in }

@@ -1,13 +1,14 @@
 import Core
 import CrashRig
 import SimulatedDisk
+import TestSeed
 import Testing
 
 /// The short form of the crash rig; `kho-crash` is the long one.
 @Suite struct CrashTests {
     /// A point at some calls of each workload, not the same ones in each run.
     @Test(arguments: LogWorkload.all) func noCrashLosesWhatWasSynced(workload: LogWorkload) {
-        let seed = SystemRandom.uint64() % 1_000_000
+        let seed = TestSeed.value % 1_000_000
         let rig = LogRig(workload, seed: seed, cuts: 1)
         let calls = rig.callCount()
         let figures = rig.run(from: 1 + Int(seed % 7), stride: max(1, calls / 4))
@@ -25,7 +26,7 @@ import Testing
     }
 
     @Test(arguments: LogWorkload.all.suffix(2)) func noDamageIsSilent(workload: LogWorkload) {
-        let seed = SystemRandom.uint64() % 1_000_000
+        let seed = TestSeed.value % 1_000_000
         let damage = DamageRig(workload, seed: seed)
         var figures = damage.flips(from: Int(seed % 1_009), stride: 1_009)
         figures += damage.flipsAfterPowerCuts(20)
@@ -41,7 +42,7 @@ import Testing
     }
 
     @Test func aFullDiskIsSeenBeforeItIsFull() {
-        let seed = SystemRandom.uint64() % 1_000_000
+        let seed = TestSeed.value % 1_000_000
         let figures = FullDiskRig(seed: seed).run()
         #expect(figures.violations.isEmpty && figures.points == 1, "\(figures.violations)")
     }

@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import TestSeed
 import Testing
 
 @testable import SegmentLog
@@ -22,7 +23,7 @@ import Testing
     }
 
     @Test func aFlippedBitIsNoticedOrHarmless() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let (world, entries, image) = try image()
         #expect(image.segments.count > 2)

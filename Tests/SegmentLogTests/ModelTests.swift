@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import TestSeed
 import Testing
 
 @testable import SegmentLog
@@ -15,7 +16,7 @@ import Testing
     }
 
     @Test(arguments: 0..<12) func aLogIsWhatWasAppended(run: Int) throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value(round: run)
         var random = SeededRandom(seed: seed)
         let world = LogFixture()
         var model = Model()

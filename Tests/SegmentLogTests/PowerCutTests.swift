@@ -1,5 +1,6 @@
 import Core
 import Glibc
+import TestSeed
 import Testing
 
 @testable import SegmentLog
@@ -81,7 +82,7 @@ import Testing
     }
 
     @Test func anyZeroedRangeOfTheUnsyncedTailLeavesAPrefix() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let cut = try Cut(recycled: false, tail: [300, 300, 300, 300, 300])
         let new = cut.written.files[cut.written.newest]!
@@ -94,7 +95,7 @@ import Testing
     }
 
     @Test(arguments: [false, true]) func anyMixtureOfSectorsLeavesAPrefix(recycled: Bool) throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let cut = try Cut(recycled: recycled, tail: [300, 300, 300, 300, 300, 300, 1_500, 300, 300])
         let old = cut.synced.files[cut.synced.newest]!, new = cut.written.files[cut.written.newest]!

@@ -1,4 +1,5 @@
 import Core
+import TestSeed
 import Testing
 
 @testable import Simulation
@@ -16,7 +17,7 @@ import Testing
             \.wholeCopies, \.changedRecords, \.removedKeys, \.gaps, \.crashes, \.snapshots,
         ]
         var counts = World.Counts()
-        let first = SystemRandom.uint64() >> 16
+        let first = TestSeed.value >> 16
         for seed in first..<first + 100 where seed < first + 2 || wanted.contains(where: { counts[keyPath: $0] == 0 }) {
             let result = run(seed)
             #expect(result.violation == nil, "kho-sim --seed \(seed) --events 5000 --consumers")

@@ -1,4 +1,5 @@
 import Core
+import TestSeed
 import Testing
 
 @testable import Simulation
@@ -15,7 +16,7 @@ import Testing
     /// What a lease shows was acknowledged; nobody leads beside one; writers wait for holders as long as two leases last.
     @Test(arguments: [FaultSet.all, [.pause, .clock, .crash, .transfer], [.slowDisk, .partition, .delay, .loss], [.stop, .members, .pause, .wipe]])
     func holdsUnder(faults: FaultSet) {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         let result = Run.world(settings(seed, faults), events: 4_000, sink: nil)
         #expect(result.violation == nil, "seed \(seed), faults \(faults.names): \(result.violation ?? "")")
     }

@@ -1,4 +1,5 @@
 import Core
+import TestSeed
 import Testing
 
 @testable import Simulation
@@ -37,7 +38,7 @@ import Testing
     @Test func aDamagedVoterHelpsItsLeaderToCommit() { run(WorldSettings(seed: 164_257_062), events: 10_000) }
 
     @Test(arguments: 0..<4) func holdsUnderFreshSeeds(share: Int) {
-        for _ in 0..<2 { run(WorldSettings(seed: SystemRandom.uint64()), events: 3_000) }
+        for round in 0..<2 { run(WorldSettings(seed: TestSeed.value(round: 2 * share + round)), events: 3_000) }
     }
 
     /// Seeds in which a store was still held after its node was killed: a read that waited for the apply lane held the replica, and that the lane; then
@@ -56,14 +57,14 @@ import Testing
         run(settings, events: 10_000)
     }
 
-    @Test func realStoresAgreeWithTheModel() { run(WorldSettings(seed: SystemRandom.uint64(), usesStore: true), events: 2_000) }
+    @Test func realStoresAgreeWithTheModel() { run(WorldSettings(seed: TestSeed.value, usesStore: true), events: 2_000) }
 
     /// What the partner is shown by real stores is what its rights allow at that index, while they change and nodes fail.
     @Test func aPartnerSeesWhatItsRightsAllow() {
         var looks = 0, shown = 0, withheld = 0
         // Records are shown in part in about a quarter of these worlds.
         for number in 0..<40 where number < 4 || withheld == 0 {
-            var settings = WorldSettings(seed: SystemRandom.uint64(), usesStore: true)
+            var settings = WorldSettings(seed: TestSeed.value(round: 1 + number), usesStore: true)
             settings.usesRights = true
             let counts = run(settings, events: 5_000)
             looks += counts.looks
@@ -74,7 +75,7 @@ import Testing
     }
 
     /// With a log on a disk whose bits flip, and with directories that are put back.
-    @Test(arguments: [false, true]) func everyFaultAtOnce(onDisk: Bool) { run(Self.settings(from: SystemRandom.uint64(), faults: .all, onDisk: onDisk), events: 3_000) }
+    @Test(arguments: [false, true]) func everyFaultAtOnce(onDisk: Bool) { run(Self.settings(from: TestSeed.value, faults: .all, onDisk: onDisk), events: 3_000) }
 
     /// Those of the first seed from here on whose log is on a disk, or is none.
     private static func settings(from seed: UInt64, faults: FaultSet, onDisk: Bool) -> WorldSettings {
@@ -254,7 +255,7 @@ import Testing
 @Suite struct EventQueueTests {
     /// Ascending moments, and the order of asking at the same one.
     @Test func comesInOrder() {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var dice = Dice(seed: seed)
         var queue = EventQueue()
         var asked: [(UInt64, Int)] = []

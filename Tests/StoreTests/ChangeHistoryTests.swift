@@ -2,13 +2,14 @@ import Access
 import Catalogue
 import Core
 import Records
+import TestSeed
 import Testing
 
 @testable import Store
 
 /// Random writes and changes of rights, followed by the consumer `b/sys`.
 @Suite struct ChangeHistoryTests {
-    private static let seeds = [1, 2, SystemRandom.uint64() % 1_000_000]
+    private static let seeds = [1, 2, TestSeed.value % 1_000_000]
 
     private static func operation(_ key: String, in world: Fixture, _ random: inout SeededRandom) throws
         -> WriteOperation

@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Records
+import TestSeed
 import Testing
 
 @testable import Store
@@ -38,7 +39,7 @@ import Testing
     }
 
     @Test func anyMixtureOfOldAndNewPagesOpensAsTheCheckpoint() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         print("CheckpointTests: seed \(seed)")
         var random = SeededRandom(seed: seed)
         let world = try Fixture()
@@ -83,7 +84,7 @@ import Testing
 
     /// The second checkpoint is cut short before its file is renamed: the first one holds, and its pages are there.
     @Test func aCheckpointCutShortLeavesTheOneBefore() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let world = try Fixture()
         try world.makeWorld(nameBytes: 700_000)
@@ -106,7 +107,7 @@ import Testing
 
     /// A new store is checkpointed before its first entry: also the very first pages do no harm.
     @Test func theFirstEntriesWithoutACheckpoint() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let world = try Fixture()
         let checkpoint = try DurableFiles().read(world.store.directory + "/g-1/checkpoint")!

@@ -2,12 +2,13 @@ import Core
 import CrashRig
 import Foundation
 import Harness
+import TestSeed
 import Testing
 
 /// The short form of the crash rig for the state; `kho-crash` is the long one.
 @Suite struct CrashTests {
     @Test func anyStopLeavesACheckpointAndTheLogBringsTheRest() {
-        let seed = SystemRandom.uint64() % 1_000_000
+        let seed = TestSeed.value % 1_000_000
         let figures = StoreRig(seed: seed, cuts: 1).run(from: 1 + Int(seed % 17), stride: 17)
         #expect(figures.violations.isEmpty, "\(figures.violations.prefix(5))")
         #expect(figures.points > 20 && figures.images > 40, "\(figures)")
@@ -27,7 +28,7 @@ import Testing
     }
 
     /// A flipped bit is noticed or harmless, in a state of seed 53, one of which LMDB calls a bad transaction (found so, and mended), and in one by chance.
-    @Test(arguments: [53, SystemRandom.uint64() % 1_000_000]) func aFlippedBitIsNoticedOrHarmless(seed: UInt64) throws {
+    @Test(arguments: [53, TestSeed.value % 1_000_000]) func aFlippedBitIsNoticedOrHarmless(seed: UInt64) throws {
         let program = try #require(
             (["/proc/self/exe"] + CommandLine.arguments).lazy
                 .map { URL(fileURLWithPath: $0).resolvingSymlinksInPath().deletingLastPathComponent() }

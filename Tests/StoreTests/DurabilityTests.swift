@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Records
+import TestSeed
 import Testing
 
 @testable import Store
@@ -47,7 +48,7 @@ import Testing
 
     /// Any mixture of the pages of the checkpoint and of later ones, LMDB's meta pages included, opens as the checkpoint.
     @Test func aPowerCutLeavesTheCheckpoint() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         for _ in 0..<12 {
             let world = try filled()

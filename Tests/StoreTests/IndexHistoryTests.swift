@@ -1,13 +1,14 @@
 import Catalogue
 import Core
 import Records
+import TestSeed
 import Testing
 
 @testable import Store
 
 /// Random writes, steps and lists of indexes, held against a model after every entry.
 @Suite struct IndexHistoryTests {
-    private static let seeds = [1, 2, SystemRandom.uint64() % 1_000_000]
+    private static let seeds = [1, 2, TestSeed.value % 1_000_000]
     private static let long = String(repeating: "x", count: 100)
     private static let texts: [String?] = [nil, "", "a", "Á", "a\0", long, long + "y"] + (0..<12).map { "\($0)" }
     private static let lists = [

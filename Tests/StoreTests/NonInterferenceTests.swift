@@ -3,6 +3,7 @@ import Catalogue
 import Core
 import Glibc
 import Records
+import TestSeed
 import Testing
 
 @testable import Store
@@ -31,8 +32,7 @@ import Testing
     }
 
     @Test func whatAPrincipalMayNotSeeChangesNothingOfWhatItGets() throws {
-        let base = getenv("KHO_SEED").flatMap { UInt64(String(cString: $0)) } ?? SystemRandom.uint64()
-        print("NonInterferenceTests: KHO_SEED=\(base)")
+        let base = TestSeed.value
         var shown = 0
         for round in 0..<50 {
             let twins = try TwinWorlds(seed: base &+ UInt64(round))

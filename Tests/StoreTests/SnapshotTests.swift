@@ -2,6 +2,7 @@ import Core
 import Cryptography
 import Glibc
 import Records
+import TestSeed
 import Testing
 
 @testable import Store
@@ -158,7 +159,7 @@ import Testing
 
     /// A damaged chunk changes nothing: the right one is taken after it.
     @Test func aDamagedChunkIsRefusedAndTheTransferGoesOn() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         let world = try filled(), other = try Fixture()
         let source = try world.store.exportSnapshot()

@@ -1,6 +1,7 @@
 import Catalogue
 import Core
 import Records
+import TestSeed
 import Testing
 
 @testable import Store
@@ -78,7 +79,7 @@ import Testing
 
     /// Against a dictionary; and the keys that are taken for others are few.
     @Test func aRecordIsNeverTakenForUntouched() {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         var known: [[UInt8]: UInt64] = [:]
         for index in 1...400 as ClosedRange<UInt64> {

@@ -1,4 +1,5 @@
 import Core
+import TestSeed
 import Testing
 
 @testable import Web
@@ -40,7 +41,7 @@ import Testing
 
     /// Contents are made of what boundaries are made of.
     @Test func anyFormInAnyBlocks() throws {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         func below(_ most: Int) -> Int { Int(random.next() % UInt64(most)) }
         for _ in 0..<2_000 {

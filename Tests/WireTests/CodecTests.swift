@@ -1,5 +1,6 @@
 import Core
 import Records
+import TestSeed
 import Testing
 
 @testable import Wire
@@ -104,7 +105,7 @@ import Testing
     }
 
     @Test func arbitraryBytesNeverStopTheProcess() {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         var accepted = 0
         for _ in 0..<20_000 {

@@ -1,5 +1,6 @@
 import Core
 import Foundation
+import TestSeed
 import Testing
 
 @testable import Wire
@@ -125,7 +126,7 @@ import Testing
     }
 
     @Test func streamsAreASet() {
-        let seed = SystemRandom.uint64()
+        let seed = TestSeed.value
         var random = SeededRandom(seed: seed)
         var set = StreamSet(capacity: 100)
         var model = Set<UInt32>()
