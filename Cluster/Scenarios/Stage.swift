@@ -128,10 +128,7 @@ package struct ScenarioFailure: Error, CustomStringConvertible {
         return { name in
             var placement = namespaces?.placement(of: name) ?? LocalCluster.Placement()
             placement.advertisedPeer = ports[name].map { "127.0.0.1:\($0)" }
-            if let clock = clocks[name] {
-                placement.environment = clock.environment
-                placement.launcher += FakeClock.launcher
-            }
+            if let clock = clocks[name] { placement.environment = clock.environment }
             return placement
         }
     }

@@ -44,7 +44,7 @@ struct KhoHTTP: ParsableCommand {
 enum Main {
     static func main() {
         do {
-            var command = try KhoHTTP.parseAsRoot()
+            var command = try KhoHTTP.parseAsRoot(ProgramArguments.words)
             try command.run()
         } catch let code as ExitCode {
             exit(code.rawValue)

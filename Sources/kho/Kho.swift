@@ -1,4 +1,5 @@
 import ArgumentParser
+import Configuration
 import Console
 import Core
 
@@ -49,7 +50,7 @@ struct Kho: ParsableCommand {
     ]
 
     /// The command line behind the program's name, as the parser takes it.
-    static let words = CommonOptions.moved(Array(CommandLine.arguments.dropFirst()))
+    static let words = CommonOptions.moved(ProgramArguments.words)
 
     static let all = groups.flatMap(\.commands)
 }

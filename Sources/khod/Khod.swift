@@ -44,7 +44,7 @@ struct Khod: ParsableCommand {
 enum Main {
     static func main() {
         do {
-            var command = try Khod.parseAsRoot()
+            var command = try Khod.parseAsRoot(ProgramArguments.words)
             try command.run()
         } catch let code as ExitCode {
             exit(code.rawValue)

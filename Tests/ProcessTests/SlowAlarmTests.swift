@@ -19,7 +19,7 @@ extension ProcessTests {
     @Test(.enabled(if: areSlowAlarmsTried && FakeClock.library != nil, "takes three minutes: KHO_SLOW_ALARMS=1"))
     func aClockThatIsBehindIsAnAlarmUntilItIsRight() async throws {
         let library = FakeClock.library ?? ""
-        let small = try SmallCluster(launcher: FakeClock.launcher) { name in
+        let small = try SmallCluster { name in
             guard name == "n1" else { return [:] }
             return [
                 "LD_PRELOAD": library, "FAKETIME_TIMESTAMP_FILE": "FOLDER/clock", "FAKETIME_CACHE_DURATION": "1",

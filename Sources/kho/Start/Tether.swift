@@ -1,3 +1,4 @@
+import Configuration
 import Console
 import Core
 import Glibc
@@ -45,7 +46,7 @@ enum Tether {
 
     /// In a process of `start`, becomes its program. Returns in any other.
     static func becomeProgram() {
-        let arguments = CommandLine.arguments
+        let arguments = ProgramArguments.all
         guard arguments.count > 2, arguments[1] == word else { return }
         // The parent may have ended before the signal was asked for.
         var parent = pollfd(fd: 0, events: Int16(POLLIN), revents: 0)
