@@ -29,7 +29,7 @@ import Wire
     @Test func aScanSendsNothingOfItsBatchOnceTheDatasetIsPaused() async throws {
         try await acrossThePause(of: .pauseDataset, "houses", asking: Self.scan) { asker, stream in
             let (batches, error) = try await asker.batches(of: stream)
-            #expect(batches.isEmpty && error == .paused && !asker.hasCanary)
+            #expect(batches.isEmpty && error?.number == WireError.paused.number && !asker.hasCanary)
         }
     }
 
@@ -44,7 +44,7 @@ import Wire
     @Test func aCountLeavesItsKeptSnapshotOnceTheDatasetIsPaused() async throws {
         try await acrossThePause(of: .pauseDataset, "houses", asking: Self.count(.indexEntries)) { asker, stream in
             let error = try await asker.client.answer(stream).error
-            #expect(error == .paused)
+            #expect(error?.number == WireError.paused.number)
         }
     }
 
@@ -76,26 +76,40 @@ import Wire
                 "code": "wide", "dataset": "houses", "consumer": "nobody/sys", "actions": ["scan", "count"],
                 "fields": "*", "purpose": "test", "recordsADay": 1_000,
             ])
-        let (asker, from) = (try await Asker(world, as: "nobody"), WallClock.now() + 400)
-        let pause: Document = [
-            "code": code, "from": .string(TimestampText.write(from)), "until": "2099-12-31", "reason": "bảo trì",
-        ]
-        guard case .catalogueChanged? = try await world.apply(.act(Act(verb: verb, document: pause), actor: .init(2)))
-        else { throw InVain("the pause was refused") }
+        let from = try await announce(verb, code, in: world)
         let policy = world.store.applied.policyIndex
         var hasBegun: Bool { world.store.applied.time.milliseconds >= from }
-
-        gate.close(over: world.store)
-        let stream = try send(asker)
-        // On a stalled machine the pause begins first. The answer must be the same then.
-        try await until("the first step is held") { gate.isHolding || hasBegun }
-        try await until("the pause is due") { WallClock.now() > from }
-        while !hasBegun { try await world.write(world.house(29, in: "220")) }
-        gate.open()
-        try await check(asker, stream)
+        do {
+            let asker = try await Asker(world, as: "nobody")
+            gate.close(over: world.store)
+            let stream = try send(asker)
+            // If the machine stalls until the leader writes an entry for the time, the pause begins first.
+            try await until("the first step is held") { gate.isHolding || hasBegun }
+            try await until("the pause is due") { WallClock.now() > from }
+            while !hasBegun { try await world.write(world.house(29, in: "220")) }
+            gate.open()
+            try await check(asker, stream)
+        }
         #expect(world.store.applied.policyIndex == policy)
         try await until("no snapshot is kept") { world.store.openReadViews == 0 }
         await world.stop()
+    }
+
+    /// Returns the beginning of a pause that is soon due, and that the log's time has not reached.
+    private func announce(_ verb: Act.Verb, _ code: Document, in world: World) async throws -> Int64 {
+        func act(_ document: Document) async throws {
+            let outcome = try await world.apply(.act(Act(verb: verb, document: document), actor: PrincipalID(2)))
+            guard case .catalogueChanged? = outcome else { throw InVain("the pause was refused") }
+        }
+        var notice: Int64 = 200
+        while true {
+            let from = WallClock.now() + notice
+            try await act(
+                ["code": code, "from": .string(TimestampText.write(from)), "until": "2099-12-31", "reason": "r"])
+            if world.store.applied.time.milliseconds < from { return from }
+            try await act(["code": code, "cancel": true])
+            notice *= 2
+        }
     }
 }
 
