@@ -7,6 +7,7 @@ extension ErrorGuide {
                 "A client sends more requests than the node takes at a time.",
                 "More is written than the storage nodes' disks can take.",
                 "More than 16 requests of one system wait for changes on one node, or more than 1,000 in all.",
+                "An agency's stewards make more than one change a second.",
             ],
             remedies: [
                 "Repeat the request after a pause that grows each time.",

@@ -93,6 +93,7 @@ extension ErrorGuide {
             causes: [
                 "No agreement in force allows the action: none was made, its term is over, or it was suspended or revoked.",
                 "The agreement allows other actions or fields. To write whole records needs the right to write every field.",
+                "The caller is no steward of the agency that may use this verb, or the object does not exist.",
                 "A command of administrators was given another certificate.",
             ],
             remedies: [

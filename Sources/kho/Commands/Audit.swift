@@ -19,7 +19,7 @@ struct AuditCommand: AsyncParsableCommand {
     var since: String?
     @Option(help: ArgumentHelp("List only acts up to this time. A day is included.", valueName: "time"))
     var until: String?
-    @Option(help: ArgumentHelp("List only the acts of this administrator.", valueName: "agency/system"))
+    @Option(help: ArgumentHelp("List only the acts of this administrator or steward.", valueName: "agency/system"))
     var by: String?
     @Flag(help: "Also list requests that a node could not serve at that moment, as when it was not the leader.")
     var all = false
