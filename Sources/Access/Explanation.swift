@@ -70,9 +70,10 @@ package enum Explanation {
     /// Agreements of the principal that grant nothing now, and why: it may be that one of them was expected to.
     private static func idleAgreements(_ plan: AccessPlan, _ dataset: Dataset, _ catalogue: Catalogue) -> [String] {
         guard let principal = catalogue.principal(plan.principal) else { return [] }
-        let inForce = plan.withoutDatasetPause.grants.map(\.source)
+        let inForce = plan.grants.map(\.source), butForDataset = plan.withoutDatasetPause.grants.map(\.source)
         let unpaused = plan.withoutPauses.grants.map(\.source)
         return catalogue.agreements(of: principal, about: dataset.id).filter { !inForce.contains(.agreement(code: $0.code)) }.map { agreement in
+            if butForDataset.contains(.agreement(code: agreement.code)) { return "agreement \(agreement.code) grants nothing while the dataset is paused" }
             if unpaused.contains(.agreement(code: agreement.code)), let pause = agreement.pauses.last {
                 return "agreement \(agreement.code) is paused until \(TimestampText.write(pause.until.milliseconds))"
             }

@@ -46,7 +46,8 @@ extension Catalogue {
             case .confirm: new.confirmed = acting.stamp(.confirm, reason: try reader.reason())
             default: new = try paused(old, reader, acting)
             }
-            let result = try result(new, replacing: old, code: old.code)
+            var result = try result(new, replacing: old, code: old.code)
+            result.notes = new.pauses.notes(replacing: old.pauses, at: acting.time)
             put(new)
             return result
         case .withdraw, .approve, .refuse, .suspend, .revoke, .pauseAgreement:
@@ -61,7 +62,8 @@ extension Catalogue {
             case .revoke: new = try old.revoking(reason: try reader.reason(), acting)
             default: new = try paused(old, reader, acting)
             }
-            let result = try result(new, replacing: old, code: old.code)
+            var result = try result(new, replacing: old, code: old.code)
+            result.notes = new.pauses.notes(replacing: old.pauses, at: acting.time)
             put(new)
             return result
         }
@@ -133,7 +135,9 @@ extension DocumentReader {
     }
 
     func requiredReason() throws(CatalogueError) -> String {
-        guard let reason = try reason() else { throw CatalogueError(path: "reason", message: "missing") }
+        guard let reason = try reason(), !reason.isBlank else {
+            throw CatalogueError(path: "reason", message: "missing")
+        }
         return reason
     }
 
@@ -143,4 +147,9 @@ extension DocumentReader {
         guard let milliseconds = ofDay.flatMap({ TimestampText.parse($0) }) else { return try time(name) }
         return LogTime(milliseconds: milliseconds)
     }
+}
+
+extension String {
+    /// Whether it has nothing but spaces.
+    var isBlank: Bool { utf8.allSatisfy { $0 == UInt8(ascii: " ") } }
 }

@@ -5,6 +5,9 @@ import Records
 extension Catalogue {
     /// The agreement in force, narrowed as the document says.
     func approved(_ old: Agreement, _ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Agreement {
+        guard old.state != .revoked || old.decided?.act != .withdraw else {
+            throw CatalogueError(path: "code", message: "the consumer has withdrawn the proposal, and it stays revoked")
+        }
         guard old.state != .revoked else { throw Agreement.staysRevoked }
         if acting.isSteward, old.state == .ended || (old.state == .suspended && !old.isSuspendedBySteward) {
             throw CatalogueError(
@@ -85,8 +88,8 @@ extension Catalogue {
                 let known = schema.fields.filter { granted.contains($0.id) }.map(\.name)
                 throw CatalogueError(
                     path: "fields[\(place)]",
-                    message: "an approval cannot add a field to the agreement"
-                        + NearestName.hint(name.string ?? "", among: known))
+                    message: "an approval cannot add a field to the agreement, which has "
+                        + known.joined(separator: ", "))
             }
             mask.insert(field.id)
         }
@@ -94,10 +97,17 @@ extension Catalogue {
     }
 
     /// The whole document as it takes effect: without a new reference it keeps the terms that the owner has decided, and
-    /// can only take the agreement out of force.
+    /// can only take the agreement out of force. A steward's proposal stays as it was sent while it waits for an answer.
     func keepingDecision(
         of old: Agreement, _ whole: Document
     ) throws(CatalogueError) -> (whole: Document, notes: [CatalogueNote]) {
+        if old.state == .proposed, old.proposed?.isBySteward == true {
+            // The owner approves by the code, and must get what it has read.
+            let asked = try agreement(describedBy: whole)
+            guard asked.state == .proposed, asked != old else { return (whole, []) }
+            let reason = "a steward's proposal does not change; refuse it, or write state: approved to decide it"
+            return (document(of: old), [CatalogueNote(kept: "terms", reason: reason)])
+        }
         guard old.isOwnersDecision else { return (whole, []) }
         var asked = try agreement(describedBy: whole)
         let state = asked.state

@@ -8,7 +8,12 @@ extension Catalogue {
         var new = old
         new.pauses = try pauses(old.pauses, reader, acting)
         guard new != old else { return old }
-        if new.pauses.last != nil { try old.expectApprovedOnce() }
+        if let pause = new.pauses.last {
+            try old.expectApprovedOnce()
+            guard old.until.map({ pause.from < $0 }) ?? true else {
+                throw CatalogueError(path: "from", message: "the agreement's term ends before the pause begins")
+            }
+        }
         let reference = try reader.optionalText("reference")
         let overrides = Self.overridesSteward(old.pauses, acting)
         if overrides || old.isNew(reference: reference) { try new.take(reference: reference, mustBeNew: overrides) }
@@ -81,5 +86,16 @@ extension Catalogue {
         let day = CalendarDate(day: first.rawValue).text
         throw CatalogueError(
             path: "from", message: "the notice allows no pause before \(day); an earlier one must be urgent")
+    }
+}
+
+extension Pauses {
+    /// Names the pause that another one has replaced: its notice may be too late to give again.
+    func notes(replacing old: Pauses, at time: LogTime) -> [CatalogueNote] {
+        guard let gone = old.pending(at: time), let last, last.from > max(gone.from, time) || last.until < gone.until
+        else { return [] }
+        func day(_ milliseconds: Int64) -> String { CalendarDate(day: LocalDay(at: milliseconds).rawValue).text }
+        let days = "from \(day(gone.from.milliseconds)) until \(day(gone.until.milliseconds - 1))"
+        return [CatalogueNote(kept: "pause", reason: "it replaces the one \(days)", isRemark: true)]
     }
 }

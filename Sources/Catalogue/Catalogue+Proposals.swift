@@ -20,12 +20,15 @@ extension Catalogue {
             try expectExistingFields(reader, of: dataset)
         }
         let sent = Document.object(reader.members.sorted { $0.name.utf8.lexicographicallyPrecedes($1.name.utf8) })
-        let (code, isTaken) = proposalCode(for: sent, agency: asker) { other in
+        let fields = dataset?.schema.fields.map(\.name) ?? []
+        let meant = sent.ordering("fields", as: fields).ordering("actions", as: Actions.names.map(\.0))
+        let (code, isTaken) = proposalCode(for: meant, agency: asker) { other in
             other.dataset == dataset?.id && consumerAgency(of: other) == agency?.id && !other.isOver(at: acting.time)
         }
         guard !isTaken else { return CatalogueResult(effect: .unchanged, kind: .agreement, code: code, stored: nil) }
         let whole = Self.withTermInVietnam(sent).completed(by: ["code": .string(code), "state": "proposed"])
         var proposal = try agreement(describedBy: whole)
+        guard !proposal.purpose.isBlank else { throw CatalogueError(path: "purpose", message: "missing") }
         try proposal.until?.expectAfter(acting.time)
         if acting.isSteward { try expectRoomForProposal(of: asker, at: acting.time) }
         proposal.proposed = acting.stamp(.propose)
@@ -102,6 +105,16 @@ extension Catalogue {
         throw CatalogueError(
             path: "",
             message: "an agency makes at most \(Limits.proposalsADay) proposals in 24 hours; try again after \(next)")
+    }
+}
+
+extension Document {
+    /// With the list `member` in the order of these names, if it has no others: its own order means nothing.
+    fileprivate func ordering(_ member: String, as names: [String]) -> Document {
+        guard let list = self[member]?.array else { return self }
+        let given = Set(list.map { Array(($0.string ?? "").utf8) })
+        let ordered = names.filter { given.contains(Array($0.utf8)) }
+        return ordered.count == given.count ? replacing(member, by: .array(ordered.map { .string($0) })) : self
     }
 }
 

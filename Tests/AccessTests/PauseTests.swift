@@ -95,6 +95,7 @@ import Testing
             of: world.plan(at: Self.time(10)), dataset: world.dataset, catalogue: world.catalogue, record: nil, key: nil
         )
         #expect(document[member] == [.string("\(subject) is paused until 1970-01-01T00:00:00.020Z")])
+        #expect(document["notInForce"]?.array?.count == 1)
     }
 
     @Test func theDifferenceMarksWhatShowsMore() throws {

@@ -79,6 +79,21 @@ import Testing
         #expect(world.error(verb, cancel, as: Province.admin) == nil)
     }
 
+    @Test(arguments: verbs)
+    func aPauseThatDropsDaysOfAnotherOneSaysSo(_ verb: Act.Verb) throws {
+        var world = try Province()
+        try world.file("d", ["until": "2027-06-30"])
+        func pause(_ from: Document, _ until: Document) -> Document {
+            ["code": "d", "from": from, "until": until, "reason": "r"]
+        }
+        #expect(try world.act(verb, pause("2027-03-02", "2027-03-03"))["warnings"] == nil)
+        #expect(try world.act(verb, pause("2027-03-01", "2027-03-04"))["warnings"] == nil)
+        let earlier = try world.act(verb, pause("2027-02-01", "2027-02-01"))
+        #expect(earlier["warnings"] == ["pause: it replaces the one from 2027-03-01 until 2027-03-04"])
+        #expect(world.refusal(verb, pause("2027-07-01", "2027-07-02")) == (verb == .pauseDataset ? nil : "from"))
+        #expect(world.refusal(verb, pause("2027-03-01", "2027-03-01").replacing("reason", by: " ")) == "reason")
+    }
+
     @Test func aProposalCannotBePaused() throws {
         var world = try province()
         let code = try world.propose()

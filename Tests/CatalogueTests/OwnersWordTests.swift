@@ -75,6 +75,18 @@ import Testing
         #expect(agreement.state == .approved && agreement.ownersWord == (given.1 ? .consent : nil))
     }
 
+    @Test func theOwnerApprovesTheProposalThatItHasRead() throws {
+        var world = try Province()
+        let code = try world.propose(["actions": ["get", "scan"]])
+        let sent = try world.agreement(code)
+        #expect(world.refusal(.propose, Province.request.replacing("purpose", by: " "), as: "b/steward") == "purpose")
+        #expect(try world.propose(["actions": ["scan", "get"], "fields": ["born", "name"]]) == code)
+        let wider = try world.file(code, ["actions": ["get", "write"], "reference": "9"])
+        #expect(try world.agreement(code) == sent && wider.notes.map(\.kept) == ["terms"])
+        try world.file(code, ["actions": ["get", "write"], "state": "approved"])
+        #expect(try world.agreement(code).decided?.isBySteward == false && world.shown(code, "state") == "approved")
+    }
+
     @Test func aFileGivesAndRemovesTheOwnersLetter() throws {
         var world = try Province()
         try world.file("g", ["reference": "7/STC"])
