@@ -8,12 +8,13 @@ import Testing
     @Test func everyLimitIsSaid() {
         let agreement: Document = [
             "code": "g", "dataset": "d", "consumer": "a/s", "actions": ["get", "scan"], "fields": ["x", "y"],
-            "where": "x = 'v'", "from": "2026-01-01T00:00:00Z", "until": "2027-01-01T17:00:00Z",
+            "where": "x = 'v'", "from": "2026-01-01T00:00:00Z", "until": "2027-01-01T17:00:00Z", "recordsADay": 1_500,
         ]
         #expect(
             Grants.lines(of: agreement).map(\.description) == [
                 "agreement g grants a/s access to dataset d:", "granted actions: get, scan", "granted fields: x, y",
                 "records where x = 'v'", "valid from 2026-01-01 07:00:00 (UTC+7) until 2027-01-01",
+                "at most 1,500 records with personal data a day",
             ])
     }
 

@@ -32,6 +32,22 @@ import Testing
         #expect(try members("--fields", "", "--where", "") == ["fields": [], "where": ""])
     }
 
+    @Test(arguments: [
+        ("31/01/2027", "2027-01-31"), ("7/1/2027", "2027-01-07"), ("2027-01-20T05:00:00+07:00", "2027-01-19T22:00:00Z"),
+        ("2027-01-31", "2027-01-31"), ("01/31/2027", "01/31/2027"), ("", ""),
+    ])
+    func aDayIsTakenAsAnOfficeWritesIt(_ typed: String, _ sent: String) {
+        #expect(StewardVerb(.approve).with("until", moment: typed).members.first?.value == .string(sent))
+    }
+
+    @Test func anApprovalSaysWhatStillKeepsTheConsumerOut() {
+        let pause: Document = ["from": "2027-02-28T17:00:00Z", "until": "2027-03-02T17:00:00Z"]
+        let agreements: [Document] = [["term": "current"], ["term": "past"], ["term": "current", "pause": pause]]
+        #expect(agreements.map { StewardReports.obstacles(to: $0).count } == [0, 1, 2])
+        let listed: [Document] = [["code": "d", "meta": ["pause": pause]]]
+        #expect([0, Int64.max].map { StewardReports.pauses(among: listed, of: .dataset, now: $0).count } == [1, 0])
+    }
+
     @Test func aReasonIsComposed() {
         let sent = StewardVerb(.refuse).with("reason", text: "ho\u{302}\u{300}").members.first?.value.string
         #expect(sent?.unicodeScalars.count == 2)

@@ -134,6 +134,8 @@ extension ProcessTests {
         try kho(
             "agreement", "approve", code, "--fields", "commune", as: "owner", status: 65, says: "cannot add a field")
         try kho("agreement", "approve", code, "--where", "a", "--where", "b", as: "owner", status: 64)
+        try kho("agreement", "approve", code, "--where", "name = \"a\"", as: "owner", status: 65, says: "single quotes")
+        try kho("agreement", "approve", code, "--reference=1", as: "owner", status: 64, says: "is for administrators")
         try kho("agreement", "approve", code, "--dry-run", as: "owner", status: 64, says: "is for administrators")
         try kho(
             "agreement", "approve", code, "--fields", "name", "--where", "commune = 'a'", as: "owner",
@@ -164,11 +166,15 @@ extension ProcessTests {
         try kho("get", "ho", "1", as: "tax", status: 77, says: "KHO-2005: sharing is paused until 2099-12-31\n")
         #expect(try kho("agreement", "show", code).output.contains(" until 2099-12-31\n"))
         #expect(try kho("agreement", "list", as: "tax", says: "\"Bảo trì\"").output.contains("  paused  "))
+        try kho("agreement", "approve", code, says: "an approval ends no pause")
+        try kho("agreement", "pause", code, "--urgent", "--until=30/12/2099", reason, as: "owner", says: "it replaces")
         try kho("agreement", "pause", code, "--cancel", as: "owner")
         try kho("get", "ho", "1", as: "tax")
 
         try kho("dataset", "pause", "ho", "--urgent", until, reason)
-        try kho("get", "ho", "1", as: "tax", status: 77, says: "KHO-2005")
+        try kho("get", "ho", "1", as: "tax", status: 77, says: "until 2099-12-31: \"Bảo trì\"\nkho: error KHO-2005")
+        try kho("dataset", "list", says: "dataset ho has a pause from")
+        try kho("get", "ho", "1", status: 1, says: "only a consumer's certificate")
         try kho("get", "ho", "1", as: "owner")
         let partly = try kho("dataset", "review", "ho", "none", as: "owner", status: 77, says: "dataset none: ")
         #expect(partly.output.contains("updated"))
@@ -184,6 +190,7 @@ extension ProcessTests {
         try kho("agreement", "refuse", refused, "--reason", "Thiếu căn cứ", as: "owner")
         try kho("agreement", "withdraw", withdrawn, as: "tax")
         try kho("agreement", "approve", withdrawn, as: "owner", status: 65, says: "stays revoked")
-        #expect(try kho("agreement", "list", as: "tax").output.contains("Thiếu căn cứ"))
+        let list = try kho("agreement", "list", as: "tax").output
+        #expect(list.contains("Thiếu căn cứ") && list.contains("  withdrawn  "), "\(list)")
     }
 }

@@ -62,9 +62,12 @@ struct Grants {
             case (nil, let until?): "valid until \(until)"
             case (nil, nil): "valid without an end"
             }
+        let limit = agreement["recordsADay"]?.int.map {
+            Message("at most \(HumanText.grouped($0)) records with personal data a day")
+        }
         return [
             "agreement \(code) grants \(consumer) access to dataset \(dataset):",
             "granted actions: \(list("actions"))", "granted fields: \(list("fields"))", records, term,
-        ]
+        ] + [limit].compactMap { $0 }
     }
 }

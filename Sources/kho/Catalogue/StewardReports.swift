@@ -35,6 +35,24 @@ enum StewardReports {
             rows, kind: .agreement, columns: AgreementNoun.columns + [.init("REASON", "reason")])
     }
 
+    /// What an approval does not end: a term that is over, and pauses.
+    static func obstacles(to agreement: Document) -> [Message] {
+        guard agreement["term"] != "past" else { return ["its term is over, so it grants nothing"] }
+        let told = pauses(of: agreement)
+        return told.isEmpty ? [] : told + ["an approval ends no pause; pause --cancel does"]
+    }
+
+    /// The same sentences as `pauses(of:in:)` for an administrator's list, whose objects keep a pause that is over.
+    static func pauses(among objects: [Document], of kind: ObjectKind, now: Int64) -> [Message] {
+        objects.flatMap { object -> [Message] in
+            guard let pause = object["meta"]?["pause"], let code = object["code"],
+                let end = pause["until"]?.string.flatMap({ TimestampText.parse($0) }), now < end
+            else { return [] }
+            return pauses(
+                of: kind == .dataset ? ["dataset": code, "datasetPause": pause] : ["code": code, "pause": pause])
+        }
+    }
+
     /// A sentence for each pause that is announced or in force: the agreement's own, and its dataset's.
     static func pauses(of agreement: Document, in localization: Localization = .current) -> [Message] {
         [("pause", "agreement", "code"), ("datasetPause", "dataset", "dataset")].compactMap { member, kind, code in

@@ -23,12 +23,28 @@ struct StewardVerb {
         with(name, text.map { .string(TextRules.isNFC($0) ? $0 : TextRules.normalised($0)) })
     }
 
+    /// The same with a day or a time, which may also be typed as Vietnamese tables show a day, or with `+07:00`.
+    func with(_ name: String, moment text: String?) -> StewardVerb {
+        guard let text else { return self }
+        let parts = text.split(separator: "/").reversed().map { $0.count == 1 ? "0" + $0 : String($0) }
+        if parts.count == 3, let day = CalendarDate(text: parts.joined(separator: "-")) {
+            return with(name, text: day.text)
+        }
+        let local = text.hasSuffix("+07:00") ? TimestampText.parse(text.dropLast(6) + "Z") : nil
+        return with(name, text: local.map { TimestampText.write($0 - 7 * 3_600_000) } ?? text)
+    }
+
     /// Uses the verb on each object in turn, and prints what became of those before the first failure.
     ///
     /// - Returns: the nodes' answers.
     @discardableResult
     func use(on codes: [String], _ port: StewardPort, _ output: OutputOptions) async throws(CommandError) -> [Document]
     {
+        if port.isConsumer, members.contains(where: { $0.name == "reference" }) {
+            throw .usage(
+                "--reference is for administrators; a steward's decision needs no letter",
+                remedy: "the same command without --reference")
+        }
         let kind = [.pauseDataset, .review, .confirm].contains(method) ? "dataset" : "agreement"
         return try await Self.each(of: codes, output) { code throws(CommandError) in
             let target: Message = "\(words: kind) \(code)"
@@ -58,12 +74,14 @@ struct StewardVerb {
 }
 
 extension CommandError {
-    /// A node's refusal of a verb for the state of its object, whose code was typed and is no member of a file. Nil for
-    /// any other error.
+    /// A node's refusal of a verb, whose members were typed as its argument and its options. Nil for any other error.
     init?(refusal error: WireError, of target: Message) {
-        guard error.code == .refused, error.path == "code" else { return nil }
+        guard error.code == .refused, !error.path.isEmpty else { return nil }
         self.init(error, target: target)
-        message = .relayed(error.detail)
+        let (member, detail) = (error.path.prefix { $0 != "[" }, Message.relayed(error.detail))
+        let option = member == "recordsADay" ? "--records-a-day" : "--" + member
+        message = member == "code" ? detail : "\(option): \(detail)"
+        if member == "where" { remedy = "write a text in single quotes, as in \("--where \"commune = 'tan-yen'\"")" }
     }
 }
 
@@ -107,7 +125,7 @@ struct PauseOptions: ParsableArguments {
     }
 
     func verb(_ method: StewardMethod) -> StewardVerb {
-        StewardVerb(method).with("from", text: from).with("until", text: until).with("reason", text: why.reason)
+        StewardVerb(method).with("from", moment: from).with("until", moment: until).with("reason", text: why.reason)
             .with("urgent", urgent ? .bool(true) : nil).with("cancel", cancel ? .bool(true) : nil)
             .with("reference", text: letter.reference)
     }

@@ -3,6 +3,7 @@ import Core
 import Files
 import KhoClient
 import Messages
+import Synchronization
 
 extension KhoClient {
     /// The dataset of this code as the caller sees it. One that there is not and one of which the caller sees nothing give the same error, which
@@ -10,9 +11,17 @@ extension KhoClient {
     func dataset(named code: String) async throws(CommandError) -> DatasetDescription {
         let codes: [String]
         do throws(KhoError) {
-            if let dataset = try await describe(code: code) { return dataset }
+            if let dataset = try await describe(code: code) {
+                dataset.warnOfPause()
+                return dataset
+            }
             codes = try await describe().map(\.code)
         } catch { throw CommandError(error) }
+        if (try? await identity().principal.hasPrefix("administrator/")) == true {
+            throw CommandError(
+                ErrorCode.notFound.rawValue, Message("there is no dataset \(code) that you may see"),
+                details: ["only a consumer's certificate has rights to records"], remedy: "--context with a consumer's; kho context list")
+        }
         if await isListed(code) {
             throw CommandError(
                 ErrorCode.notFound.rawValue, "dataset \(code) is listed, but no agreement in force gives you a right to it",
@@ -31,6 +40,16 @@ extension KhoClient {
 }
 
 extension DatasetDescription {
+    private static let hasWarned = Atomic(false)
+
+    /// Gives the notice of a pause to a system that only reads, once in a process.
+    fileprivate func warnOfPause() {
+        guard let pause = summary?.pause, !Self.hasWarned.exchange(true, ordering: .relaxed) else { return }
+        let times: Document = ["from": .string(TimestampText.write(pause.from)), "until": .string(TimestampText.write(pause.until))]
+        guard let span = StewardshipLines.span(of: times, .current) else { return }
+        StandardStreams.warn("\(Message("your access to dataset \(code)")) has a pause \(span): \"\(pause.reason)\"")
+    }
+
     /// The visible field of this name. A field that there is not and one that the caller never sees give the same error.
     func field(named name: String) throws(CommandError) -> FieldDefinition {
         guard let field = schema.field(named: name) else {

@@ -19,7 +19,10 @@ extension AgreementCommand {
     struct Approve: AsyncParsableCommand {
         static let configuration = CommandConfiguration(
             abstract: "Put an agreement into force.",
-            discussion: "The options can only narrow the agreement. What it then grants is printed.")
+            discussion: """
+                The options can only narrow the agreement, and no verb widens it again: try a condition with kho count \
+                first. What the agreement then grants is printed.
+                """)
         @Option(help: ArgumentHelp("Grant only these of its fields, comma-separated.", valueName: "fields"))
         var fields: String?
         @Option(
@@ -38,7 +41,7 @@ extension AgreementCommand {
         var verb: StewardVerb {
             let names = fields?.split(separator: ",").map { Document.string(String($0.filter { $0 != " " })) }
             return StewardVerb(.approve).with("fields", names.map { .array($0) }).with("where", text: condition)
-                .with("until", text: until).with("recordsADay", recordsADay.map { .int($0) })
+                .with("until", moment: until).with("recordsADay", recordsADay.map { .int($0) })
                 .with("reference", text: letter.reference)
         }
 
@@ -52,13 +55,16 @@ extension AgreementCommand {
             }
             let code = state.agreement.code
             guard let answer = try await state.set(.approve, verb) else {
-                return await Grants(administration: try state.agreement.cluster.administration()).tell(
-                    ofAgreement: code)
+                await Grants(administration: try state.agreement.cluster.administration()).tell(ofAgreement: code)
+                // Older nodes cannot tell, and have no pauses.
+                let seen = try? await state.agreement.cluster.stewardPort().agreements(code: code)
+                return StewardReports.obstacles(to: seen?.first ?? .null).forEach(StandardStreams.warn)
             }
             guard let agreement = answer["agreement"] else {
                 return StandardStreams.warn("the rights could not be read; kho agreement show \(code)")
             }
             Grants.lines(of: agreement).forEach(StandardStreams.note)
+            StewardReports.obstacles(to: agreement).forEach(StandardStreams.warn)
         }
     }
 
@@ -122,7 +128,7 @@ extension AgreementCommand {
     /// The same for the verbs that an administrator has at every level, and on nodes of every release.
     struct State: ParsableArguments {
         @OptionGroup var why: ReasonOption
-        @Flag(help: "Show what would change; change nothing.") var dryRun = false
+        @Flag(help: "For administrators: show what would change; change nothing.") var dryRun = false
         @OptionGroup var agreement: Subject
 
         /// - Returns: the answer to `verb`; nil if `plain` did the work, as for an administrator without options.

@@ -46,8 +46,9 @@ enum AgreementNoun: CatalogueNoun {
         .init("STATE", "state", .words, shown: term), .init("UNTIL", "until", .end), .init("PURPOSE", "purpose"),
     ]
 
-    /// Why an agreement that may be in force by its state is not; nil if it may be.
+    /// Why an agreement is not in force, where its state does not say that; nil otherwise.
     static let term: @Sendable (Document) -> String? = { agreement in
+        if (agreement["meta"] ?? agreement)["decided"]?["act"] == "withdraw" { return "withdrawn" }
         guard let state = agreement["state"]?.string, ["proposed", "approved", "suspended"].contains(state) else { return nil }
         if agreement["term"] == "past" { return "expired" }
         if agreement["paused"] == true, state == "approved" { return "paused" }
@@ -95,6 +96,7 @@ struct ListObjects<Noun: CatalogueNoun>: AsyncParsableCommand {
         if Noun.kind == .principal { objects = try await ClientCertificates.ends(administration).added(to: objects) }
         if Noun.kind == .agreement { objects = try await AgreementNoun.withTerms(objects, administration) }
         output.print(CatalogueReports.list(objects, kind: Noun.kind, columns: Noun.columns))
+        StewardReports.pauses(among: objects, of: Noun.kind, now: WallClock.now()).forEach(StandardStreams.note)
     }
 }
 
