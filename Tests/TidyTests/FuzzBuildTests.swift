@@ -6,7 +6,7 @@ import Testing
     private let package = Checkout.shared
 
     @Test func eachFileImportsOnlyWhatWasCompiledBeforeIt() throws {
-        var known: Set<String> = ["Swift", "Glibc", "Synchronization"]
+        var known: Set<String> = ["Swift", "Glibc", "Dispatch", "Synchronization"]
         known.formUnion(["CKhoPlatform", "CLMDB", "COpenSSL", "CZlib", "CExpat"])
         let modules = try modules()
         #expect(Set(modules.map(\.name)).isSuperset(of: ["Core", "Peers", "Web", "Fuzz"]))

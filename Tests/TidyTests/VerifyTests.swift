@@ -186,9 +186,9 @@ import Testing
         // Consumers have done their part, and stewards nothing.
         let ran = try run(["Cluster/verify", "--long", "--only", "sim"], in: folder.path, ["COUNTED": "wholeCopies 1, changedRecords 1, removedKeys 1, gaps 1"])
         let row = rows("sim", ran.text)[0]
-        #expect(ran.status == 2 && row.hasPrefix("sim 8 100000 seeds") && row.hasSuffix("3 found something"), "\(ran.text)")
-        #expect(row.contains("600 seeds with stewards, 400 with consumers, 97000 with groups"), "\(ran.text)")
-        #expect(asked(folder, "--first") == ["1001", "2001", "2201", "2401", "2601", "2801", "3001"])
+        #expect(ran.status == 2 && row.hasPrefix("sim 7 100600 seeds") && row.hasSuffix("2 found something"), "\(ran.text)")
+        #expect(row.contains("400 seeds with stewards, 200 with consumers, 97000 with groups"), "\(ran.text)")
+        #expect(asked(folder, "--first") == ["1001", "2001", "2201", "2401", "2601", "3601"])
     }
 
     @Test func machinesHaveSeedsOfTheirOwn() throws {

@@ -34,8 +34,6 @@ struct ModelState {
     private(set) var records: [[UInt8]: Record] = [:]
     private(set) var sessions: [SessionID: Session] = [:]
     private(set) var usage = ModelUsage()
-    /// Batches of its load that the dataset `bulk` has. The model keeps no more of it.
-    private(set) var bulkBatches = 0
     /// Of all that the state holds. Two states with the same applied index have the same.
     private(set) var digest: UInt64 = 0
 
@@ -76,8 +74,11 @@ struct ModelState {
             usage.take(mark)
             return .catalogueChanged(.null)
         case .indexStep: return .written(entry.index)
-        // The workload has none of these.
-        case .catalogueChanges, .byToken: return .rejected(Rejection(.invalid, text: "not in the model"))
+        case let .catalogueChanges(changes, _):
+            for change in changes { _ = self.change(change, entry) }
+            return found(9, entry)
+        // The workload has only acts behind a token.
+        case .byToken: return .rejected(Rejection(.invalid, text: "not in the model"))
         case let .openSession(principal): return open(principal, entry)
         case let .write(write): return applyOnce(write, entry)
         }
@@ -169,8 +170,9 @@ struct ModelState {
     private mutating func apply(_ write: WriteCommand, _ entry: LogEntry) -> CommandOutcome {
         guard knows(write.principal) else { return .rejected(Rejection(.unauthenticated)) }
         guard !write.operations.isEmpty else { return .rejected(Rejection(.invalid)) }
+        // The model keeps no records of this dataset. Its load is the last step of the foundation.
         if write.operations[0].dataset == StewardsWorkload.bulk {
-            if write.operations[0].key == Array("\(1_000 + 100 * bulkBatches)".utf8) { bulkBatches += 1 }
+            founded = 10
             return .written(entry.index)
         }
         let rights = rights(of: write.principal, at: entry.time)

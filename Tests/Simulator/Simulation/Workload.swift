@@ -17,10 +17,9 @@ enum Workload {
         foundation + [dataset(isOpen ? "open" : "sharedOnRequest", countIs: "internal"), catalogue(.agency, ["code": "b"]), partner(isActive: true)]
     }
 
-    /// The number of steps done when this one is: of `withPartner`, then of `ChangesWorkload.foundation`, then of `StewardsWorkload.foundation`.
+    /// The number of steps done when this one is: of `ChangesWorkload.foundation`, which begins with `withPartner`.
     static func step(_ change: CatalogueChange) -> Int {
-        if let place = StewardsWorkload.foundation.firstIndex(of: change) { return 9 + place }
-        return switch (change.kind, change.document["code"]?.string, change.document["agency"]?.string) {
+        switch (change.kind, change.document["code"]?.string, change.document["agency"]?.string) {
         case (.agency, "a", _): 2
         case (.principal, _, "a"): 3
         case (.dataset, _, _): change.document["changes"] == nil ? 4 : 8

@@ -48,7 +48,7 @@ package final class World: @unchecked Sendable {
         record = Record(keepsRights: settings.hasPartner)
         if settings.hasConsumers {
             foundation = ChangesWorkload.foundation(isOpen: consumerDice.permille(150))
-                + (settings.hasStewards ? StewardsWorkload.foundation.map(StewardsWorkload.command) : [])
+                + (settings.hasStewards ? StewardsWorkload.foundation : [])
         } else {
             foundation = settings.usesRights ? Workload.withPartner(isOpen: settings.isOpenAtFirst) : Workload.withOwner
         }

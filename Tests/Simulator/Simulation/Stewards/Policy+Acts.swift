@@ -13,6 +13,8 @@ extension Policy {
         /// Conditions that approvals have added.
         var further: [Rows] = []
         var isSuspendedBySteward = false
+        /// The owner's last word is a suspension, also under an administrator's.
+        var isOpposedByOwner = false
         /// The verb that ended it while it was a proposal.
         var answer: Act.Verb?
     }
@@ -81,9 +83,11 @@ extension Policy.Agreement {
                 narrow(act.document, at: time), state != .proposed || !isOver(at: time)
             else { return false }
             state = .approved
+            proposal?.isOpposedByOwner = false
         case .suspend:
             guard wasApproved else { return false }
             if state == .approved || !bySteward { proposal?.isSuspendedBySteward = bySteward }
+            if bySteward { proposal?.isOpposedByOwner = true }
             state = .suspended
         case .refuse, .withdraw:
             guard state == .proposed else { return proposal?.answer == act.verb }

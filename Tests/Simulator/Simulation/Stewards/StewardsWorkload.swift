@@ -8,8 +8,6 @@ import Store
 enum StewardsWorkload {
     /// What `foundation` makes: the stewards of the owner `a` and of the partner `b`, and the dataset `bulk`.
     static let ownersSteward = PrincipalID(8), partnersSteward = PrincipalID(9), bulk = DatasetID(12)
-    /// `bulk` gets so many batches of 100 records: more than one step of a build takes.
-    static let bulkBatches = 6
     /// Of every mark's sums.
     static let year = 2024, day = LocalDay(rawValue: 20_000)
 
@@ -24,8 +22,12 @@ enum StewardsWorkload {
         return Bearer(gateway: PrincipalID(10), issuer: IssuerID(11), key: fingerprint, identity: 0)
     }()
 
-    /// Follows `ChangesWorkload.foundation`.
-    static let foundation: [CatalogueChange] = [
+    /// Follows `ChangesWorkload.foundation`. `bulk` gets more records than one step of a build takes.
+    static let foundation: [Command] = [
+        .catalogueChanges(objects, actor: ModelState.administrator), write((0..<600).map { operation(.put, $0) }),
+    ]
+
+    private static let objects: [CatalogueChange] = [
         flag(true), .init(kind: .principal, document: ["code": "steward", "agency": "b", "steward": true]),
         .init(kind: .principal, document: ["code": "bus", "agency": "a", "role": "gateway"]),
         .init(
@@ -54,7 +56,7 @@ enum StewardsWorkload {
         .init(kind: .principal, document: ["code": "steward", "agency": "a", "steward": .bool(isSet)])
     }
 
-    static func command(_ change: CatalogueChange) -> Command {
+    private static func command(_ change: CatalogueChange) -> Command {
         .catalogue(.init(actor: ModelState.administrator, change: change))
     }
 
@@ -63,10 +65,10 @@ enum StewardsWorkload {
     /// - Parameter work: the index that needs a step, as the client's node has it.
     static func next(_ model: ModelState, work: UInt32?, _ dice: inout Dice) -> Command? {
         switch dice.below(20) {
-        case 0...3: decision(model.policy, now: model.applied.time.milliseconds, &dice)
-        case 4: mark(model.usage, &dice)
-        case 5: indexes(&dice)
-        case 6...7: work != nil && dice.permille(300) ? work.map { .indexStep(index: $0) } : bulkWrite(model, &dice)
+        case 0...5: decision(model.policy, now: model.applied.time.milliseconds, &dice)
+        case 6...7: mark(model.usage, &dice)
+        case 8...9: indexes(&dice)
+        case 10...12: work != nil && dice.permille(400) ? work.map { .indexStep(index: $0) } : bulkWrite(&dice)
         default: nil
         }
     }
@@ -167,20 +169,22 @@ enum StewardsWorkload {
         return command(.init(kind: .dataset, document: document))
     }
 
-    /// The next batch of the load; then single records, on both sides of a build's cursor.
-    private static func bulkWrite(_ model: ModelState, _ dice: inout Dice) -> Command {
-        func operation(_ kind: WriteOperation.Kind, _ number: Int, _ fields: [WriteOperation.Field]) -> WriteOperation {
-            WriteOperation(kind: kind, dataset: bulk, key: Array("\(1_000 + number)".utf8), fields: fields)
-        }
-        var operations: [WriteOperation]
-        if model.bulkBatches < bulkBatches {
-            operations = (0..<100).map { operation(.put, 100 * model.bulkBatches + $0, []) }
-        } else {
-            let (number, name) = (424 + dice.below(176), Value.string("N\(dice.below(9))"))
-            operations = [operation(.put, number, [.init(Policy.name, name)])]
-            if dice.permille(300) { operations = [operation(.delete, number, [])] }
-        }
-        return .write(
+    /// One record, on either side of the cursor after a build's first step.
+    private static func bulkWrite(_ dice: inout Dice) -> Command {
+        let (number, name) = (424 + dice.below(176), Value.string("N\(dice.below(9))"))
+        return write([
+            dice.permille(300) ? operation(.delete, number) : operation(.put, number, [.init(Policy.name, name)])
+        ])
+    }
+
+    private static func operation(_ kind: WriteOperation.Kind, _ number: Int, _ fields: [WriteOperation.Field] = [])
+        -> WriteOperation
+    {
+        WriteOperation(kind: kind, dataset: bulk, key: Array("\(1_000 + number)".utf8), fields: fields)
+    }
+
+    private static func write(_ operations: [WriteOperation]) -> Command {
+        .write(
             WriteCommand(
                 principal: ModelState.owner, session: .none, sequence: 0, policyIndex: LogIndex(0),
                 operations: operations))
