@@ -77,6 +77,13 @@ import Testing
         #expect(document.text(in: english).contains("KHO-8007") && !document.text(in: english).contains("10.0.0.1"))
     }
 
+    @Test(arguments: [(HeldData.Gap.paused, true), (.dailyLimit, true), (.noRight, false)])
+    func aGapThatPassesIsToBeWaitedOut(_ gap: HeldData.Gap, _ passes: Bool) throws {
+        var data = try held([dataset("people")])
+        data.sources[0].gap = gap
+        #expect(data.failure?.remedy?.description.hasPrefix("repeat the command") == passes && !data.isUnmatched)
+    }
+
     @Test func aFieldThatTheOfficeMayOnlyWriteIsNotShownAsEmpty() throws {
         var partial = dataset("people", isWhole: false)
         let note = FieldDefinition(id: FieldID(2), name: "note", kind: .string, sensitivity: .personal)

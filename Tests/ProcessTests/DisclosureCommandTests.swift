@@ -132,6 +132,9 @@ extension ProcessTests {
         let partial = try cluster.run(["disclosure", "search", "--person", "NO-2"])
         #expect(partial.status == 2 && partial.output.contains("so/app"), "\(partial.errors)")
         #expect(partial.errors.contains("n2: no node answers for the log"), "\(partial.errors)")
+        // A storage node shows no record, so a person's answer lacks nothing.
+        let forPerson = try cluster.run(["disclosure", "search", "--person", "NO-2", "--for-person"])
+        #expect(forPerson.status == 0 && !forPerson.output.contains("incomplete"), "\(forPerson.errors)")
 
         // The cluster is restored from a backup that lacks the last read. The query node's files have it.
         _ = try await succeed("node", "backup", query.name, backup)
@@ -144,6 +147,7 @@ extension ProcessTests {
         _ = try await succeed("disclosure", "report", year)
         let short = try cluster.run(["disclosure", "report", year, "-o", "json"])
         #expect([short.errors, short.output].allSatisfy { $0.contains("\(query.name) is no member") }, "\(short)")
+        #expect(!short.errors.contains("n2 is no member"), "\(short)")
         _ = try await succeed("member", "add", "--learner", query.adminAddress)
         try await wait(for: "the missing mark", seconds: 40, saying: { "" }) { try await counted() == "so/app,4,5,0,0" }
         _ = try await succeed("export", "dan", as: "app")
@@ -170,5 +174,6 @@ extension ProcessTests {
         #expect(try await counted() == "so/app,7,9,0,1")
         let missed = try cluster.run(["disclosure", "search", "--person", "NO-1"])
         #expect(missed.status == 2 && missed.errors.contains("is cut off"), "\(missed.errors)")
+        #expect(try cluster.run(["disclosure", "search", "--person", "NO-1", "--for-person"]).status == 2)
     }
 }

@@ -83,6 +83,9 @@ extension ProcessTests {
         let holders = try each("found", of: json(all)).keys.sorted()
         #expect(holders == ["closed", "dan", "narrow", "rows", "the", "unlisted"])
         #expect(try each("found", of: json(ask("x' OR number <> 'x", as: "so"))) == [:])
+        let unmatched = "nothing has this number"
+        #expect(try ask("N 1", as: "so").errors.contains(unmatched) && !all.errors.contains(unmatched))
+        #expect(try cluster.run(["disclosure", "search", "--person", "1", "--for-person"]).errors.contains(unmatched))
 
         // The office has the same gaps for somebody with records and for somebody without.
         let today = CalendarDate(day: LocalDay(at: WallClock.now()).rawValue)
@@ -100,6 +103,7 @@ extension ProcessTests {
             #expect(try result.status == 2 && each("gap", of: json(result)) == gaps, "\(result.errors)")
             #expect(try each("found", of: json(result)).keys.sorted() == found)
             #expect(!(result.output + result.errors).contains(/unlisted|STRANGER/))
+            #expect(result.errors.contains("paused: its sharing is paused until "), "\(result.errors)")
         }
 
         // The file is private also where an earlier one was not, and a failure leaves it as it is.
@@ -151,5 +155,10 @@ extension ProcessTests {
         #expect(try json(figures)["warnings"] == [.string(warning)] && figures.errors.contains(warning))
         let printed = try Files.text(folder + "/sharing.html")
         #expect(printed.contains("(incomplete)</h1>") && printed.contains("Reads may be missing: \(warning)."))
+
+        // Unlike a storage node's, its log is still missed when it is no member.
+        try await small.succeed(["member", "remove", query.name, "--yes"])
+        let removed = try cluster.run(search)
+        #expect(removed.status == 2 && removed.errors.contains("\(query.name): no node answers for the log"))
     }
 }

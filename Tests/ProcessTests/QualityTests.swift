@@ -83,7 +83,8 @@ extension ProcessTests {
         ]
         for form in forms { #expect(form.contains("q-ho") && !form.contains("CANARY"), "\(form.prefix(500))") }
         #expect(forms[1].contains("=1+2 &lt;b&gt;Hộ&lt;/b&gt;") && forms[2].contains("Báo cáo chất lượng dữ liệu"))
-        #expect(try await world.run(["report", "quality", "q-ho"], as: owner.identity).status != 0)
+        #expect(try await world.run(["report", "quality", "q-ho"], as: owner.identity).status == 77)
+        #expect(try await world.run(["dataset", "check", "q-ho"]).errors.contains("only a consumer's certificate"))
 
         // The owner gets keys and no values, in a private file.
         let check = ["dataset", "check", "q-ho", "-o", "json"]

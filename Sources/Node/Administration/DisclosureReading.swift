@@ -71,6 +71,14 @@ extension KeptMark {
 }
 
 extension MarksPage.Mark {
+    /// Whether its lines count any read. Those of a storage node are administrators' searches and explanations.
+    package var countsReads: Bool { sumsHash != Self.hashOfNoSums }
+
+    private static let hashOfNoSums: String = {
+        let hash = [UInt8](repeating: 0, count: DisclosureMark.hashBytes)
+        return Hex.encode(DisclosureMark(log: 0, node: "", previous: .zero, place: .zero, hash: hash).sumsHash)
+    }()
+
     init(_ stored: StoredMark) {
         let kept = KeptMark(stored)
         self.init()

@@ -1,6 +1,7 @@
 import Configuration
 import Console
 import Core
+import Disclosures
 import KhoClient
 import Messages
 import Node
@@ -11,6 +12,8 @@ struct LogGap: Sendable {
     /// A node's name, or the folder of a copy.
     var node: String
     var reason: String
+    /// Nothing of the node's log was read, so the gap is in no other log.
+    var isSilence = false
 
     var message: Message { "\(node): \(Message.relayed(reason))" }
 }
@@ -110,10 +113,49 @@ struct ClusterLogs {
     /// - Returns: the warnings, for the report itself.
     func prepareStatistics(of period: Range<Int64>) async throws(CommandError) -> [Message] {
         let unmarked = await markNow()
-        let last = try await call(.disclosureMarks, .lastOfEachLog).marks
+        var last = try await call(.disclosureMarks, .lastOfEachLog).marks
+        let former = Set(last.map(\.node)).subtracting(nodes.map(\.name))
+        let idle = try await withoutReads(among: former, last)
+        last.removeAll { idle.contains($0.node) }
         let absent = Self.absences(of: last, among: nodes, in: period)
         for warning in absent { StandardStreams.warn(warning) }
         return unmarked + absent
+    }
+
+    /// The gaps of a search that may hide a read. The silence of a storage node, or of a former one, hides none.
+    func hidingReads(_ gaps: [LogGap]) async throws(CommandError) -> [LogGap] {
+        let silent = Set(gaps.filter(\.isSilence).map(\.node)).subtracting(nodes.filter(\.servesClients).map(\.name))
+        guard !silent.isEmpty else { return gaps }
+        let idle = try await withoutReads(among: silent, try await call(.disclosureMarks, .lastOfEachLog).marks)
+        return gaps.filter { !($0.isSilence && idle.contains($0.node)) }
+    }
+
+    /// Those of these nodes in whose logs no mark has ever counted a read.
+    ///
+    /// - Parameter last: the last mark of each log.
+    private func withoutReads(
+        among names: Set<String>, _ last: [MarksPage.Mark]
+    ) async throws(CommandError) -> Set<String> {
+        var idle = names
+        for newest in last where idle.contains(newest.node) {
+            if try await countsReads(upTo: newest) { idle.remove(newest.node) }
+        }
+        return idle
+    }
+
+    /// Whether this mark, or an earlier one of its log, counts a read.
+    private func countsReads(upTo newest: MarksPage.Mark) async throws(CommandError) -> Bool {
+        guard !newest.countsReads, let log = KeptMark(newest)?.mark.log else { return true }
+        var request = MarksRequest()
+        request.from = "\(log)/0/0"
+        // A page has the marks of one log.
+        while request.from != nil {
+            let page = try await call(.disclosureMarks, request)
+            guard page.marks.first.flatMap(KeptMark.init)?.mark.log == log else { break }
+            if page.marks.contains(where: \.countsReads) { return true }
+            request.from = page.next
+        }
+        return false
     }
 
     /// All pages as one.
@@ -147,14 +189,14 @@ struct ClusterLogs {
         var (hasBegun, refusal): (Bool, CommandError?) = (false, nil)
         for node in nodes {
             guard node.trouble == nil, let endpoint = node.endpoint else {
-                gaps.append(LogGap(node: node.name, reason: node.trouble ?? "no answer"))
+                gaps.append(LogGap(node: node.name, reason: node.trouble ?? "no answer", isSilence: true))
                 continue
             }
+            var place: JobPlace?
             do throws(KhoError) {
                 let client = try AdminClient(
                     endpoints: [endpoint.description], tls: administration.tls, settings: administration.settings)
                 defer { client.close() }
-                var place: JobPlace?
                 repeat {
                     let piece = try await client.call(call, request(place))
                     (hasBegun, place) = (true, piece.next)
@@ -165,13 +207,13 @@ struct ClusterLogs {
             } catch {
                 let (failure, reason) = Self.explain(error)
                 refusal = refusal ?? failure
-                gaps.append(LogGap(node: node.name, reason: reason))
+                gaps.append(LogGap(node: node.name, reason: reason, isSilence: place == nil))
             }
         }
         if !hasBegun, let refusal { throw refusal }
         var known = Set(logs.filter(\.isHere).map(\.log))
         for log in logs where known.insert(log.log).inserted {
-            gaps.append(LogGap(node: log.node, reason: "no node answers for the log \(log.log)"))
+            gaps.append(LogGap(node: log.node, reason: "no node answers for the log \(log.log)", isSilence: true))
         }
         return gaps
     }

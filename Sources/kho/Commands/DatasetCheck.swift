@@ -26,7 +26,7 @@ struct DatasetCheck: AsyncParsableCommand {
     func run() async throws {
         // A key may be a person's number.
         let output = try report.open(try cluster.settings(), isPrivate: true)
-        let client = try await cluster.client()
+        let client = try await cluster.consumerClient()
         defer { client.close() }
         let dataset = try await client.dataset(named: dataset)
         let wanted = empty == nil ? [] : try dataset.fields(named: empty)

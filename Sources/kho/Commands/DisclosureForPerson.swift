@@ -41,7 +41,7 @@ extension DisclosureCommand.Search {
             gaps = LogSearch(query, in: copy, showsAll: false, marked: nil).run(at: copy.path) { shown.take($0) }
             gaps.append(LogGap(node: copy.path, reason: "a copy has the reads of one node"))
         } else {
-            gaps = try await logs.search(request) { shown.take($0) }
+            gaps = try await logs.hidingReads(try await logs.search(request) { shown.take($0) })
         }
         let period = (request.since.flatMap(CalendarDate.init(text:)), request.until.flatMap(CalendarDate.init(text:)))
         let document = shown.document(
@@ -52,6 +52,7 @@ extension DisclosureCommand.Search {
             StandardStreams.warn("dataset \(code) is not listed; lines that are left out of the answer: \(count)")
             StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
         }
+        if shown.entries.isEmpty, shown.unlisted.isEmpty { PersonNumber.warnOfNoMatch() }
         try Self.check(gaps)
     }
 }

@@ -30,13 +30,8 @@ struct PersonCommand: AsyncParsableCommand {
             throw CommandError.usage("--case and --purpose have at most \(Limits.disclosureTextBytes) bytes each")
         }
         let output = try report.open(try cluster.settings(), isPrivate: true)
-        let client = try await cluster.client()
+        let client = try await cluster.consumerClient()
         defer { client.close() }
-        guard try cluster.access.isConsumer() else {
-            throw CommandError(
-                ErrorCode.denied.rawValue, "only a consumer's certificate has rights to records",
-                remedy: "kho context show", status: .noPermission)
-        }
         let listed = try await cluster.stewardPort().listed(words: "")
         let visible: [DatasetDescription]
         do throws(KhoError) { visible = try await client.describe() } catch { throw CommandError(error) }
@@ -44,6 +39,19 @@ struct PersonCommand: AsyncParsableCommand {
         var held = HeldData(person: person, caseNumber: caseNumber, visible: visible, listed: listed)
         await held.read(by: client, ReadOptions(context: RequestContext(purpose: purpose, caseNumber: caseNumber)))
         try output.write(held.document(at: WallClock.now()), data: held.report)
+        if held.isUnmatched { PersonNumber.warnOfNoMatch() }
         if let failure = held.failure { throw failure }
+    }
+}
+
+extension ClusterOptions {
+    /// A client for a report on records. To an administrator every dataset would seem to be missing.
+    func consumerClient() async throws(CommandError) -> KhoClient {
+        let client = try await client()
+        if (try? access.isConsumer()) == true { return client }
+        client.close()
+        throw CommandError(
+            ErrorCode.denied.rawValue, "only a consumer's certificate has rights to records",
+            remedy: "kho context show", status: .noPermission)
     }
 }

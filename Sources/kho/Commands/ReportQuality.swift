@@ -19,14 +19,18 @@ extension ReportCommand {
         @OptionGroup var selection: Selection
 
         func run() async throws {
-            var output = try await selection.open().output
+            var (output, port) = try await selection.open()
+            guard let administration = port.administration else {
+                throw CommandError(
+                    ErrorCode.denied.rawValue, .relayed(StewardMethod.sharing.denial),
+                    remedy: "kho dataset check --help", status: .noPermission)
+            }
             if !datasets.isEmpty { output.selections.append("Only the chosen datasets are in this report.") }
-            let cluster = selection.cluster
-            let administration = try cluster.administration()
             let codes = try await chosen(administration)
             let look = try await ClusterLook.take(administration)
             // Each step has the whole time limit.
-            let node = administration.limited(to: cluster.timeout.duration).only(try Self.storageNode(of: look))
+            let node = administration.limited(to: selection.cluster.timeout.duration).only(
+                try Self.storageNode(of: look))
             let state = try await node.call(.clusterFigures).now
             let total = state.datasets.filter { codes.contains($0.code) }.reduce(0) { $0 + Int($1.records) }
             var progress = Progress(

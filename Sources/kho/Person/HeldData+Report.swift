@@ -2,6 +2,7 @@ import Console
 import Core
 import KhoClient
 import Messages
+import Records
 import Reports
 
 extension HeldData.Gap {
@@ -74,18 +75,28 @@ extension HeldData {
             columns: ["dataset", "name", "ownerName", "contact", "found", "gap"].map { .named($0, $0) })
     }
 
+    /// Whether something was searched, and nothing found.
+    var isUnmatched: Bool { sources.contains { $0.found == 0 } && sources.allSatisfy(\.records.isEmpty) }
+
     /// The command's end if the answer is incomplete.
     var failure: CommandError? {
         guard !isComplete else { return nil }
         var details = sources.compactMap { source -> Message? in
             if case .failed(_, let reason) = source.gap { return "\(source.code): \(reason)" }
+            if source.gap == .paused, let pause = source.description?.summary?.pause, pause.hasBegun {
+                return "\(source.code): its sharing is paused until \(TimestampText.write(pause.until))"
+            }
             return source.gap.map { "\(source.code): \($0.message)" }
         }
         details += doubtful.map { "\($0): it is not listed and not shown in full, so it may have data on persons" }
         if sources.isEmpty { details.append("no listed or visible dataset has the member person") }
+        let gaps = sources.compactMap(\.gap)
+        let passes = doubtful.isEmpty && !gaps.isEmpty && gaps.allSatisfy { $0 == .paused || $0 == .dailyLimit }
         return .checkFailed(
             "the answer is incomplete", details: details,
-            remedy: "pass the request on to the owners of these datasets, or ask them for an agreement")
+            remedy: passes
+                ? "repeat the command after the pause, or tomorrow for a daily limit; or ask the owners"
+                : "pass the request on to the owners of these datasets, or ask them for an agreement")
     }
 }
 

@@ -15,6 +15,13 @@ struct PersonNumber {
         }
     }
 
+    /// A number that was copied from a form or a spreadsheet must not pass for a person on whom nothing is held.
+    static func warnOfNoMatch() {
+        StandardStreams.warn(
+            "nothing has this number: check that it is written as in the records, with leading zeros and without blanks"
+        )
+    }
+
     /// The filter for the records that have it in this field. It is a value there, whatever its characters are.
     func filter(on field: FieldDefinition) -> String {
         Condition(.compare(field.id, .equal, .literal(.string(text)))).text { _ in field.name }
