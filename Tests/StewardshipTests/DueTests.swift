@@ -111,6 +111,21 @@ import Wire
         #expect(duties.first?.consumer == "b/sys" && duties.first?.contact == "a@example.vn")
     }
 
+    @Test func theLetterOfAProposalIsNotTheOwnersDecision() throws {
+        let world = try FigureWorld()
+        try world.rules([:])
+        try world.dataset("d")
+        let proposal: Document = [
+            "dataset": "d", "consumerAgency": "b", "actions": ["get"], "fields": ["name"], "purpose": "planning",
+            "reference": "1/CV",
+        ]
+        let code = try world.act(.propose, proposal, by: "b")
+        try world.act(.approve, ["code": code], by: nil)
+        #expect(try days(.decision, world) == ["at once!"])
+        try world.act(.approve, ["code": code, "reference": "12/STC"], by: nil)
+        #expect(try days(.decision, world) == [])
+    }
+
     /// The term's last day is 2026-12-31.
     @Test(arguments: [
         ("2026-11-30", Int64?.none, false), ("2026-12-01", nil, true), ("2026-12-31", nil, true),

@@ -89,13 +89,12 @@ final class FigureWorld {
         return .object(kept + (members.members ?? []).filter { $0.value != .null })
     }
 
-    /// An act of the agency's steward. Returns the object's code.
+    /// An act of the agency's steward, or for nil of the administrator. Returns the object's code.
     @discardableResult
-    func act(_ method: StewardMethod, _ document: Document, by agency: String = "a") throws -> Document {
+    func act(_ method: StewardMethod, _ document: Document, by agency: String? = "a") throws -> Document {
         let act = Act(verb: try #require(Act.Verb(rawValue: method.rawValue)), document: document)
-        guard case .catalogueChanged(let answer)? = try run(.act(act, actor: try system(agency).id)) else {
-            return .null
-        }
+        let actor = try agency.map { try system($0).id } ?? Self.administrator
+        guard case .catalogueChanged(let answer)? = try run(.act(act, actor: actor)) else { return .null }
         return answer["code"] ?? .null
     }
 

@@ -67,7 +67,7 @@ private struct Deadlines {
             let day = agreement.proposed.flatMap { rules.answerDay(ofProposalAt: $0.time) }
             duties.append(duty(.answer, by: day, like: blank))
         }
-        if agreement.isInTerm(at: time), agreement.decided?.isBySteward != true, agreement.reference == nil {
+        if agreement.isInTerm(at: time), agreement.ownersWord == nil {
             duties.append(duty(.decision, by: nil, like: blank))
         }
         if agreement.state == .approved, let until = agreement.until, time < until {
