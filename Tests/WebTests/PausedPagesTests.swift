@@ -27,6 +27,7 @@ import Testing
         }
         let refusal = try await served.get("/v1/datasets/resting/records", as: nil)
         #expect(refusal.status == 403 && refusal["code"] == "KHO-2005")
+        #expect(refusal["detail"]?.string == "until \(end)T17:00:00Z")
         #expect(try await served.get("/v1/datasets/resting", as: nil)["pause"]?["reason"] == "<b>=1+2</b>")
 
         let visitor = try Visitor(served)
@@ -36,8 +37,10 @@ import Testing
         #expect(page.html.contains("&lt;b&gt;=1+2") && !page.html.contains("CANARY"))
         for path in ["records", "record?key=a"] {
             let page = try await visitor.open("/mo/en/datasets/resting/" + path)
-            #expect(page.status == 403 && page.html.contains("has paused this dataset"))
+            #expect(page.status == 403 && page.html.contains("Records are paused from"))
+            #expect(page.html.contains("&lt;b&gt;=1+2") && !page.html.contains("CANARY"))
         }
+        #expect(try await visitor.open("/mo/en/").html.contains("<span>Paused</span>"))
     }
 
     @Test func aFieldOfAPausedAgreementComesBackWithoutAChangeOfTheCatalogue() async throws {

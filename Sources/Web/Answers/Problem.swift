@@ -71,7 +71,7 @@ package struct Problem: Error, Equatable, Sendable {
 
     /// There is nothing at this URL, or the caller may not see it.
     package static let nothingHere = Problem(
-        .notFound, detail: "there is nothing at this URL, or it is not shown to you: see /v1/datasets")
+        .notFound, detail: "there is nothing at this URL, or it is not shown to you: see /v1/openapi.json")
 
     /// The caller's token is not taken, or has ended.
     package static let tokenRefused: Problem = {
@@ -145,6 +145,8 @@ extension Problem {
                     + "or ask the dataset's owner to raise recordsADay of the agreement"
             } else if error.number == WireError.duplicate.number {
                 detail = "give the field another value, or change the record that has this one; nothing was written"
+            } else if let end = error.endOfPause {
+                detail = "until \(end)"
             } else if error == .tooManyQuestions || error.operation != nil && !error.detail.isEmpty {
                 detail = error.detail
             } else if error.code == .unsupported, !error.detail.isEmpty {

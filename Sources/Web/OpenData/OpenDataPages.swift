@@ -86,7 +86,7 @@ package struct OpenDataPages: Sendable {
     private func items(_ datasets: [PublishedDataset], in language: Language) -> HTML {
         let words = Words.of(language)
         let items: [HTML] = datasets.map { dataset in
-            var facts: [HTML] = []
+            var facts: [HTML] = dataset.pause?.hasBegun == true ? ["\(words.paused)"] : []
             if let figures = dataset.figures {
                 facts.append("\(words.records): \(Readable.number(figures.records, in: language))")
                 if let time = figures.changedAt {

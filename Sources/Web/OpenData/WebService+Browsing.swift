@@ -9,6 +9,17 @@ extension WebService {
         _ path: [String], of published: PublishedDataset, _ copy: OpenDataCopy, _ request: WebRequest,
         in language: Language
     ) async throws(Problem) -> WebResponse? {
+        do throws(Problem) { return try await unpausedPage(path, of: published, copy, request, in: language) } catch {
+            guard error.number == WireError.paused.number else { throw error }
+            // The dataset's own page has the pause's end and reason.
+            return Self.page(try await open(published, copy, in: language).pages.overview(nil), status: .forbidden)
+        }
+    }
+
+    private func unpausedPage(
+        _ path: [String], of published: PublishedDataset, _ copy: OpenDataCopy, _ request: WebRequest,
+        in language: Language
+    ) async throws(Problem) -> WebResponse? {
         switch (path.first, path.count) {
         case ("records", 1) where published.pause?.hasBegun == true,
             ("values", 2) where published.pause?.hasBegun == true:

@@ -37,8 +37,6 @@ extension WebService {
             case .serviceUnavailable: response = Self.page(pages.unavailable(in: language), status: error.status)
             case .tooManyRequests:
                 response = Self.page(pages.message(words.busy, words.busyText, in: language), status: error.status)
-            case .forbidden where error.number == WireError.paused.number:
-                response = Self.page(pages.message(words.paused, words.pausedText, in: language), status: .forbidden)
             // The dataset was closed or deleted after the copy was taken.
             case .forbidden, .notFound: response = Self.page(pages.notFound(in: language), status: .notFound)
             default: throw error

@@ -130,5 +130,7 @@ package final class Caller: Sendable {
 
 extension Problem {
     static let noDataset = Problem(
-        .notFound, detail: "there is no such dataset, or it is not shown to you: see /v1/datasets")
+        .notFound,
+        detail: "there is no such dataset, or it is not shown to you: see /v1/datasets, "
+            + "and /v1/catalogue for those that a steward can ask for")
 }
