@@ -8,6 +8,7 @@ package enum PaperStyle {
         .report .group th { background: #7f9fbf1f; text-align: left }
         .report .group th, .report .remark td { max-width: none; overflow-wrap: anywhere }
         .report .total td { font-weight: bold }
+        .report .total td::first-letter { text-transform: uppercase } .report td:has(+ .bar) { width: 1% }
         .report td.bar { width: 18%; min-width: 4em; vertical-align: middle }
         .report .bar svg { display: block; width: 100%; height: .75em; fill: #4a86c5 }
         @media print { .report thead { display: table-header-group } .report tr { break-inside: avoid }

@@ -11,7 +11,7 @@ package enum ReportCell: Equatable, Sendable {
     case link(String, to: String)
     /// Words of Kho's own, in the reader's language. `Message.word` finds an entry of the context `word`.
     case message(Message)
-    /// The same where something is overdue or wrong. A page and a terminal emphasise it.
+    /// The same where something is overdue or wrong. It is emphasised.
     case alert(Message)
     case count(Int64)
     /// Thousandths, shown as a percentage.

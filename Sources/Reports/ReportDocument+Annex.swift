@@ -42,6 +42,7 @@ extension ReportDocument {
                     title: isPublished ? "Open fields" : "Fields by class of sharing",
                     columns: ["no.", "dataset"] + reaches.map { ReportColumn($0.words) }, groups: fields),
             ])
+        showsDayAlone = isPublished
     }
 }
 

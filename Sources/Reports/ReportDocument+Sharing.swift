@@ -13,7 +13,10 @@ extension ReportDocument {
             "Datasets and agreements in force are today's. Requests include those of the owner's own systems.",
             "Proposals are those made in the month, with their outcome until today.",
         ]
-        if isPublished { notes.append("Only open and listed datasets are counted.") }
+        notes.append(
+            isPublished
+                ? "Only open and listed datasets are counted."
+                : "Not for publication: this report counts every dataset and names every agency.")
         if figures.isClosed {
             notes.append("SHA-256 of the month's marks of the disclosure log: \(figures.marks)")
         } else {
@@ -40,7 +43,9 @@ extension ReportDocument {
                 .count(dataset.reads.downloads), .count(dataset.reads.requests), .count(dataset.reads.records ?? 0),
             ]
         }
-        let months = figures.months.map { month -> [ReportCell] in
+        // Zeros before the first read would say that nobody wanted what was not there yet.
+        let counted = figures.months.drop { $0.reads.requests == 0 && $0.month != figures.month }
+        let months = counted.map { month -> [ReportCell] in
             [.text(Self.month(month.month, in: language))]
                 + month.reads.numbers(withRecords: !isPublished).map(ReportCell.count)
         }
@@ -52,6 +57,7 @@ extension ReportDocument {
                 section("By consumer", figures.consumers, addsDatasets: false),
                 ReportSection(
                     title: "Open datasets by downloads",
+                    notes: ["Records are those that were delivered in the month."],
                     columns: ["dataset", ReportColumn("downloads", hasBars: true), "requests", "records"],
                     rows: datasets),
                 ReportSection(
@@ -59,6 +65,7 @@ extension ReportDocument {
                     columns: ["month", ReportColumn("requests", hasBars: true)] + records + ["downloads"],
                     rows: months),
             ])
+        showsDayAlone = isPublished
     }
 
     /// `2026-11` as the reader writes it.

@@ -42,7 +42,8 @@ extension ReportCell {
     fileprivate func printed(in localization: Localization) -> PrintedSheet.Cell {
         switch self {
         case .empty: .empty
-        case .text, .link, .message, .alert: .text(text(in: localization))
+        case .text, .link, .message: .text(text(in: localization))
+        case .alert: .strong(text(in: localization))
         case .count(let count): .count(count)
         case .permille(let share): .permille(share)
         case .day(let day): .day(day)

@@ -9,6 +9,8 @@ package struct ReportDocument: Sendable {
     package var title: Message
     /// Of the state that it describes, in milliseconds since 1970.
     package var time: Int64
+    /// The reader is told only the day of `time`, which was rounded.
+    var showsDayAlone = false
     /// Of that state; nil where the reader is not told.
     package var logIndex: UInt64?
     /// Paragraphs below the title.
@@ -33,6 +35,7 @@ package struct ReportDocument: Sendable {
 
     /// The line with time and log index.
     package func stamp(in localization: Localization) -> String {
+        if showsDayAlone { return localization.text("State on \(ReportCell.day(at: time).text(in: localization))") }
         let time = ReportCell.time(time).text(in: localization)
         guard let logIndex else { return localization.text("As of \(time) (UTC+7)") }
         return localization.text("As of \(time) (UTC+7), log index \(ReportCell.number(logIndex, localization))")

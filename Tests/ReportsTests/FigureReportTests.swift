@@ -72,6 +72,26 @@ import Wire
         #expect(sheets[0].rows.contains { $0.values.contains(.text("q1?")) })
     }
 
+    @Test(arguments: [false, true]) func onlyThePublishedFormsAreForThePublic(_ isPublished: Bool) {
+        let english = Localization(.english)
+        let made = reports(saying: "x", in: .english, isPublished: isPublished)
+        #expect(made[2].page(in: english).text.contains("Not for publication") != isPublished)
+        // Their time is rounded, so they give the day alone.
+        for report in made[1...] { #expect((report.stamp(in: english) == "State on 1970-01-01") == isPublished) }
+    }
+
+    @Test(arguments: [([0, 5, 0, 0] as [Int64], 3), ([0, 0, 0, 0], 1), ([1, 0, 0, 0], 4)])
+    func theMonthsBeginWithTheFirstRead(_ requests: [Int64], _ rows: Int) {
+        var figures = SharingFigures()
+        for (place, count) in requests.enumerated() {
+            var month = SharingFigures.Month()
+            (month.month, month.reads.requests) = ("2026-0\(place + 1)", count)
+            figures.months.append(month)
+        }
+        figures.month = "2026-04"
+        #expect(ReportDocument(figures, in: .english).sections[3].groups[0].rows.count == rows)
+    }
+
     @Test func thePublishedFormsHaveNoColumnsForWhatTheyLack() {
         let english = Localization(.english)
         let made = reports(saying: "x", in: .english, isPublished: true)

@@ -7,6 +7,8 @@ package struct PrintedSheet: Sendable {
     package enum Cell: Sendable {
         case empty
         case text(String)
+        /// A short text in bold.
+        case strong(String)
         case count(Int64)
         /// Thousandths, shown as a percentage.
         case permille(Int64)
@@ -109,10 +111,12 @@ package struct PrintedSheet: Sendable {
         var (points, lines) = (15, 1)
         switch row {
         case .header(let names):
-            lines = zip(names, widths).map { Self.lines(of: $0, width: $1 - 1) }.max() ?? 1
+            // Bold letters are wider.
+            lines = zip(names, widths).map { Self.lines(of: $0, width: ($1 - 2) * 6 / 7) }.max() ?? 1
         case .cells(let cells), .total(let cells):
-            for case let (.text(text), width) in zip(cells, widths) {
-                lines = max(lines, Self.lines(of: text, width: width - 2))
+            for (cell, width) in zip(cells, widths) {
+                if case .text(let text) = cell { lines = max(lines, Self.lines(of: text, width: width - 2)) }
+                if case .strong(let text) = cell { lines = max(lines, Self.lines(of: text, width: width - 3)) }
             }
         case .title, .heading, .note, .group, .groupNote:
             guard let line = line(of: row) else { break }
@@ -160,6 +164,7 @@ package struct PrintedSheet: Sendable {
         case .text(let text):
             let style: CellStyle = text.utf16.count > 255 ? .printed(.longText) : isTotal ? .printed(.totalText) : .text
             out.write(text: texts.number(of: text), style)
+        case .strong(let text): out.write(text: texts.number(of: text), .printed(.totalText))
         case .count(let count) where count.magnitude >= SheetRow.numbersEnd:
             out.write(text: texts.number(of: "\(count)"))
         case .count(let count):

@@ -89,6 +89,7 @@ enum Stylesheet {
         thead th { background: #7f9fbf24 } tbody th { font-weight: 600 } tbody tr:hover { background: #7f9fbf14 }
         tbody tr:last-child > * { border-bottom: 0 }
         .number { text-align: right; font-variant-numeric: tabular-nums }
+        @media screen { .report td:not([class], :empty) { min-width: 11rem } }
         .rows { font-weight: 600 }
         .pager { display: flex; flex-wrap: wrap; align-items: center; gap: .5rem 1rem; margin: .75rem 0 }
         .pager p { margin: 0 }
