@@ -84,16 +84,9 @@ extension Agreement {
 
     // MARK: References
 
-    /// Whether the agreement has never had this reference. Blanks and the case of its letters do not make one new.
+    /// Whether this is the number of a letter that the agreement has never had.
     func isNew(reference other: String?) -> Bool {
-        func plain(_ text: String) -> [UInt8] {
-            // Đ, as in 12/QĐ-UBND, is the only letter of such numbers beyond ASCII. No table of Unicode is needed.
-            let scalars = text.unicodeScalars.filter { $0 != " " }.map { $0 == "đ" ? "Đ" : $0 }
-            let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
-            return String(String.UnicodeScalarView(scalars)).utf8.map { capitals.contains($0) ? $0 | 0x20 : $0 }
-        }
-        guard let other = other.map(plain) else { return false }
-        return !(pastReferences + [reference].compactMap { $0 }).contains { plain($0) == other }
+        other?.isLetter(besides: pastReferences + [reference].compactMap { $0 }) ?? false
     }
 
     /// Remembers the old agreement's reference, if this one has another. None is ever forgotten to make room.
@@ -113,7 +106,7 @@ extension Agreement {
     /// that of the request.
     mutating func noteLetter(since old: Agreement?) {
         if reference == nil, old?.reference != nil, !isOwnersDecision { ownersWord = nil }
-        guard old?.isNew(reference: reference) ?? (reference != nil && state != .proposed) else { return }
+        guard old?.isNew(reference: reference) ?? (reference?.isLetter() == true && state != .proposed) else { return }
         // A letter that leaves the agreement out of force need not have lifted the owner's suspension.
         if ownersWord == nil || state == .approved { ownersWord = .consent }
     }
@@ -133,4 +126,19 @@ extension Agreement {
 extension CatalogueError {
     static let needsReference = CatalogueError(
         path: "reference", message: "the owner has decided this; give the number of its new letter with --reference")
+}
+
+extension String {
+    /// Whether it is the number of a letter, and none of the known ones. Blanks and capitals do not make one new.
+    func isLetter(besides known: [String] = []) -> Bool {
+        func plain(_ text: String) -> [UInt8] {
+            // Đ, as in 12/QĐ-UBND, is the only letter of such numbers beyond ASCII. No table of Unicode is needed.
+            let scalars = text.unicodeScalars.filter { $0 != " " && $0 != "\u{A0}" }.map { $0 == "đ" ? "Đ" : $0 }
+            let capitals = UInt8(ascii: "A")...UInt8(ascii: "Z")
+            return String(String.UnicodeScalarView(scalars)).utf8.map { capitals.contains($0) ? $0 | 0x20 : $0 }
+        }
+        let own = plain(self)
+        let (digits, letters) = (UInt8(ascii: "0")...UInt8(ascii: "9"), UInt8(ascii: "a")...UInt8(ascii: "z"))
+        return own.contains { digits.contains($0) || letters.contains($0) } && !known.contains { plain($0) == own }
+    }
 }

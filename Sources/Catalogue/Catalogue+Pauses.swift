@@ -20,12 +20,14 @@ extension Catalogue {
         return new
     }
 
-    /// A dataset has no place for the reference, which is in the audit file.
+    /// A dataset has no `reference`, so its pauses remember the letters that have overridden a steward.
     func paused(_ old: Dataset, _ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Dataset {
         var new = old
         new.pauses = try pauses(old.pauses, reader, acting)
         let reference = try reader.optionalText("reference")
-        if new != old, Self.overridesSteward(old.pauses, acting), reference == nil { throw .needsReference }
+        guard new != old, Self.overridesSteward(old.pauses, acting) else { return new }
+        guard let reference, reference.isLetter(besides: old.pauses.letters) else { throw .needsReference }
+        new.pauses.letters = (old.pauses.letters + [reference]).suffix(Limits.pastReferences)
         return new
     }
 

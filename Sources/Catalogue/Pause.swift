@@ -30,6 +30,8 @@ package struct Pauses: Equatable, Sendable {
     package private(set) var last: Pause?
     /// The end of the latest pause that had begun when it was replaced or cancelled.
     private var earlierEnd: LogTime?
+    /// Of a dataset: the last `Limits.pastReferences` references with which administrators have changed a steward's pause.
+    var letters: [String] = []
 
     package init() {}
 
@@ -52,16 +54,19 @@ package struct Pauses: Equatable, Sendable {
         return max(last.until, earlierEnd ?? last.until)
     }
 
-    // Layout: earlier end i64, the least for none · pause bool, and then from i64, until i64, stamp.
+    // Layout: earlier end i64, the least for none · pause bool, and then from i64, until i64, stamp ·
+    // letters, each string16.
 
     func encoded() -> [UInt8] {
         var out = ByteWriter()
         out.write(earlierEnd?.milliseconds ?? .min)
         out.write(last != nil)
-        guard let last else { return out.bytes }
-        out.write(last.from.milliseconds)
-        out.write(last.until.milliseconds)
-        last.announced.encode(into: &out)
+        if let last {
+            out.write(last.from.milliseconds)
+            out.write(last.until.milliseconds)
+            last.announced.encode(into: &out)
+        }
+        for letter in letters { out.write16(letter) }
         return out.bytes
     }
 
@@ -70,11 +75,13 @@ package struct Pauses: Equatable, Sendable {
             var pauses = Pauses()
             let end = try reader.readInt64()
             if end != .min { pauses.earlierEnd = LogTime(milliseconds: end) }
-            guard try reader.readBool() else { return pauses }
-            let from = LogTime(milliseconds: try reader.readInt64())
-            let until = LogTime(milliseconds: try reader.readInt64())
-            guard from < until else { throw .invalid(at: reader.position, "a pause ends before it begins") }
-            pauses.last = Pause(from: from, until: until, announced: try Stamp(from: &reader))
+            if try reader.readBool() {
+                let from = LogTime(milliseconds: try reader.readInt64())
+                let until = LogTime(milliseconds: try reader.readInt64())
+                guard from < until else { throw .invalid(at: reader.position, "a pause ends before it begins") }
+                pauses.last = Pause(from: from, until: until, announced: try Stamp(from: &reader))
+            }
+            while !reader.isAtEnd { pauses.letters.append(try reader.readString16()) }
             return pauses
         }
     }

@@ -94,6 +94,21 @@ import Testing
         #expect(world.refusal(verb, pause("2027-03-01", "2027-03-01").replacing("reason", by: " ")) == "reason")
     }
 
+    @Test(arguments: verbs)
+    func aLetterEndsOnePauseOfAStewardAndABlankIsNoLetter(_ verb: Act.Verb) throws {
+        var world = try Province()
+        try world.file("d")
+        func cancel(_ letter: Document) -> Document { ["code": "d", "cancel": true, "reference": letter] }
+        for (letter, used): (Document, [Document]) in [("9/STC", [" ", "\u{A0}", "-"]), ("10/STC", ["9/stc "])] {
+            try world.act(verb, ["code": "d", "urgent": true, "until": "2027-03-01", "reason": "r"])
+            for old in used { #expect(world.refusal(verb, cancel(old), as: Province.admin) == "reference") }
+            #expect(try world.act(verb, cancel(letter), as: Province.admin)["effect"] == "updated")
+            try world.addDataset("d", isListed: true)
+            let dataset = try #require(world.catalogue.dataset(code: "d"))
+            #expect(try Dataset(decoding: dataset.encoded()) == dataset)
+        }
+    }
+
     @Test func aProposalCannotBePaused() throws {
         var world = try province()
         let code = try world.propose()
