@@ -148,6 +148,13 @@ extension ProcessTests {
         let short = try cluster.run(["disclosure", "report", year, "-o", "json"])
         #expect([short.errors, short.output].allSatisfy { $0.contains("\(query.name) is no member") }, "\(short)")
         #expect(!short.errors.contains("n2 is no member"), "\(short)")
+        // The caller says which former members were storage nodes, and marks with reads overrule it.
+        let answer = ["disclosure", "search", "--person", "NO-2", "--for-person"]
+        try await wait(for: "a search", seconds: 40, saying: { "" }) {
+            try cluster.run(answer).errors.contains("add --was-storage n2")
+        }
+        let excused = try cluster.run(answer + ["--was-storage", "n2", "--was-storage", query.name])
+        #expect(excused.errors.contains("\(query.name): no node answers") && !excused.errors.contains("n2:"))
         _ = try await succeed("member", "add", "--learner", query.adminAddress)
         try await wait(for: "the missing mark", seconds: 40, saying: { "" }) { try await counted() == "so/app,4,5,0,0" }
         _ = try await succeed("export", "dan", as: "app")

@@ -85,7 +85,7 @@ extension ProcessTests {
         #expect(try each("found", of: json(ask("x' OR number <> 'x", as: "so"))) == [:])
         let unmatched = "nothing has this number"
         #expect(try ask("N 1", as: "so").errors.contains(unmatched) && !all.errors.contains(unmatched))
-        #expect(try cluster.run(["disclosure", "search", "--person", "1", "--for-person"]).errors.contains(unmatched))
+        #expect(try cluster.run(["disclosure", "search", "--person", "9", "--for-person"]).errors.contains(unmatched))
 
         // The office has the same gaps for somebody with records and for somebody without.
         let today = CalendarDate(day: LocalDay(at: WallClock.now()).rawValue)
@@ -156,7 +156,7 @@ extension ProcessTests {
         let printed = try Files.text(folder + "/sharing.html")
         #expect(printed.contains("(incomplete)</h1>") && printed.contains("Reads may be missing: \(warning)."))
 
-        // Unlike a storage node's, its log is still missed when it is no member.
+        // Its log is still missed when it is no member, although it was lost before any mark counted a read.
         try await small.succeed(["member", "remove", query.name, "--yes"])
         let removed = try cluster.run(search)
         #expect(removed.status == 2 && removed.errors.contains("\(query.name): no node answers for the log"))

@@ -122,12 +122,20 @@ struct ClusterLogs {
         return unmarked + absent
     }
 
-    /// The gaps of a search that may hide a read. The silence of a storage node, or of a former one, hides none.
-    func hidingReads(_ gaps: [LogGap]) async throws(CommandError) -> [LogGap] {
+    /// The gaps of a search that may hide a read. The silence of a storage node hides none.
+    ///
+    /// Marks do not tell a former storage node from a query node that was lost before it first wrote its counts.
+    ///
+    /// - Parameter wereStorage: former members that the caller knows as storage nodes. Marks with reads overrule it.
+    /// - Returns: also the other former members that may have been storage nodes.
+    func hidingReads(
+        _ gaps: [LogGap], wereStorage: [String]
+    ) async throws(CommandError) -> (gaps: [LogGap], undecided: [String]) {
         let silent = Set(gaps.filter(\.isSilence).map(\.node)).subtracting(nodes.filter(\.servesClients).map(\.name))
-        guard !silent.isEmpty else { return gaps }
+        guard !silent.isEmpty else { return (gaps, []) }
         let idle = try await withoutReads(among: silent, try await call(.disclosureMarks, .lastOfEachLog).marks)
-        return gaps.filter { !($0.isSilence && idle.contains($0.node)) }
+        let storage = idle.intersection(nodes.map(\.name) + wereStorage)
+        return (gaps.filter { !($0.isSilence && storage.contains($0.node)) }, idle.subtracting(storage).sorted())
     }
 
     /// Those of these nodes in whose logs no mark has ever counted a read.

@@ -75,6 +75,8 @@ struct DisclosureCommand: ParsableCommand {
         var bom = false
         @Flag(help: "Write what the person of --person may be told: no end user, case or unlisted dataset.")
         var forPerson = false
+        @Option(help: ArgumentHelp("A removed storage node, whose log --for-person does not need.", valueName: "node"))
+        var wasStorage: [String] = []
         @OptionGroup var report: ReportOptions
         @OptionGroup var nodes: Nodes
 

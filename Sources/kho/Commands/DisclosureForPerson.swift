@@ -11,6 +11,9 @@ extension DisclosureCommand.Search {
     /// would tell who an unnamed agency is.
     func checkForPerson() throws(CommandError) {
         guard forPerson else {
+            guard wasStorage.isEmpty else {
+                throw .usage("--was-storage needs --for-person", remedy: "kho disclosure search --help")
+            }
             guard report.file == nil, report.language == nil else {
                 throw .usage("--file and --language need --for-person", remedy: "kho disclosure search --help")
             }
@@ -36,12 +39,13 @@ extension DisclosureCommand.Search {
         var shown = ShownData(
             person: person, datasets: try await list("dataset"), agencies: try await list("agency"),
             principals: try await list("principal"), rules: try await list("rules"))
-        var gaps: [LogGap]
+        var (gaps, undecided): ([LogGap], [String]) = ([], [])
         if let copy {
             gaps = LogSearch(query, in: copy, showsAll: false, marked: nil).run(at: copy.path) { shown.take($0) }
             gaps.append(LogGap(node: copy.path, reason: "a copy has the reads of one node"))
         } else {
-            gaps = try await logs.hidingReads(try await logs.search(request) { shown.take($0) })
+            let all = try await logs.search(request) { shown.take($0) }
+            (gaps, undecided) = try await logs.hidingReads(all, wereStorage: wasStorage)
         }
         let period = (request.since.flatMap(CalendarDate.init(text:)), request.until.flatMap(CalendarDate.init(text:)))
         let document = shown.document(
@@ -53,6 +57,9 @@ extension DisclosureCommand.Search {
             StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
         }
         if shown.entries.isEmpty, shown.unlisted.isEmpty { PersonNumber.warnOfNoMatch() }
+        for node in undecided {
+            StandardStreams.note("if \(node) was a storage node, it showed no records: add --was-storage \(node)")
+        }
         try Self.check(gaps)
     }
 }
