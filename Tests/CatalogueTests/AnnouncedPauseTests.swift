@@ -109,6 +109,16 @@ import Testing
         }
     }
 
+    @Test func deletingAnAgreementDoesNotEndAStewardsPause() throws {
+        var world = try province()
+        try world.act(.pauseAgreement, pause())
+        try world.file("d", ["state": "ended"])
+        try world.apply(.agreement, ["code": "d"], .delete)
+        try world.file("d", ["state": "approved"])
+        #expect(world.error(.approve, ["code": "d"], as: Province.admin) != nil)
+        #expect(world.shown("d", "state") == "revoked")
+    }
+
     @Test func aProposalCannotBePaused() throws {
         var world = try province()
         let code = try world.propose()
