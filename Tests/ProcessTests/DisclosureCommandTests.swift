@@ -147,7 +147,6 @@ extension ProcessTests {
         _ = try await succeed("disclosure", "report", year)
         let short = try cluster.run(["disclosure", "report", year, "-o", "json"])
         #expect([short.errors, short.output].allSatisfy { $0.contains("\(query.name) is no member") }, "\(short)")
-        #expect(!short.errors.contains("n2 is no member"), "\(short)")
         // The caller says which former members were storage nodes, and marks with reads overrule it.
         let answer = ["disclosure", "search", "--person", "NO-2", "--for-person"]
         try await wait(for: "a search", seconds: 40, saying: { "" }) {

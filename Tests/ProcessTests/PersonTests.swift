@@ -160,5 +160,7 @@ extension ProcessTests {
         try await small.succeed(["member", "remove", query.name, "--yes"])
         let removed = try cluster.run(search)
         #expect(removed.status == 2 && removed.errors.contains("\(query.name): no node answers for the log"))
+        let lacking = try cluster.run(sharing)
+        #expect(lacking.output.contains("\(query.name) is no member"), "\(lacking)")
     }
 }

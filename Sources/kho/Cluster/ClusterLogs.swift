@@ -113,10 +113,7 @@ struct ClusterLogs {
     /// - Returns: the warnings, for the report itself.
     func prepareStatistics(of period: Range<Int64>) async throws(CommandError) -> [Message] {
         let unmarked = await markNow()
-        var last = try await call(.disclosureMarks, .lastOfEachLog).marks
-        let former = Set(last.map(\.node)).subtracting(nodes.map(\.name))
-        let idle = try await withoutReads(among: former, last)
-        last.removeAll { idle.contains($0.node) }
+        let last = try await call(.disclosureMarks, .lastOfEachLog).marks
         let absent = Self.absences(of: last, among: nodes, in: period)
         for warning in absent { StandardStreams.warn(warning) }
         return unmarked + absent
