@@ -26,6 +26,8 @@ import Testing
         #expect(wanted.allSatisfy { counts[keyPath: $0] > 0 }, "from seed \(first): \(counts)")
     }
 
+    @Test func aPauseThatBeginsAfterTheTermIsRefused() { #expect(run(264_314_098).violation == nil) }
+
     @Test func aWorldWithConsumersReplaysInAnotherProcess() throws {
         let here = run(2, faults: [])
         let there = try KhoSim.output(of: "\(KhoSim.folder)/kho-sim --seed 2 --faults none --events 5000 --consumers")

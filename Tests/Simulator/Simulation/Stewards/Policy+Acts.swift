@@ -98,7 +98,9 @@ extension Policy.Agreement {
             state = .revoked
         case .pauseAgreement:
             let old = pause
-            return Policy.announce(act.document, &pause, at: time) && (wasApproved || pause == old)
+            guard Policy.announce(act.document, &pause, at: time) else { return false }
+            guard let pause, pause != old else { return true }
+            return wasApproved && pause.lowerBound < until ?? .max
         case .propose, .pauseDataset, .review, .confirm: return false
         }
         return true
