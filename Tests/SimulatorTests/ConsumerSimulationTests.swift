@@ -6,10 +6,11 @@ import Testing
 
 /// Copies that consumers keep by the feed of changes. `kho-sim --seed S --events N --consumers` replays a world.
 @Suite struct ConsumerSimulationTests {
-    private func run(_ seed: UInt64, faults: FaultSet? = nil, defect: Defect? = nil) -> Run.Result {
+    private func run(_ seed: UInt64, faults: FaultSet? = nil, defect: Defect? = nil, events: Int = 5_000) -> Run.Result
+    {
         var settings = WorldSettings(seed: seed, faults: faults, usesStore: true)
         (settings.usesRights, settings.defect) = (false, defect)
-        return Run.world(settings, events: 5_000, sink: nil)
+        return Run.world(settings, events: events, sink: nil)
     }
 
     @Test func aWholeCopyEqualsAScanWhileRightsChangeAndNodesFail() {
@@ -26,7 +27,7 @@ import Testing
         #expect(wanted.allSatisfy { counts[keyPath: $0] > 0 }, "from seed \(first): \(counts)")
     }
 
-    @Test func aPauseThatBeginsAfterTheTermIsRefused() { #expect(run(264_314_098).violation == nil) }
+    @Test func aPauseThatBeginsAfterTheTermIsRefused() { #expect(run(264_314_098, events: 10_000).violation == nil) }
 
     @Test func aWorldWithConsumersReplaysInAnotherProcess() throws {
         let here = run(2, faults: [])
