@@ -18,9 +18,11 @@ let tokenTargets = [
             guard read(bytes) == nil else { throw FuzzFinding(what: "a forged token") }
             guard bytes.count >= 18 else { return }
             let number = bytes[..<8].reduce(UInt64(0)) { $0 << 8 | UInt64($1) }
+            // A position is a record's key or part of an index's entry, and neither is longer.
+            let place = Array(bytes[12...].prefix(Limits.recordKeyBytes))
             let token = PageToken(
                 use: bytes[8] % 2 == 0 ? .scan : .count, principal: PrincipalID(UInt32(bytes[9])), dataset: DatasetID(UInt32(bytes[10])),
-                rights: bytes[8] & 2 == 0 ? .policy(LogIndex(number)) : .plan(number), position: bytes[11] % 2 == 0 ? .at(Array(bytes[12...])) : .after(Array(bytes[12...])))
+                rights: bytes[8] & 2 == 0 ? .policy(LogIndex(number)) : .plan(number), position: bytes[11] % 2 == 0 ? .at(place) : .after(place))
             var sealed = token.sealed(key: key, selection: Selection(), fields: nil)
             guard read(sealed, by: bytes[9], of: bytes[10]) == token else { throw FuzzFinding(what: "a token is read as another") }
             guard read(sealed, Selection(prefix: [1]), by: bytes[9], of: bytes[10]) == nil else { throw FuzzFinding(what: "another selection's") }
