@@ -274,10 +274,18 @@ extension World {
         }
     }
 
+    /// Where real stores are: in TMPDIR, or else in memory, unless that is as small as a container's. No world needs them to be durable, and
+    /// on a disk it would wait for their syncs most of its time.
+    private static let parent: String = {
+        if let chosen = getenv("TMPDIR"), access(chosen, W_OK) == 0 { return String(cString: chosen) }
+        var memory = statvfs()
+        return statvfs("/dev/shm", &memory) == 0 && memory.f_blocks * memory.f_frsize >= 1 << 30 && access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp"
+    }()
+
     func makeFolders() {
         guard settings.usesStore else { return }
-        var template = Array("/tmp/\(Self.folderName(of: getpid()))XXXXXX".utf8CString)
-        guard let base = mkdtemp(&template).map({ String(cString: $0) }) else { return fail("no folder can be made in /tmp: errno \(errno)") }
+        var template = Array("\(Self.parent)/\(Self.folderName(of: getpid()))XXXXXX".utf8CString)
+        guard let base = mkdtemp(&template).map({ String(cString: $0) }) else { return fail("no folder can be made in \(Self.parent): errno \(errno)") }
         self.base = base
         for node in nodes { node.folder = "\(base)/\(node.id)" }
     }
@@ -286,7 +294,7 @@ extension World {
 
     /// What a process left that was ended in the middle of a world.
     package static func removeFolders(of process: pid_t) {
-        for name in (try? SystemDisk.shared.names(in: "/tmp")) ?? [] where name.hasPrefix(folderName(of: process)) { remove("/tmp/" + name) }
+        for name in (try? SystemDisk.shared.names(in: parent)) ?? [] where name.hasPrefix(folderName(of: process)) { remove(parent + "/" + name) }
     }
 
     func removeFolders() {
