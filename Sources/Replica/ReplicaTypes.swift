@@ -144,7 +144,7 @@ package struct ReplicaOptions: Sendable {
     package var freshnessMilliseconds: UInt64 = 200
     /// Whether the node wants read leases where the cluster reads by them: a query node.
     package var wantsLease = false
-    /// Milliseconds between the first two times that a replica whose state is damaged asks for another; later ones are up to 16 times as far apart.
+    /// Milliseconds between two members that a replica whose state is damaged asks for another; up to 16 times as many when all have been asked.
     package var repairMilliseconds: UInt64 = 2_000
     /// Milliseconds of the log's time from one mark to the next at which nodes compare what their states are. The same on all of them.
     package var comparisonMilliseconds: Int64 = 10_000

@@ -297,17 +297,18 @@ import Testing
         #expect(cluster.stores[leader]?.damage == nil)
     }
 
-    @Test func oneAfterAnotherIsAskedWithPausesThatGrow() {
+    @Test func oneAfterAnotherIsAskedAndOnlyThePauseAfterARoundGrows() {
         var repair = Repair(pauseMilliseconds: 100)
         let others = [NodeID(1), NodeID(2), NodeID(3)]
         var asked: [(UInt64, NodeID)] = []
         func at(_ milliseconds: UInt64) -> MonotonicTime { MonotonicTime(nanoseconds: milliseconds * 1_000_000) }
-        for ms in stride(from: UInt64(1_000), to: 10_000, by: 10) {
+        for ms in stride(from: UInt64(1_000), to: 7_500, by: 10) {
             if ms == 1_100 { repair.begin() }
             if let node = repair.whom(at(ms), heardAt: at(0), leader: NodeID(2), others: others) { asked.append((ms, node)) }
         }
-        #expect(asked.map(\.0) == [1_100, 1_200, 1_400, 1_800, 2_600, 4_200, 5_800, 7_400, 9_000])
-        #expect(asked.map(\.1.rawValue) == [2, 1, 3, 2, 1, 3, 2, 1, 3])
+        let rounds: [UInt64] = [1_100, 1_400, 1_800, 2_400, 3_400, 5_200, 7_000]
+        #expect(asked.map(\.0) == rounds.flatMap { [$0, $0 + 100, $0 + 200] })
+        #expect(asked.map(\.1) == rounds.flatMap { _ in [NodeID(2), NodeID(1), NodeID(3)] })
         // Not while a transfer goes on, not when it is over, and nobody where there is nobody.
         #expect(repair.whom(at(20_000), heardAt: at(19_950), leader: .none, others: others) == nil)
         #expect(repair.whom(at(20_100), heardAt: at(19_950), leader: .none, others: []) == nil)

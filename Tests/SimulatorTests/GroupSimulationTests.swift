@@ -22,6 +22,13 @@ import Testing
         #expect(counts.groups > 0 && counts.splitGroups > 0 && counts.cutGroups > 0, "\(counts)")
     }
 
+    /// A damaged voter with a full log is needed for a majority, and of all members it can reach only the leader.
+    @Test func aDamagedVoterIsNotHeldUpByMembersThatAreAway() {
+        var settings = WorldSettings(seed: 5_410)
+        settings.usesGroups = true
+        #expect(Run.world(settings, events: 10_000, sink: nil).violation == nil)
+    }
+
     @Test func aWorldWithGroupsReplaysInAnotherProcess() throws {
         let here = run(2, faults: [])
         let command = "\(KhoSim.folder)/kho-sim --seed 2 --faults none --events 5000 --groups --trace"

@@ -3,8 +3,9 @@ import Raft
 
 /// When a replica whose state is damaged asks whom for another state. Owned by the loop.
 ///
-/// First the leader, then one member after another, with a pause between two that grows: the next one may be sound where the last was not,
-/// and nobody is asked in a tight loop. While a transfer goes on nobody is asked.
+/// In rounds: first the leader, then one member after another, since the next one may be sound where the last was not. The pause after a
+/// round grows, so that nobody is asked in a tight loop. Within a round it does not: members that are away must not hold up the one that
+/// can help, which may need this node to commit anything. While a transfer goes on nobody is asked.
 struct Repair {
     private(set) var isUnderWay = false
     private let pauseMilliseconds: UInt64
@@ -31,7 +32,8 @@ struct Repair {
         let known = others.contains(leader) ? [leader] : []
         let order = known + others.filter { $0 != leader }
         let node = order[tries % order.count]
-        notBefore = now.adding(milliseconds: pauseMilliseconds << UInt64(min(tries, 4)))
+        let doublings = node == order.last ? min(tries / order.count, 4) : 0
+        notBefore = now.adding(milliseconds: pauseMilliseconds << UInt64(doublings))
         tries += 1
         return node
     }
