@@ -29,6 +29,13 @@ import Testing
         #expect(Run.world(settings, events: 10_000, sink: nil).violation == nil)
     }
 
+    /// A snapshot takes the place of a longer log of an older term, and the power fails just after the log has begun anew.
+    @Test func aLogThatBeganAnewMayEndBeforeWhatItHadSynced() {
+        var settings = WorldSettings(seed: 5_606, usesStore: true)
+        settings.usesGroups = true
+        #expect(Run.world(settings, events: 10_000, sink: nil).violation == nil)
+    }
+
     @Test func aWorldWithGroupsReplaysInAnotherProcess() throws {
         let here = run(2, faults: [])
         let command = "\(KhoSim.folder)/kho-sim --seed 2 --faults none --events 5000 --groups --trace"

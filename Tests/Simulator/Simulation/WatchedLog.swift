@@ -27,6 +27,8 @@ final class LogTruth {
     var durableBefore = LogIndex(0)
     /// After a call that failed: what stood there before it, which may still stand there.
     var doubt: (hardState: HardState, base: LogPosition, entries: [WrittenEntry])?
+    /// After a reset that failed: where the log may begin anew all the same. That can be before its old end, if its entries were another leader's.
+    var doubtfulBase: LogPosition?
     var last: LogIndex { LogIndex(base.index.rawValue + UInt64(entries.count)) }
 
     var lastPosition: LogPosition { LogPosition(index: last, term: term(at: last) ?? base.term) }
@@ -39,6 +41,7 @@ final class LogTruth {
         copy.durable = durable
         copy.durableBefore = durableBefore
         copy.doubt = doubt
+        copy.doubtfulBase = doubtfulBase
         return copy
     }
 
@@ -87,12 +90,13 @@ final class WatchedLog: DurableLog, @unchecked Sendable {
         }
         if recovered.base.index > truth.durable, truth.doubt == nil { world.fail("the log of \(node) begins after \(recovered.base.index), beyond what is durable") }
         let last = recovered.entries.last?.index ?? recovered.base.index
-        if last < truth.durable { world.fail("\(node) had synced through \(truth.durable), and its log ends at \(last)") }
+        if last < truth.durable, recovered.base != truth.doubtfulBase { world.fail("\(node) had synced through \(truth.durable), and its log ends at \(last)") }
         if last > truth.last, truth.doubt == nil { world.fail("\(node) had written through \(truth.last), and its log ends at \(last)") }
         for entry in recovered.entries where entry.index > truth.base.index && truth.entry(at: entry.index) != WrittenEntry(entry) {
             if !isInDoubt(entry) { world.fail("\(node) reads another entry \(entry.index) than it wrote") }
         }
         truth.doubt = nil
+        truth.doubtfulBase = nil
         truth.hardState = recovered.hardState
         truth.base = recovered.base
         truth.entries = recovered.entries.map(WrittenEntry.init)
@@ -174,7 +178,9 @@ final class WatchedLog: DurableLog, @unchecked Sendable {
     }
 
     func reset(to position: LogPosition) throws(LogError) {
+        truth.doubtfulBase = position
         try calling((truth.hardState, truth.base, truth.entries)) { () throws(LogError) in try log.reset(to: position) }
+        truth.doubtfulBase = nil
         truth.base = position
         truth.entries = []
         truth.durable = position.index
