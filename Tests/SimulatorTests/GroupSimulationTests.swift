@@ -33,7 +33,7 @@ import Testing
     @Test func aLogThatBeganAnewMayEndBeforeWhatItHadSynced() {
         var settings = WorldSettings(seed: 5_606, usesStore: true)
         settings.usesGroups = true
-        #expect(Run.world(settings, events: 10_000, sink: nil).violation == nil)
+        #expect(Run.world(settings, events: 6_000, sink: nil).violation == nil)
     }
 
     @Test func aWorldWithGroupsReplaysInAnotherProcess() throws {

@@ -28,7 +28,8 @@ struct Repair {
     ///   - heardAt: when a part of a snapshot came last.
     ///   - others: the other members, ascending.
     mutating func whom(_ now: MonotonicTime, heardAt: MonotonicTime, leader: NodeID, others: [NodeID]) -> NodeID? {
-        guard isUnderWay, !others.isEmpty, now >= notBefore, now >= heardAt.adding(milliseconds: pauseMilliseconds) || tries == 0 else { return nil }
+        guard isUnderWay, !others.isEmpty, now >= notBefore else { return nil }
+        guard now >= heardAt.adding(milliseconds: pauseMilliseconds) || tries == 0 else { return nil }
         let known = others.contains(leader) ? [leader] : []
         let order = known + others.filter { $0 != leader }
         let node = order[tries % order.count]
