@@ -16,10 +16,18 @@ struct LongCommand {
         LongCommand(command: command, short: nil, reason: reason)
     }
 
+    /// A command that must end with a status other than 0.
+    private static func ending(_ command: String, with status: Int, since reason: String) -> LongCommand {
+        LongCommand(
+            command: command, short: "status=0; \(command) || status=$?; test $status = \(status)", reason: reason)
+    }
+
     /// Every such command. One that is in no page any more fails the test, too.
     static let all: [LongCommand] = building + verifying + measuring
 
     private static let release = "builds a release, which takes minutes"
+    private static let tableOfTheLongRun = "Cluster/verify --table --ledger Cluster/Results/2026-12-28"
+    private static let findings = "the ledger keeps the shares that found something"
 
     private static let building: [LongCommand] = [
         .read("Cluster/demo", since: release),
@@ -65,6 +73,8 @@ struct LongCommand {
         .read("Cluster/verify", since: release),
         .read("Cluster/verify --only search", since: release),
         .read("Cluster/verify --long", since: "takes days"),
+        .ending("\(tableOfTheLongRun) --source e905c5f5b5", with: 2, since: findings),
+        .ending("\(tableOfTheLongRun) --source 88599ba6f7", with: 2, since: findings),
         .shortened(
             #"Tests/Delays/run '^ReplicaTests\.' 5 200"#, to: "Tests/Delays/run LaneThreadTests 2 200",
             since: "a round of these tests takes minutes"),
