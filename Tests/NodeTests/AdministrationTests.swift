@@ -120,6 +120,8 @@ import Wire
             // A busy machine may have a slow disk too.
             #expect(try await world.answer("node.status").get()["alarms"]?.array?.contains("AUDIT") == true)
             #expect(try await world.answer("catalogue.list", ["kind": "agency"]).get().array?.count == 1)
+            let gaps = try await world.answer("node.audit", [:]).get()["gaps"]?.array?.compactMap(\.string) ?? []
+            #expect(gaps.contains { $0.hasPrefix("lines that could not be written before ") }, "\(gaps)")
             // A refusal is one with or without its line.
             #expect(try await world.code("cluster.genesis") == .refused)
         }

@@ -1,5 +1,6 @@
 import Access
 import Core
+import Records
 import Wire
 
 /// Writes and lists the audit lines of requests. A line takes members by their names, whatever the method: a request
@@ -11,8 +12,14 @@ extension AdminService {
         await barrierIfPossible(stack)
         try authorise(caller, stack)
         let reader = AuditReader(path: runtime.configuration.audit)
-        guard let page = await Blocking.run({ try? reader.page(request) }) else {
+        // Before the file is read, so that a `linesLost` line which is written meanwhile is not missed.
+        let lost = runtime.audit.lostLines
+        guard var page = await Blocking.run({ try? reader.page(request) }) else {
             throw Failure(.refused, "the audit file was rotated while it was read")
+        }
+        if lost > 0, request.from == nil {
+            let now = TimestampText.write(WallClock.now(), alwaysInMilliseconds: true)
+            page.gaps.append(AuditReader.gap(of: Int64(lost), before: now))
         }
         return page
     }

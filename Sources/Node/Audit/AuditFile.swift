@@ -89,6 +89,9 @@ package final class AuditFile: Sendable {
     /// Whether the last lines could not be written or synced.
     package var isFailing: Bool { state.withLock { $0.isFailing } }
 
+    /// Lines that were not kept, and of which the file does not tell yet.
+    package var lostLines: Int { state.withLock { $0.lost } }
+
     deinit { close(descriptor) }
 
     /// Adds a line: the time, the node, the event, then these members in their order. Does not wait.

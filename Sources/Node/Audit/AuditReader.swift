@@ -43,6 +43,11 @@ struct AuditReader {
         return scan.page
     }
 
+    /// What a page says of lost lines.
+    static func gap(of lines: Int64, before time: String) -> String {
+        "lines that could not be written before \(time): \(lines)"
+    }
+
     /// The files that may have lines of this time or later, and why others cannot be read.
     private func files(since: Int64?) -> (files: [File], gaps: [String]) {
         let name = Array(path.utf8.split(separator: UInt8(ascii: "/")).last ?? path.utf8[...])
@@ -135,7 +140,7 @@ private struct Scan {
             guard let act = try? AuditAct(document: document) else { return false }
             page.acts.append(act)
         } else {
-            page.gaps.append("lines that could not be written before \(time): \(document["lines"]?.int ?? 0)")
+            page.gaps.append(AuditReader.gap(of: document["lines"]?.int ?? 0, before: time))
         }
         return true
     }
