@@ -125,6 +125,15 @@ import Testing
         #expect(try await office.ask("/agreements/g", as: office.owner)["state"] == "proposed")
     }
 
+    @Test func aChangeWithoutItsAuditLineIsSaidToBeMade() {
+        func problem(_ detail: String) -> Problem {
+            Problem(.internal).explained(.node(WireError(.internal, detail: detail)), of: .approve)
+        }
+        let made = "the change was made, but its line in the audit file is not on the disk"
+        #expect(problem(made).detail == made && problem(made).detailVietnamese != nil)
+        #expect(problem("read /var/lib/kho/state: EIO").detail == nil)
+    }
+
     @Test func aWrongRequestIsToldWhatIsWrong() async throws {
         let office = try Office()
         let wrong: [(String, String, Int, String)] = [
