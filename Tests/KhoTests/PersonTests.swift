@@ -77,6 +77,15 @@ import Testing
         #expect(document.text(in: english).contains("KHO-8007") && !document.text(in: english).contains("10.0.0.1"))
     }
 
+    @Test func aFailedReadHasTheNodesReasonAndIsToBeRepeated() throws {
+        let reason = "the node cannot write its disclosure log, and shows no personal data until it can"
+        var data = try held([dataset("closed"), dataset("people")])
+        data.sources[0].gap = .noRight
+        data.sources[1].gap = HeldData.Gap(.node(WireError(.unavailable, detail: reason)))
+        #expect(data.failure?.details.last?.description == "people: " + reason)
+        #expect(data.failure?.remedy?.description == "remove the cause, then repeat the command")
+    }
+
     @Test(arguments: [(HeldData.Gap.paused, true), (.dailyLimit, true), (.noRight, false)])
     func aGapThatPassesIsToBeWaitedOut(_ gap: HeldData.Gap, _ passes: Bool) throws {
         var data = try held([dataset("people")])

@@ -147,6 +147,7 @@ extension ProcessTests {
         let partial = try cluster.run(search + ["--timeout", "3s"])
         #expect(partial.status == 2 && partial.output.contains("(incomplete)"), "\(partial.errors)")
         #expect(partial.output.contains("The log of the node \(query.name) could not be searched"))
+        #expect(!partial.errors.contains(unmatched))
 
         // So it is in every form of the statistics.
         let sharing = ["report", "sharing", String(today.text.prefix(7)), "--timeout", "3s", "-o", "json"]

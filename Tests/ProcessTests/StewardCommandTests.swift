@@ -168,6 +168,7 @@ extension ProcessTests {
         #expect(try kho("agreement", "list", as: "tax", says: "\"Bảo trì\"").output.contains("  paused  "))
         try kho("agreement", "approve", code, says: "an approval ends no pause")
         try kho("agreement", "pause", code, "--urgent", "--until=30/12/2099", reason, as: "owner", says: "it replaces")
+        try kho("dataset", "pause", "ho", "--cancel", as: "owner", says: "kho agreement pause --cancel")
         try kho("agreement", "pause", code, "--cancel", as: "owner")
         try kho("get", "ho", "1", as: "tax")
 
@@ -187,6 +188,7 @@ extension ProcessTests {
             return try #require(object(kho("agreement", "propose", "-f", file, "-o", "json"))["code"]?.string)
         }
         let (refused, withdrawn) = (try propose("a"), try propose("b"))
+        #expect(try kho("agreement", "list", as: "owner").errors.ranges(of: "dataset ho has a pause").count == 1)
         try kho("agreement", "refuse", refused, "--reason", "Thiếu căn cứ", as: "owner")
         try kho("agreement", "withdraw", withdrawn, as: "tax")
         try kho("agreement", "approve", withdrawn, as: "owner", status: 65, says: "stays revoked")

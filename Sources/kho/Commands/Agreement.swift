@@ -24,7 +24,10 @@ struct AgreementCommand: ParsableCommand {
             guard try all.cluster.access.isConsumer() else { return try await all.run() }
             let agreements = try await all.cluster.stewardPort().agreements()
             all.output.print(StewardReports.list(agreements))
-            agreements.flatMap { StewardReports.pauses(of: $0) }.forEach(StandardStreams.note)
+            // Each agreement of a dataset has that dataset's pause.
+            var told: Set<String> = []
+            agreements.flatMap { StewardReports.pauses(of: $0) }.filter { told.insert($0.description).inserted }
+                .forEach(StandardStreams.note)
         }
     }
 

@@ -34,7 +34,11 @@ extension DatasetCommand {
         @OptionGroup var pause: PauseOptions
         @OptionGroup var datasets: Subjects
 
-        func run() async throws { try await datasets.use(pause.verb(.pauseDataset)) }
+        func run() async throws {
+            let answers = try await datasets.use(pause.verb(.pauseDataset))
+            guard pause.cancel, answers.contains(where: { $0["effect"] == "unchanged" }) else { return }
+            StandardStreams.note("the pause of an agreement is ended by kho agreement pause --cancel")
+        }
     }
 
     /// The datasets that a verb is about.
@@ -43,7 +47,9 @@ extension DatasetCommand {
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
-        func use(_ verb: StewardVerb) async throws(CommandError) {
+        /// Returns the nodes' answers.
+        @discardableResult
+        func use(_ verb: StewardVerb) async throws(CommandError) -> [Document] {
             try await verb.use(on: codes, try cluster.stewardPort(), output)
         }
     }

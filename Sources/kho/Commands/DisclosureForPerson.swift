@@ -56,7 +56,7 @@ extension DisclosureCommand.Search {
             StandardStreams.warn("dataset \(code) is not listed; lines that are left out of the answer: \(count)")
             StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
         }
-        if shown.entries.isEmpty, shown.unlisted.isEmpty { PersonNumber.warnOfNoMatch() }
+        if shown.entries.isEmpty, shown.unlisted.isEmpty, gaps.isEmpty { PersonNumber.warnOfNoMatch() }
         for node in undecided {
             StandardStreams.note("if \(node) was a storage node, it showed no records: add --was-storage \(node)")
         }

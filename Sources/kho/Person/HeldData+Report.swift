@@ -20,6 +20,9 @@ extension HeldData.Gap {
         }
     }
 
+    /// Whether the same read may succeed with the same rights.
+    fileprivate var isAccident: Bool { if case .failed = self { true } else { self == .changed } }
+
     /// For the person. It has no address or name of a node.
     var message: Message {
         switch self {
@@ -90,13 +93,17 @@ extension HeldData {
         }
         details += doubtful.map { "\($0): it is not listed and not shown in full, so it may have data on persons" }
         if sources.isEmpty { details.append("no listed or visible dataset has the member person") }
+        return .checkFailed("the answer is incomplete", details: details, remedy: remedy)
+    }
+
+    /// A read that failed comes first: only its repetition shows what is left for the owners.
+    private var remedy: Message {
         let gaps = sources.compactMap(\.gap)
+        if gaps.contains(where: \.isAccident) { return "remove the cause, then repeat the command" }
         let passes = doubtful.isEmpty && !gaps.isEmpty && gaps.allSatisfy { $0 == .paused || $0 == .dailyLimit }
-        return .checkFailed(
-            "the answer is incomplete", details: details,
-            remedy: passes
-                ? "repeat the command after the pause, or tomorrow for a daily limit; or ask the owners"
-                : "pass the request on to the owners of these datasets, or ask them for an agreement")
+        return passes
+            ? "repeat the command after the pause, or tomorrow for a daily limit; or ask the owners"
+            : "pass the request on to the owners of these datasets, or ask them for an agreement"
     }
 }
 

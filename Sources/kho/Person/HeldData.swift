@@ -30,7 +30,10 @@ struct HeldData {
             case WireError.paused.number: self = .paused
             case WireError.limitReached.number: self = .dailyLimit
             case ErrorCode.denied.rawValue: self = .noRight
-            default: self = .failed(number: failure.number, failure.headline)
+            default:
+                // A node's detail says more than the sentence of its error.
+                let detail = if case .node(let refusal) = error { refusal.detail } else { "" }
+                self = .failed(number: failure.number, detail.isEmpty ? failure.headline : .relayed(detail))
             }
         }
     }
