@@ -105,7 +105,8 @@ final class ProgramUsage {
     private func complaint(aboutSwift words: [String]) throws -> String? {
         let manifest = try String(contentsOf: checkout.appending(path: "Package.swift"), encoding: .utf8)
         for (option, value) in zip(words, words.dropFirst()) where option == "--product" && !value.hasPrefix("$") {
-            guard manifest.contains("\"\(value)\"") else { return "Package.swift has no product \(value)" }
+            let isDeclared = manifest.contains("\"\(value)\"") || manifest.contains("/\(value)\"")
+            guard isDeclared else { return "Package.swift has no product \(value)" }
         }
         return nil
     }

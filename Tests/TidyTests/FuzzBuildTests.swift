@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// `Tests/Fuzz/run` compiles rooms and single files by a list of its own, and no test run builds that.
+/// `Tests/Fuzz/run` compiles modules and single files by a list of its own, and no test run builds that.
 @Suite struct FuzzBuildTests {
     private let package = Checkout.shared
 
@@ -24,27 +24,21 @@ import Testing
     private func modules() throws -> [(name: String, files: [SourceFile])] {
         var modules: [(name: String, files: [SourceFile])] = []
         for line in try package.text("Tests/Fuzz/run").split(separator: "\n") {
-            if let rooms = line.firstMatch(of: /for name in ([\w ]+); do room/)?.1 {
-                for room in rooms.split(separator: " ") {
-                    modules.append((String(room), try package.swiftFiles(below: "Sources/\(room)")))
+            if let names = line.firstMatch(of: /for name in ([\w ]+); do whole/)?.1 {
+                for name in names.split(separator: " ") {
+                    modules.append((String(name), try package.swiftFiles(of: String(name))))
                 }
             } else if let match = line.firstMatch(of: /^ +folders (\w+) (.*)/) {
-                let files = try match.2.split(separator: " ").flatMap { try swiftFiles(in: String($0)) }
+                let files = try match.2.split(separator: " ").flatMap { try package.swiftFiles(below: String($0)) }
                 modules.append((String(match.1), files))
             } else if let match = line.firstMatch(of: /module (\w+) (Sources\/.*)/) {
                 let names = Set(match.2.matches(of: /\w+/).map { "\($0.0).swift" })
-                let files = try package.swiftFiles(below: "Sources/\(match.1)")
+                let files = try package.swiftFiles(of: String(match.1))
                     .filter { names.contains(URL(fileURLWithPath: $0.path).lastPathComponent) }
                 #expect(!files.isEmpty, "\(line)")
                 modules.append((String(match.1), files))
             }
         }
         return modules
-    }
-
-    private func swiftFiles(in folder: String) throws -> [SourceFile] {
-        try FileManager.default.subpathsOfDirectory(atPath: package.root.appendingPathComponent(folder).path)
-            .filter { $0.hasSuffix(".swift") }
-            .map { SourceFile(path: "\(folder)/\($0)", bytes: Array(try package.text("\(folder)/\($0)").utf8)) }
     }
 }

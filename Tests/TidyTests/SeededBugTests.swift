@@ -6,7 +6,7 @@ import Testing
     private let package = Checkout.shared
     private static let folder = "Tests/Simulator/Patches"
 
-    /// Room, name, weapon and budget of each bug.
+    /// Module, name, weapon and budget of each bug.
     private func listed() throws -> [[String]] {
         try package.text("Tests/Simulator/bugs.txt").split(separator: "\n").filter { !$0.hasPrefix("#") }.map { line in
             let fields = line.split(separator: "|").map { $0.trimmingCharacters(in: .whitespaces) }
@@ -15,7 +15,7 @@ import Testing
         }
     }
 
-    private func patches() throws -> [(room: String, name: String, patch: Patch)] {
+    private func patches() throws -> [(module: String, name: String, patch: Patch)] {
         try listed().map { ($0[0], $0[1], Patch(try package.text("\(Self.folder)/\($0[1]).patch"))) }
     }
 
@@ -34,9 +34,9 @@ import Testing
 
     /// Line numbers do not count: `patch` finds a hunk that has moved, so its text must be unique in its file.
     @Test func eachAppliesAtExactlyOnePlace() throws {
-        for (room, name, patch) in try patches() {
+        for (module, name, patch) in try patches() {
             for hunk in patch.hunks {
-                #expect(hunk.path.hasPrefix("Sources/\(room)/"), "\(name) changes \(hunk.path)")
+                #expect(hunk.path.hasPrefix(try package.target(module).path + "/"), "\(name) changes \(hunk.path)")
                 let counts = [hunk.lines(without: "+").count, hunk.lines(without: "-").count]
                 #expect(counts == hunk.counts, "\(name): a hunk's header counts other lines than it has")
                 let lines = ((try? package.text(hunk.path)) ?? "").components(separatedBy: "\n")

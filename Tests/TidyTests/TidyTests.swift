@@ -1,77 +1,9 @@
 import Foundation
 import Testing
 
-/// Holds the house together: which room may import which, what may be used where, and that the map tells the truth.
+/// Rules for the text of the sources: what may be used where.
 @Suite struct TidyTests {
     private let package = Checkout.shared
-
-    @Test func roomsImportOnlyWhatStandsBelowThem() throws {
-        for (position, room) in package.rooms.enumerated() {
-            for file in try package.swiftFiles(below: "Sources/\(room)") {
-                for (line, module) in file.imports {
-                    guard let other = package.rooms.firstIndex(of: module) else { continue }
-                    #expect(other > position, "\(file.path):\(line): \(room) imports \(module), which stands above it")
-                }
-            }
-        }
-    }
-
-    @Test func roomsImportOnlyWhatTheyDeclare() throws {
-        for room in package.rooms {
-            let declared = package.dependencies(of: room)
-            for file in try package.swiftFiles(below: "Sources/\(room)") {
-                for (line, module) in file.imports where package.rooms.contains(module) {
-                    #expect(declared.contains(module), "\(file.path):\(line): \(room) does not declare \(module)")
-                }
-            }
-        }
-    }
-
-    /// Module → the rooms that may import it.
-    static let allowed: [String: Set<String>] = [
-        "Foundation": [],
-        "FoundationEssentials": [],
-        "CLMDB": ["LMDB"],
-        "CEpoll": ["Transport"],
-        "COpenSSL": ["Cryptography"],
-        "CDemoData": ["DemoData"],
-        "Yams": ["Console"],
-        "ArgumentParser": ["kho", "khod", "kho-http"],
-        "NIOHTTP1": ["Web", "Node"],
-        "CTLSServer": ["TLSServer"],
-        "NIOCore": ["KhoClient", "QueryService", "TLSServer", "Peers", "Transport", "Node", "Web"],
-        "NIOPosix": ["KhoClient", "QueryService", "Peers", "Transport", "Node", "Web"],
-        "NIOSSL": ["KhoClient", "Peers", "Transport", "Node", "Web"],
-        "NIOTLS": ["KhoClient", "Peers", "Transport", "Node", "Web"],
-    ]
-
-    @Test func librariesStayInTheirRooms() throws {
-        for room in package.rooms {
-            for file in try package.swiftFiles(below: "Sources/\(room)") {
-                for (line, module) in file.imports {
-                    guard let rooms = Self.allowed[module] else { continue }
-                    #expect(rooms.contains(room), "\(file.path):\(line): \(module) has no business in \(room)")
-                }
-            }
-        }
-    }
-
-    @Test func theArchitecturePageListsTheRoomsInTheOrderOfThePackage() throws {
-        let page = try package.text("docs/architecture.md")
-        var last = page.startIndex
-        for room in package.rooms where !room.hasPrefix("C") || room == "Catalogue" || room == "Core" || room == "Cryptography" {
-            let found = page.range(of: "| `\(room)` |", range: last..<page.endIndex)
-            #expect(found != nil, "docs/architecture.md: `\(room)` is missing in the map of the rooms or stands out of order")
-            if let found { last = found.upperBound }
-        }
-    }
-
-    @Test func everyRoomHasADesignNoteAtItsHead() throws {
-        for room in package.rooms {
-            guard try !package.swiftFiles(below: "Sources/\(room)").isEmpty else { continue }
-            #expect(package.exists("Sources/\(room)/README.md"), "Sources/\(room)/README.md is missing")
-        }
-    }
 
     @Test func checksSurviveARelease() throws {
         // `precondition` stops mute in a release, `assert` is gone there, `fatalError` hides what broke.
@@ -91,7 +23,7 @@ import Testing
     /// Swift's `print` ignores a full disk; `StandardStreams` does not.
     @Test func theToolWritesNothingUnchecked() throws {
         let words = [" print(", "Swift.print(", " debugPrint(", " puts(", " fputs(", " fwrite("].map { Array($0.utf8) }
-        for file in try package.swiftFiles(below: "Sources/kho") + package.swiftFiles(below: "Sources/Console") {
+        for file in try package.swiftFiles(of: "kho") + package.swiftFiles(of: "Console") {
             for line in words.flatMap(file.places(of:)).map(file.line(at:)) {
                 #expect(line.isComment || line.text.contains("func print("), "\(file.path):\(line.number): use StandardStreams")
             }
@@ -102,7 +34,7 @@ import Testing
     @Test func testsWithoutClocksHaveNoTimeLimit() throws {
         let lists = try package.text("Tests/run").split(separator: "\n").filter { $0.contains(/^clockless\+?=/) }
         let targets = lists.flatMap { $0.split(separator: "'")[1].split(separator: "|") }
-        let files = try targets.flatMap { try Checkout.read("Tests/\($0)Tests", of: package.root) }
+        let files = try targets.flatMap { try package.swiftFiles(of: "\($0)Tests") }
         #expect(files.count > 100)
         for file in files { #expect(file.places(of: Array((".time" + "Limit(").utf8)).isEmpty, "\(file.path) has a time limit") }
     }
@@ -117,14 +49,14 @@ import Testing
         }
     }
 
-    @Test func pureRoomsTouchNoClockNoChanceNoFile() throws {
+    @Test func pureModulesTouchNoClockNoChanceNoFile() throws {
         let words = ["import Glibc", "WallClock", "MonotonicTime.now", "SystemRandom", "SystemRandomNumberGenerator", ".shuffled()", ".randomElement()"]
-        for room in ["Raft", "Catalogue", "Access", "Records"] {
-            for file in try package.swiftFiles(below: "Sources/\(room)") {
+        for module in ["Raft", "Catalogue", "Access", "Records"] {
+            for file in try package.swiftFiles(of: module) {
                 for word in words {
                     for place in file.places(of: Array(word.utf8)) {
                         let line = file.line(at: place)
-                        #expect(line.isComment, "\(file.path):\(line.number): \(room) is pure, but uses \(word)")
+                        #expect(line.isComment, "\(file.path):\(line.number): \(module) is pure, but uses \(word)")
                     }
                 }
             }
@@ -144,48 +76,6 @@ import Testing
     @Test func filesHoldOneIdea() throws {
         for file in try package.swiftFiles(below: "Sources") {
             #expect(file.lineCount <= 400, "\(file.path) has \(file.lineCount) lines: is it one idea?")
-        }
-    }
-}
-
-/// The checkout that the test was compiled in.
-struct Checkout {
-    let root = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent().deletingLastPathComponent()
-    /// The targets below Sources/ in the order of Package.swift.
-    let rooms: [String]
-    private let manifest: String
-    private let files: Result<[SourceFile], any Error>
-    static let shared = Checkout()
-
-    private init() {
-        manifest = (try? String(contentsOf: root.appendingPathComponent("Package.swift"), encoding: .utf8)) ?? ""
-        rooms = manifest.matches(of: /\.(?:target|executableTarget|systemLibrary)\(\s*name: "(\w+)"/).map { String($0.1) }
-            .filter { FileManager.default.fileExists(atPath: URL(fileURLWithPath: #filePath).deletingLastPathComponent()
-                .appendingPathComponent("../../Sources/\($0)").path) }
-        let root = root
-        files = Result { try Self.read("Sources", of: root) }
-    }
-
-    func dependencies(of room: String) -> Set<String> {
-        // The package has a name too, and so have its products.
-        let declaration = #"\.(target|executableTarget|systemLibrary)\(\s*name: ""# + room + "\""
-        guard let start = manifest.range(of: declaration, options: .regularExpression) else { return [] }
-        let rest = manifest[start.upperBound...]
-        let end = rest.range(of: "name: \"", options: [])?.lowerBound ?? rest.endIndex
-        // Products of packages name a `name:` too; the rooms' own names come before them.
-        return Set(rest[..<end].matches(of: /"(\w+)"/).map { String($0.1) })
-    }
-
-    func exists(_ path: String) -> Bool { FileManager.default.fileExists(atPath: root.appendingPathComponent(path).path) }
-    func text(_ path: String) throws -> String { try String(contentsOf: root.appendingPathComponent(path), encoding: .utf8) }
-
-    /// In the order of their paths; each file was read once for all tests.
-    func swiftFiles(below folder: String) throws -> [SourceFile] { try files.get().filter { $0.path.hasPrefix(folder + "/") } }
-
-    static func read(_ folder: String, of root: URL) throws -> [SourceFile] {
-        guard let paths = FileManager.default.enumerator(atPath: root.appendingPathComponent(folder).path) else { return [] }
-        return try paths.compactMap { $0 as? String }.filter { $0.hasSuffix(".swift") }.sorted().map {
-            SourceFile(path: "\(folder)/\($0)", bytes: [UInt8](try Data(contentsOf: root.appendingPathComponent("\(folder)/\($0)"))))
         }
     }
 }
