@@ -43,93 +43,96 @@ let unoptimized: [SwiftSetting] = [.unsafeFlags(["-Onone"], .when(configuration:
 let product: [Target] = [
     // Tool: the command line.
     program(
-        "Sources/kho",
+        "Sources/Tool/kho",
         uses: [
-            "Console", "DemoData", "OpenAPI", "Imports", "Reports", "Messages", "Files", "Node", "Backup",
+            "Console", "DemoData", "OpenAPI", "Imports", "Reports", "Localization", "Tabular", "Node", "Backup",
             "Disclosures", "KhoClient", "Wire", "Tokens", "Access", "Catalogue", "Records", "Configuration",
             "Cryptography", "JSON", "Core", "CKhoPlatform", "Harness", arguments,
         ], settings: unoptimized),
     module(
-        "Sources/Console",
-        uses: ["Reports", "Messages", "Files", "Wire", "Catalogue", "Records", "Configuration", "JSON", "Core", yams]),
-    module("Sources/DemoData", uses: ["Core", "CDemoData"]),
+        "Sources/Tool/Console",
+        uses: [
+            "Reports", "Localization", "Tabular", "Wire", "Catalogue", "Records", "Configuration", "JSON", "Core", yams,
+        ]),
+    module("Sources/Tool/DemoData", uses: ["Core", "Resources"]),
 
     // HTTP: the gateway.
-    program("Sources/kho-http", uses: ["Web", "Configuration", "Core", arguments]),
+    program("Sources/HTTP/kho-http", uses: ["HTTPGateway", "Configuration", "Core", arguments]),
     module(
-        "Sources/Web",
+        "Sources/HTTP/HTTPGateway",
         uses: [
-            "OpenAPI", "Imports", "Reports", "Messages", "Files", "KhoClient", "Wire", "Transport", "Records",
+            "OpenAPI", "Imports", "Reports", "Localization", "Tabular", "KhoClient", "Wire", "Transport", "Records",
             "Configuration", "Prometheus", "JSON", "Core", http1, log, nio, tls,
         ]),
 
     // Formats: files, reports and languages.
-    module("Sources/OpenAPI", uses: ["Files", "Records", "Core"]),
-    module("Sources/Imports", uses: ["Files", "KhoClient", "Core"]),
-    module("Sources/Reports", uses: ["Messages", "Files", "Wire", "Records", "Core"]),
-    module("Sources/Messages", uses: ["Core", "CTranslations"]),
-    module("Sources/Files", uses: ["Wire", "Catalogue", "Records", "JSON", "Core", "CExpat", "CZlib"]),
+    module("Sources/Formats/OpenAPI", uses: ["Tabular", "Records", "Core"]),
+    module("Sources/Formats/Imports", uses: ["Tabular", "KhoClient", "Core"]),
+    module("Sources/Formats/Reports", uses: ["Localization", "Tabular", "Wire", "Records", "Core"]),
+    module("Sources/Formats/Localization", uses: ["Core", "Resources"]),
+    module("Sources/Formats/Tabular", uses: ["Wire", "Catalogue", "Records", "JSON", "Core", "CExpat", "CZlib"]),
 
     // Server: a node and its services.
-    program("Sources/khod", uses: ["Node", "Configuration", "Core", arguments]),
+    program("Sources/Server/khod", uses: ["Node", "Configuration", "Core", arguments]),
     module(
-        "Sources/Node",
+        "Sources/Server/Node",
         uses: [
             "QueryService", "Stewardship", "Reads", "Peers", "Admission", "Replica", "Raft", "Backup", "Disclosures",
             "SegmentLog", "Store", "Wire", "Transport", "Tokens", "Access", "Catalogue", "Records", "Configuration",
             "Cryptography", "Prometheus", "JSON", "Core", "CKhoPlatform", "CZlib", http1, log, nio, tls,
         ]),
     module(
-        "Sources/QueryService",
+        "Sources/Server/QueryService",
         uses: [
             "Stewardship", "Reads", "Replica", "Disclosures", "Store", "Wire", "TLSServer", "Transport", "Tokens",
             "Access", "Catalogue", "Records", "Cryptography", "Core", nio,
         ]),
     module(
-        "Sources/Stewardship",
+        "Sources/Server/Stewardship",
         uses: ["Replica", "Disclosures", "Store", "Wire", "Access", "Catalogue", "Records", "Cryptography", "Core"]),
-    module("Sources/Reads", uses: ["Store", "Wire", "Access", "Records", "Core"]),
+    module("Sources/Server/Reads", uses: ["Store", "Wire", "Access", "Records", "Core"]),
 
     // Consensus: replication.
-    module("Sources/Peers", uses: ["Admission", "Transport", "Core", log, nio, tls]),
-    module("Sources/Admission", uses: ["Core"]),
-    module("Sources/Replica", uses: ["Raft", "SegmentLog", "Store", "Cryptography", "Core", "CKhoPlatform"]),
-    module("Sources/Raft", uses: ["Core"]),
+    module("Sources/Consensus/Peers", uses: ["Admission", "Transport", "Core", log, nio, tls]),
+    module("Sources/Consensus/Admission", uses: ["Core"]),
+    module("Sources/Consensus/Replica", uses: ["Raft", "SegmentLog", "Store", "Cryptography", "Core", "CKhoPlatform"]),
+    module("Sources/Consensus/Raft", uses: ["Core"]),
 
     // Storage: what is on disk.
-    module("Sources/Backup", uses: ["Cryptography", "Core", "CZlib"]),
-    module("Sources/Disclosures", uses: ["Records", "Cryptography", "JSON", "Core", "CKhoPlatform", "CZlib"]),
-    module("Sources/SegmentLog", uses: ["Core"], settings: strict),
-    module("Sources/Store", uses: ["LMDB", "Access", "Catalogue", "Records", "Cryptography", "Core"]),
-    module("Sources/LMDB", uses: ["Core", "CKhoPlatform", "CLMDB"], exclude: ["Pages/README.md"], settings: strict),
+    module("Sources/Storage/Backup", uses: ["Cryptography", "Core", "CZlib"]),
+    module("Sources/Storage/Disclosures", uses: ["Records", "Cryptography", "JSON", "Core", "CKhoPlatform", "CZlib"]),
+    module("Sources/Storage/SegmentLog", uses: ["Core"], settings: strict),
+    module("Sources/Storage/Store", uses: ["LMDB", "Access", "Catalogue", "Records", "Cryptography", "Core"]),
+    module(
+        "Sources/Storage/LMDB",
+        uses: ["Core", "CKhoPlatform", "CLMDB"], exclude: ["Pages/README.md"], settings: strict),
 
     // Protocol: KHO/1 and its client.
-    module("Sources/KhoClient", uses: ["Wire", "Transport", "Records", "Core", nio, tls]),
-    module("Sources/Wire", uses: ["Records", "Core"], settings: strict),
-    module("Sources/TLSServer", uses: ["CTLSServer", "Transport", "Core", nio]),
-    cModule("Sources/CTLSServer", uses: [tls]),
-    module("Sources/Transport", uses: ["Core", "CKhoPlatform", "CEpoll", nio, tls]),
+    module("Sources/Protocol/KhoClient", uses: ["Wire", "Transport", "Records", "Core", nio, tls]),
+    module("Sources/Protocol/Wire", uses: ["Records", "Core"], settings: strict),
+    module("Sources/Protocol/TLSServer", uses: ["CTLSServer", "Transport", "Core", nio]),
+    cModule("Sources/Protocol/CTLSServer", uses: [tls]),
+    module("Sources/Protocol/Transport", uses: ["Core", "CKhoPlatform", "CEpoll", nio, tls]),
 
     // Model: records, the catalogue and rights.
-    module("Sources/Tokens", uses: ["Catalogue", "Records", "Cryptography", "Core"]),
-    module("Sources/Access", uses: ["Catalogue", "Records", "Core"]),
-    module("Sources/Catalogue", uses: ["Records", "Core"]),
-    module("Sources/Records", uses: ["Core"]),
+    module("Sources/Model/Tokens", uses: ["Catalogue", "Records", "Cryptography", "Core"]),
+    module("Sources/Model/Access", uses: ["Catalogue", "Records", "Core"]),
+    module("Sources/Model/Catalogue", uses: ["Records", "Core"]),
+    module("Sources/Model/Records", uses: ["Core"]),
 
     // Base: the vocabulary and the system libraries.
-    module("Sources/Configuration", uses: ["Core"]),
-    module("Sources/Cryptography", uses: ["Core", "COpenSSL"]),
-    module("Sources/Prometheus", uses: ["Core"]),
-    module("Sources/JSON", uses: ["Core"]),
-    module("Sources/Core", uses: ["CKhoPlatform"]),
-    cModule("Sources/CDemoData", exclude: ["administrative-units.csv", "ATTRIBUTION.md"]),
-    cModule("Sources/CTranslations", exclude: ["vi.po"]),
-    cModule("Sources/CKhoPlatform"),
-    systemLibrary("Sources/CEpoll"),
-    systemLibrary("Sources/CLMDB", pkgConfig: "lmdb", apt: "liblmdb-dev"),
-    systemLibrary("Sources/COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
-    systemLibrary("Sources/CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
-    systemLibrary("Sources/CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
+    module("Sources/Base/Configuration", uses: ["Core"]),
+    module("Sources/Base/Cryptography", uses: ["Core", "COpenSSL"]),
+    module("Sources/Base/Prometheus", uses: ["Core"]),
+    module("Sources/Base/JSON", uses: ["Core"]),
+    module("Sources/Base/Core", uses: ["CKhoPlatform"]),
+    cModule("Sources/Base/Resources", exclude: ["administrative-units.csv", "ATTRIBUTION.md", "vi.po"]),
+    cModule("Sources/Base/CKhoPlatform"),
+    systemLibrary("Sources/Base/CEpoll"),
+    systemLibrary("Sources/Base/CLMDB", pkgConfig: "lmdb", apt: "liblmdb-dev"),
+    systemLibrary("Sources/Base/COpenSSL", pkgConfig: "libcrypto", apt: "libssl-dev"),
+    systemLibrary("Sources/Base/CExpat", pkgConfig: "expat", apt: "libexpat1-dev"),
+    systemLibrary("Sources/Base/CZlib", pkgConfig: "zlib", apt: "zlib1g-dev"),
 ]
 
 /// What tests and measures the product. No module of the product imports these.
@@ -192,7 +195,8 @@ let tools: [Target] = [
 
     // Shared by tests.
     program("Tests/ConformanceTests/kho-steps", uses: ["KhoClient", "JSON", "Core"]),
-    module("Tests/Support/TestSupport", uses: ["Wire", "Transport", "Core", "CZlib", nio, tls]),
+    module("Tests/Support/TestTLS", uses: ["Wire", "Transport", "Core", "TestSupport", nio, tls]),
+    module("Tests/Support/TestSupport", uses: ["Core", "CZlib"]),
     module("Tests/Support/TestSeed", uses: ["Core"]),
 ]
 
@@ -202,8 +206,8 @@ let testTargets: [Target] = [
     tests(
         "Tests/ProcessTests",
         uses: [
-            "kho", "Console", "DemoData", "Imports", "Messages", "Files", "KhoClient", "Wire", "Transport", "Records",
-            "JSON", "Core", "Faults", "Harness", "TestSupport", "TestSeed",
+            "kho", "Console", "DemoData", "Imports", "Localization", "Tabular", "KhoClient", "Wire", "Transport",
+            "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport", "TestSeed",
         ]),
     tests(
         "Tests/ManualTests",
@@ -213,128 +217,138 @@ let testTargets: [Target] = [
         uses: ["kho", "DemoData", "khod", "KhoClient", "JSON", "Core", "Harness", "kho-steps"], exclude: ["kho-steps"]),
     tests(
         "Tests/ReleasedTests",
-        uses: ["kho", "Console", "kho-http", "Files", "khod", "JSON", "Core", "Harness"], exclude: ["Clients"]),
+        uses: ["kho", "Console", "kho-http", "Tabular", "khod", "JSON", "Core", "Harness"], exclude: ["Clients"]),
     tests(
         "Tests/ReleasedTests/Clients", named: "ClientReleasedTests",
         uses: ["KhoClient", "Wire", "Records", "Core"], packageAccess: false),
     tests(
         "Tests/Fuzz", named: "FuzzTests",
         uses: [
-            "Web", "Files", "QueryService", "Stewardship", "Peers", "Admission", "Replica", "Raft", "Backup",
+            "HTTPGateway", "Tabular", "QueryService", "Stewardship", "Peers", "Admission", "Replica", "Raft", "Backup",
             "SegmentLog", "Store", "LMDB", "Wire", "Tokens", "Catalogue", "Records", "Configuration", "JSON", "Core",
             "Checks",
         ], exclude: ["README.md", "run", "Driver", "Cases"]),
 
     // Tool.
     tests(
-        "Tests/KhoTests",
+        "Tests/Tool/KhoTests",
         uses: [
-            "kho", "Console", "Imports", "Messages", "Files", "Node", "Disclosures", "KhoClient", "Catalogue",
+            "kho", "Console", "Imports", "Localization", "Tabular", "Node", "Disclosures", "KhoClient", "Catalogue",
             "Records", "JSON", "Core", arguments,
         ]),
     tests(
-        "Tests/ConsoleTests",
-        uses: ["Console", "Reports", "Messages", "Files", "Wire", "Catalogue", "Records", "JSON", "Core", "TestSeed"]),
-    tests("Tests/DemoDataTests", uses: ["DemoData"]),
+        "Tests/Tool/ConsoleTests",
+        uses: [
+            "Console", "Reports", "Localization", "Tabular", "Wire", "Catalogue", "Records", "JSON", "Core", "TestSeed",
+        ]),
+    tests("Tests/Tool/DemoDataTests", uses: ["DemoData"]),
 
     // HTTP.
     tests(
-        "Tests/WebTests",
+        "Tests/HTTP/HTTPGatewayTests",
         uses: [
-            "kho-http", "Web", "OpenAPI", "Imports", "Reports", "Files", "KhoClient", "Wire", "Transport", "Records",
-            "Configuration", "JSON", "Core", "Harness", "TestSupport", "TestSeed", http1, nio, tls,
+            "kho-http", "HTTPGateway", "OpenAPI", "Imports", "Reports", "Tabular", "KhoClient", "Wire", "Transport",
+            "Records", "Configuration", "JSON", "Core", "Harness", "TestTLS", "TestSupport", "TestSeed", http1, nio,
+            tls,
         ]),
 
     // Formats.
-    tests("Tests/ImportsTests", uses: ["Imports", "Files", "KhoClient", "Core"]),
-    tests("Tests/ReportsTests", uses: ["Reports", "Messages", "Files", "Wire", "Records", "Core", "TestSupport"]),
-    tests("Tests/MessagesTests", uses: ["Messages", "Files", "Records", "Core"]),
+    tests("Tests/Formats/ImportsTests", uses: ["Imports", "Tabular", "KhoClient", "Core"]),
     tests(
-        "Tests/FilesTests",
+        "Tests/Formats/ReportsTests",
+        uses: ["Reports", "Localization", "Tabular", "Wire", "Records", "Core", "TestSupport"]),
+    tests("Tests/Formats/LocalizationTests", uses: ["Localization", "Tabular", "Records", "Core"]),
+    tests(
+        "Tests/Formats/TabularTests",
         uses: [
-            "Files", "Wire", "Catalogue", "Records", "Configuration", "JSON", "Core", "TestSupport", "TestSeed",
+            "Tabular", "Wire", "Catalogue", "Records", "Configuration", "JSON", "Core", "TestSupport", "TestSeed",
         ], exclude: ["Samples"]),
 
     // Server.
     tests(
-        "Tests/NodeTests",
+        "Tests/Server/NodeTests",
         uses: [
             "Node", "QueryService", "Reads", "Replica", "Raft", "Backup", "Disclosures", "SegmentLog", "Store", "Wire",
             "Transport", "Tokens", "Catalogue", "Records", "Configuration", "Cryptography", "Core", "Harness",
-            "TestSupport", log, nio, nioEmbedded,
+            "TestTLS", "TestSupport", log, nio, nioEmbedded,
         ]),
     tests(
-        "Tests/QueryServiceTests",
+        "Tests/Server/QueryServiceTests",
         uses: [
             "QueryService", "Reads", "Replica", "Disclosures", "SegmentLog", "Store", "KhoClient", "Wire", "TLSServer",
-            "Transport", "Tokens", "Catalogue", "Records", "Cryptography", "Core", "TestSupport", nio,
+            "Transport", "Tokens", "Catalogue", "Records", "Cryptography", "Core", "TestTLS", "TestSupport", nio,
         ]),
     tests(
-        "Tests/StewardshipTests",
+        "Tests/Server/StewardshipTests",
         uses: ["Stewardship", "Store", "Wire", "Catalogue", "Records", "Cryptography", "Core"]),
 
     // Consensus.
     tests(
-        "Tests/PeersTests",
-        uses: ["Peers", "Admission", "Transport", "Core", "Harness", "TestSupport", "TestSeed", log, nio, tls]),
-    tests("Tests/AdmissionTests", uses: ["Admission", "Core"]),
+        "Tests/Consensus/PeersTests",
+        uses: [
+            "Peers", "Admission", "Transport", "Core", "Harness", "TestTLS", "TestSupport", "TestSeed", log, nio, tls,
+        ]),
+    tests("Tests/Consensus/AdmissionTests", uses: ["Admission", "Core"]),
     tests(
-        "Tests/ReplicaTests",
+        "Tests/Consensus/ReplicaTests",
         uses: [
             "Replica", "Raft", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Core", "CKhoPlatform",
             "Simulation",
         ]),
-    tests("Tests/RaftTests", uses: ["Raft", "Core"], exclude: ["Transcripts"]),
+    tests("Tests/Consensus/RaftTests", uses: ["Raft", "Core"], exclude: ["Transcripts"]),
 
     // Storage.
-    tests("Tests/BackupTests", uses: ["Backup", "Core"]),
+    tests("Tests/Storage/BackupTests", uses: ["Backup", "Core"]),
     tests(
-        "Tests/DisclosuresTests", uses: ["Disclosures", "Cryptography", "Core", "CZlib", "CrashRig", "SimulatedDisk"]),
-    tests("Tests/SegmentLogTests", uses: ["SegmentLog", "Core", "CrashRig", "SimulatedDisk", "TestSeed"]),
+        "Tests/Storage/DisclosuresTests",
+        uses: ["Disclosures", "Cryptography", "Core", "CZlib", "CrashRig", "SimulatedDisk"]),
+    tests("Tests/Storage/SegmentLogTests", uses: ["SegmentLog", "Core", "CrashRig", "SimulatedDisk", "TestSeed"]),
     tests(
-        "Tests/StoreTests",
+        "Tests/Storage/StoreTests",
         uses: [
             "Store", "LMDB", "Access", "Catalogue", "Records", "Cryptography", "Core", "Harness", "kho-crash",
             "CrashRig", "TestSeed",
         ]),
-    tests("Tests/LMDBTests", uses: ["LMDB", "Core", "CLMDB"]),
+    tests("Tests/Storage/LMDBTests", uses: ["LMDB", "Core", "CLMDB"]),
 
     // Protocol.
     tests(
-        "Tests/KhoClientTests",
-        uses: ["KhoClient", "Wire", "Transport", "Records", "Core", "TestSupport", "TestSeed", nio, tls]),
-    tests("Tests/WireTests", uses: ["Wire", "Records", "Core", "TestSeed"]),
+        "Tests/Protocol/KhoClientTests",
+        uses: ["KhoClient", "Wire", "Transport", "Records", "Core", "TestTLS", "TestSupport", "TestSeed", nio, tls]),
+    tests("Tests/Protocol/WireTests", uses: ["Wire", "Records", "Core", "TestSeed"]),
 
     // Model.
-    tests("Tests/TokensTests", uses: ["Tokens", "Catalogue", "Cryptography", "Core", "TestSupport"]),
-    tests("Tests/AccessTests", uses: ["Access", "Catalogue", "Records", "Core"]),
-    tests("Tests/CatalogueTests", uses: ["Catalogue", "Records", "Core"]),
-    tests("Tests/RecordsTests", uses: ["Records", "Core", "TestSeed"]),
+    tests("Tests/Model/TokensTests", uses: ["Tokens", "Catalogue", "Cryptography", "Core", "TestTLS", "TestSupport"]),
+    tests("Tests/Model/AccessTests", uses: ["Access", "Catalogue", "Records", "Core"]),
+    tests("Tests/Model/CatalogueTests", uses: ["Catalogue", "Records", "Core"]),
+    tests("Tests/Model/RecordsTests", uses: ["Records", "Core", "TestSeed"]),
 
     // Base.
-    tests("Tests/ConfigurationTests", uses: ["Configuration", "Core"]),
-    tests("Tests/CryptographyTests", uses: ["Cryptography", "Core", "TestSupport"]),
-    tests("Tests/PrometheusTests", uses: ["Prometheus", "Core"]),
-    tests("Tests/JSONTests", uses: ["JSON", "Core", "TestSeed"]),
-    tests("Tests/CoreTests", uses: ["Core"]),
+    tests("Tests/Base/ConfigurationTests", uses: ["Configuration", "Core"]),
+    tests("Tests/Base/CryptographyTests", uses: ["Cryptography", "Core", "TestTLS"]),
+    tests("Tests/Base/PrometheusTests", uses: ["Prometheus", "Core"]),
+    tests("Tests/Base/JSONTests", uses: ["JSON", "Core", "TestSeed"]),
+    tests("Tests/Base/CoreTests", uses: ["Core"]),
 
     // The tools.
     tests(
-        "Tests/BenchTests",
+        "Tests/Bench/BenchTests",
         uses: [
             "Wire", "Records", "Configuration", "Core", "kho-bench", "BenchTargets", "BenchLoad", "BenchProfile",
-            "BenchReport", "BenchMeasure", "Harness", "TestSupport", arguments, nio, tls,
+            "BenchReport", "BenchMeasure", "Harness", "TestTLS", "TestSupport", arguments, nio, tls,
         ]),
-    tests("Tests/BenchReportTests", uses: ["Core", "BenchReport", "BenchMeasure"]),
+    tests("Tests/Bench/BenchReportTests", uses: ["Core", "BenchReport", "BenchMeasure"]),
     tests(
-        "Tests/ScenarioTests",
+        "Tests/Cluster/ScenarioTests",
         uses: [
             "kho", "kho-http", "khod", "Core", "kho-check", "Scenarios", "Faults", "Harness", "kho-steps", "TestSeed",
         ]),
-    tests("Tests/FaultTests", uses: ["KhoClient", "Configuration", "Core", "Scenarios", "Faults", "Checks", "Harness"]),
-    tests("Tests/ChecksTests", uses: ["Core", "Checks"]),
-    tests("Tests/SimulatorTests", uses: ["Core", "kho-sim", "Simulation", "TestSeed"]),
-    tests("Tests/SearchTests", uses: ["Search"]),
+    tests(
+        "Tests/Cluster/FaultTests",
+        uses: ["KhoClient", "Configuration", "Core", "Scenarios", "Faults", "Checks", "Harness"]),
+    tests("Tests/Cluster/ChecksTests", uses: ["Core", "Checks"]),
+    tests("Tests/Simulator/SimulatorTests", uses: ["Core", "kho-sim", "Simulation", "TestSeed"]),
+    tests("Tests/Simulator/SearchTests", uses: ["Search"]),
 ]
 
 let package = Package(

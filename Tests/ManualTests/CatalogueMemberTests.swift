@@ -5,7 +5,7 @@ import Testing
 
 /// docs/catalogue.md describes every member that the readers of catalogue files allow.
 @Suite struct CatalogueMemberTests {
-    /// The files of Sources/Catalogue with such readers, and the headings under which the page has their members.
+    /// The files of Sources/Model/Catalogue with such readers, and the headings under which the page has their members.
     private static let readers = [
         ("CatalogueChange.swift", ["Agency", "Principal"]), ("Catalogue+Datasets.swift", ["Dataset", "Field"]),
         ("Catalogue+About.swift", ["About"]), ("Catalogue+Agreements.swift", ["Agreement"]),
@@ -16,7 +16,7 @@ import Testing
     func thePageHasEveryMember(_ file: String, _ headings: [String]) throws {
         let root = try Manual.shared.get().root.path
         // The lists that are given to `DocumentReader` as `allowed`.
-        let lists = try Files.text("\(root)/Sources/Catalogue/\(file)")
+        let lists = try Files.text("\(root)/Sources/Model/Catalogue/\(file)")
             .matches(of: /(?:allowed:|[mM]embers [=+]) \[\s*("[^\]]*)\]/)
         let allowed = Set(lists.flatMap { $0.1.matches(of: /"(\w+)"/).map(\.1) })
         #expect(allowed.count > 5, "the lists of members are not found in \(file)")

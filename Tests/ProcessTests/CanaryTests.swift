@@ -3,7 +3,7 @@ import DemoData
 import Glibc
 import Harness
 import KhoClient
-import TestSupport
+import TestTLS
 import Testing
 import Wire
 

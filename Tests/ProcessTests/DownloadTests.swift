@@ -1,7 +1,7 @@
 import Core
-import Files
 import Glibc
 import Harness
+import Tabular
 import TestSupport
 import Testing
 

@@ -4,6 +4,7 @@ import Glibc
 import Harness
 import TestSeed
 import TestSupport
+import TestTLS
 import Testing
 
 @testable import kho

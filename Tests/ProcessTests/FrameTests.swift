@@ -2,7 +2,7 @@ import Core
 import DemoData
 import Harness
 import KhoClient
-import TestSupport
+import TestTLS
 import Testing
 import Wire
 

@@ -1,6 +1,6 @@
 import Core
-import Files
 import Harness
+import Tabular
 import Testing
 
 extension ProcessTests {
@@ -15,7 +15,7 @@ extension ProcessTests {
             return http
         }
 
-        /// The dataset that `Tests/FilesTests/Samples` are files of.
+        /// The dataset that `Tests/Formats/TabularTests/Samples` are files of.
         private func prepare(_ http: HTTPWorld) async throws {
             let file = http.world.folder + "/upload.yaml"
             try Files.write(Self.catalogue, to: file)
@@ -70,7 +70,7 @@ extension ProcessTests {
             """
 
         nonisolated private static let samples =
-            "/" + #filePath.split(separator: "/").dropLast(2).joined(separator: "/") + "/FilesTests/Samples/"
+            "/" + #filePath.split(separator: "/").dropLast(2).joined(separator: "/") + "/Formats/TabularTests/Samples/"
 
         // MARK: Sending
 

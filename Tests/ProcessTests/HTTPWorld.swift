@@ -1,7 +1,7 @@
 import Core
-import Files
 import Glibc
 import Harness
+import Tabular
 
 /// `kho-http` before the cluster of all tests: one for a bus, one for the public, and datasets that two systems and everybody see
 /// differently.

@@ -1,7 +1,7 @@
 import Core
 import Harness
 import KhoClient
-import TestSupport
+import TestTLS
 import Testing
 import Transport
 import Wire

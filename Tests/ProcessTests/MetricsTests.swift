@@ -1,7 +1,7 @@
 import Core
 import DemoData
-import Files
 import Harness
+import Tabular
 import TestSupport
 import Testing
 

@@ -1,6 +1,6 @@
-import Files
 import Imports
 import KhoClient
+import Tabular
 import Testing
 
 @testable import kho

@@ -1,6 +1,6 @@
 import Core
-import Files
 import Harness
+import Tabular
 import Testing
 
 extension ProcessTests {

@@ -1,5 +1,5 @@
 import KhoClient
-import TestSupport
+import TestTLS
 import Transport
 
 extension RawClient {

@@ -2,7 +2,7 @@ import Core
 import DemoData
 import Glibc
 import Harness
-import TestSupport
+import TestTLS
 import Testing
 import Wire
 

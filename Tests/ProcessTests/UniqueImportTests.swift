@@ -1,7 +1,7 @@
 import Core
-import Files
 import Harness
 import KhoClient
+import Tabular
 import Testing
 
 @testable import Imports

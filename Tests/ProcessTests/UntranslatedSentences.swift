@@ -20,7 +20,7 @@ struct UntranslatedSentences {
         let lines = Set(sentences.map { "msgid \((Self.pattern(of: $0) ?? $0).debugDescription)\nmsgstr \"\"" })
         Issue.record(
             """
-            These sentences have no Vietnamese. Add them to Sources/CTranslations/vi.po:
+            These sentences have no Vietnamese. Add them to Sources/Base/Resources/vi.po:
             \(lines.sorted().joined(separator: "\n"))
             """)
     }

@@ -2,7 +2,7 @@ import Core
 import Harness
 import Testing
 
-@testable import Messages
+@testable import Localization
 @testable import kho
 
 /// In Vietnamese, what a cluster says about a file, key, column or value leaves that as it was given.

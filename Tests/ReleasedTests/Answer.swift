@@ -1,7 +1,7 @@
 import Console
 import Core
-import Files
 import JSON
+import Tabular
 
 /// Reads answers, by their files' names.
 enum Answer {

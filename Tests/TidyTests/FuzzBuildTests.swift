@@ -9,7 +9,7 @@ import Testing
         var known: Set<String> = ["Swift", "Glibc", "Dispatch", "Synchronization"]
         known.formUnion(["CKhoPlatform", "CLMDB", "COpenSSL", "CZlib", "CExpat"])
         let modules = try modules()
-        #expect(Set(modules.map(\.name)).isSuperset(of: ["Core", "Peers", "Web", "Fuzz"]))
+        #expect(Set(modules.map(\.name)).isSuperset(of: ["Core", "Peers", "HTTPGateway", "Fuzz"]))
         for (name, files) in modules {
             for file in files {
                 for (line, module) in file.imports {

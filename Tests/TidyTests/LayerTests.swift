@@ -8,9 +8,18 @@ import Testing
     /// The other rules would pass on a manifest that was misread.
     @Test func everySourceBelongsToAModuleOfTheManifest() throws {
         let folders = package.modules.map { $0.path + "/" }
-        #expect(folders.count == 46)
+        #expect(folders.count == 45)
         let paths = try package.swiftFiles(below: "Sources").map(\.path)
         #expect(paths.filter { path in !folders.contains { path.hasPrefix($0) } } == [])
+    }
+
+    /// With the next rule, no import goes from a lower layer to a higher one.
+    @Test func theManifestListsTheModulesLayerByLayer() throws {
+        let layers = ["Tool", "HTTP", "Formats", "Server", "Consensus", "Storage", "Protocol", "Model", "Base"]
+        let ranks = try package.modules.map { module in
+            try #require(layers.firstIndex { module.path == "Sources/\($0)/\(module.name)" }, "\(module.path)")
+        }
+        #expect(ranks == ranks.sorted())
     }
 
     @Test func modulesImportOnlyModulesBelowThem() throws {
@@ -37,15 +46,15 @@ import Testing
         "CLMDB": ["LMDB"],
         "CEpoll": ["Transport"],
         "COpenSSL": ["Cryptography"],
-        "CDemoData": ["DemoData"],
+        "Resources": ["DemoData", "Localization"],
         "Yams": ["Console"],
         "ArgumentParser": ["kho", "khod", "kho-http"],
-        "NIOHTTP1": ["Web", "Node"],
+        "NIOHTTP1": ["HTTPGateway", "Node"],
         "CTLSServer": ["TLSServer"],
-        "NIOCore": ["KhoClient", "QueryService", "TLSServer", "Peers", "Transport", "Node", "Web"],
-        "NIOPosix": ["KhoClient", "QueryService", "Peers", "Transport", "Node", "Web"],
-        "NIOSSL": ["KhoClient", "Peers", "Transport", "Node", "Web"],
-        "NIOTLS": ["KhoClient", "Peers", "Transport", "Node", "Web"],
+        "NIOCore": ["KhoClient", "QueryService", "TLSServer", "Peers", "Transport", "Node", "HTTPGateway"],
+        "NIOPosix": ["KhoClient", "QueryService", "Peers", "Transport", "Node", "HTTPGateway"],
+        "NIOSSL": ["KhoClient", "Peers", "Transport", "Node", "HTTPGateway"],
+        "NIOTLS": ["KhoClient", "Peers", "Transport", "Node", "HTTPGateway"],
     ]
 
     @Test func librariesStayInTheirModules() throws {

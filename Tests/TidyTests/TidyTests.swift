@@ -23,7 +23,7 @@ import Testing
     /// Swift's `print` ignores a full disk; `StandardStreams` does not.
     @Test func theToolWritesNothingUnchecked() throws {
         let words = [" print(", "Swift.print(", " debugPrint(", " puts(", " fputs(", " fwrite("].map { Array($0.utf8) }
-        for file in try package.swiftFiles(of: "kho") + package.swiftFiles(of: "Console") {
+        for file in try package.swiftFiles(below: "Sources/Tool") {
             for line in words.flatMap(file.places(of:)).map(file.line(at:)) {
                 #expect(line.isComment || line.text.contains("func print("), "\(file.path):\(line.number): use StandardStreams")
             }

@@ -111,8 +111,8 @@ import Testing
         try folder.write("Cluster/build", "#!/bin/sh\n", isProgram: true)
         try folder.write("bin/swift", "#!/bin/sh\n", isProgram: true)
         try folder.write(".gitignore", ".build*\nbin\n")
-        try folder.write("Sources/Core/Core.swift", "let core = 1\n")
-        try folder.write("Sources/Core/README.md", "# Core\n")
+        try folder.write("Sources/Base/Core/Core.swift", "let core = 1\n")
+        try folder.write("Sources/Base/Core/README.md", "# Core\n")
         let says = [
             "sim": #"echo "counted: elections 1, $COUNTED"; echo "$(($2 - ${LACKING:-0})) seeds (0 with LMDB), 10 events, 5 reads: 0 violations, 1234 events/s in 1 processes, 3 s""#,
             "search": #"echo "states 100  transitions 200  depth 12  seconds 1  states/s 100""#,
@@ -217,12 +217,12 @@ import Testing
         }
         let first = try source()
         #expect(first.count == 10)
-        try folder.write("Sources/Core/README.md", "# Core, said better\n")
+        try folder.write("Sources/Base/Core/README.md", "# Core, said better\n")
         #expect(try source() == first)
         try commit(folder)
         #expect(try source() == first)
 
-        try folder.write("Sources/Core/Core.swift", "let core = 2\n")
+        try folder.write("Sources/Base/Core/Core.swift", "let core = 2\n")
         let changed = try source()
         #expect(changed.hasSuffix("+") && !changed.hasPrefix(first))
         try commit(folder)
@@ -230,11 +230,11 @@ import Testing
         #expect(second + "+" == changed)
 
         // A file that is new counts before it is committed, and one that is gone.
-        try folder.write("Sources/Core/More.swift", "let more = 1\n")
+        try folder.write("Sources/Base/Core/More.swift", "let more = 1\n")
         #expect(try source() != second)
-        try FileManager.default.removeItem(atPath: folder.path + "/Sources/Core/More.swift")
+        try FileManager.default.removeItem(atPath: folder.path + "/Sources/Base/Core/More.swift")
         #expect(try source() == second)
-        try FileManager.default.removeItem(atPath: folder.path + "/Sources/Core/Core.swift")
+        try FileManager.default.removeItem(atPath: folder.path + "/Sources/Base/Core/Core.swift")
         #expect(try source().hasSuffix("+"))
     }
 }

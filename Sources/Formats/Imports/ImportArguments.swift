@@ -1,4 +1,4 @@
-import Files
+import Tabular
 
 /// What somebody says of an import, in words. The options of `kho import` and the parts of a form over HTTP have the same
 /// names and values.

@@ -1,6 +1,6 @@
 import Core
-import Files
 import KhoClient
+import Tabular
 
 /// How far an import has come. Up to and with `line` every record is acknowledged or rejected.
 package struct ImportProgress: Equatable, Sendable {

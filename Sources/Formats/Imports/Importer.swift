@@ -1,6 +1,6 @@
 import Core
-import Files
 import KhoClient
+import Tabular
 
 /// Imports a file: makes batches of its records, keeps several under way, and settles them in the order of the file. Owned by one task.
 package final class Importer {

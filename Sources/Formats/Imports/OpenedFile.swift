@@ -1,5 +1,5 @@
-import Files
 import KhoClient
+import Tabular
 
 /// A file that is ready to be imported: its records, and what is known of it before anything is written.
 package struct OpenedFile {

@@ -1,5 +1,5 @@
 import Core
-import Files
+import Tabular
 
 /// Records that were refused because another record had their unique values, which a later line or a removal may free.
 /// They get one more try at the end of the file, all in one batch: a node judges a batch by its result.

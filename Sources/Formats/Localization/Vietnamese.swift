@@ -1,4 +1,4 @@
-import CTranslations
+import Resources
 
 /// The embedded `vi.po`, read at its first use.
 enum Vietnamese {

@@ -1,5 +1,5 @@
 import Core
-import Files
+import Tabular
 
 // A file that is sent, and what is said of it.
 extension OpenAPIDocument {

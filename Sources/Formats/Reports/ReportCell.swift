@@ -1,5 +1,5 @@
 import Core
-import Messages
+import Localization
 import Records
 
 /// What a report has in one place of a table.

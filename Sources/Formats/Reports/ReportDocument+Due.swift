@@ -1,4 +1,4 @@
-import Messages
+import Localization
 import Records
 import Wire
 

@@ -1,4 +1,4 @@
-import Messages
+import Localization
 
 extension ReportDocument {
     /// One file that prints on A4. It has no script and loads nothing.

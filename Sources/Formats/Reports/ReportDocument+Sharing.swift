@@ -1,4 +1,4 @@
-import Messages
+import Localization
 import Wire
 
 extension ReportDocument {

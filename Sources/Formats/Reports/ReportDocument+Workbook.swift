@@ -1,5 +1,5 @@
-import Files
-import Messages
+import Localization
+import Tabular
 
 extension ReportDocument {
     /// A workbook with a sheet for each section. Each sheet has the title and the stamp, the first also the notes.

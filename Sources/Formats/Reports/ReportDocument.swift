@@ -1,5 +1,5 @@
 import Core
-import Messages
+import Localization
 import Records
 
 /// A report for people: a title, the state that it describes, and sections with a table each.

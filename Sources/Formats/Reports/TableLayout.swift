@@ -1,4 +1,4 @@
-import Messages
+import Localization
 
 /// How wide the columns of a section are on paper, in characters.
 struct TableLayout {

@@ -2,7 +2,7 @@ import ArgumentParser
 import Configuration
 import Core
 import Glibc
-import Web
+import HTTPGateway
 
 /// Serves the repository over HTTP.
 struct KhoHTTP: ParsableCommand {

@@ -1,4 +1,4 @@
-// The only file that calls BoringSSL directly: the copy that swift-nio-ssl builds (Sources/TLSServer/README.md).
+// The only file that calls BoringSSL directly: the copy that swift-nio-ssl builds (Sources/Protocol/TLSServer/README.md).
 #include "kho_tls.h"
 
 #include <CNIOBoringSSL_bio.h>

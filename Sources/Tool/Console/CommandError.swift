@@ -2,7 +2,7 @@ import Configuration
 import Core
 import Glibc
 import JSON
-import Messages
+import Localization
 
 /// How a command ends. The numbers from 64 on are those of BSD's sysexits.
 package enum ExitStatus: Int32, Sendable {

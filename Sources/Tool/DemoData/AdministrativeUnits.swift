@@ -1,6 +1,6 @@
-import CDemoData
+import Resources
 
-/// Viet Nam's provinces, districts and communes as they stood before July 2025 (see CDemoData/ATTRIBUTION.md): the open
+/// Viet Nam's provinces, districts and communes as they stood before July 2025 (see Resources/ATTRIBUTION.md): the open
 /// code list of the demonstration and the tests.
 package enum AdministrativeUnits {
     /// The file as it is: CSV of RFC 4180 with a header line, UTF-8, 1.3 MB.

@@ -2,7 +2,7 @@ import ArgumentParser
 import Console
 import Glibc
 import JSON
-import Messages
+import Localization
 
 /// How the process ends after an error, with the words and the status of `CommandError`.
 enum Ending {

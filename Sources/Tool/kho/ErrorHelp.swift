@@ -1,5 +1,5 @@
 import Console
-import Messages
+import Localization
 
 /// `kho help KHO-2003` and `kho help errors`. All other words behind `kho help` name commands, which the argument
 /// parser explains.

@@ -1,4 +1,4 @@
-import Messages
+import Localization
 import Node
 
 extension NodeError: MessageError {

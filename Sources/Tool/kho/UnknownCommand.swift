@@ -1,7 +1,7 @@
 import ArgumentParser
 import Console
 import Core
-import Messages
+import Localization
 
 /// The error of a command line that names no command, with the commands that do what was probably meant.
 enum UnknownCommand {

@@ -68,22 +68,22 @@ import Testing
     @Test func aProgramIsOlderThanASourceThatWasWrittenAfterIt() throws {
         let folder = FileManager.default.temporaryDirectory.appendingPathComponent("built-\(UUID().uuidString)")
         defer { try? FileManager.default.removeItem(at: folder) }
-        for room in ["Sources/Core", "Bench"] { try FileManager.default.createDirectory(at: folder.appendingPathComponent(room), withIntermediateDirectories: true) }
+        for room in ["Sources/Base/Core", "Bench"] { try FileManager.default.createDirectory(at: folder.appendingPathComponent(room), withIntermediateDirectories: true) }
         func write(_ name: String, _ seconds: Double) throws {
             let path = folder.appendingPathComponent(name).path
             try Data(name.utf8).write(to: URL(fileURLWithPath: path))
             try FileManager.default.setAttributes([.modificationDate: Date(timeIntervalSince1970: seconds)], ofItemAtPath: path)
         }
         try write("Package.swift", 1_000)
-        try write("Sources/Core/A.swift", 1_000)
+        try write("Sources/Base/Core/A.swift", 1_000)
         try write("khod", 2_000)
         let program = try #require(MeasuredProgram(at: folder.appendingPathComponent("khod").path))
         #expect(program.description == "khod 46537b772020")
         #expect(!program.isOlder(thanSourcesIn: folder.path))
         // What is no source says nothing.
-        try write("Sources/Core/README.md", 3_000)
+        try write("Sources/Base/Core/README.md", 3_000)
         #expect(!program.isOlder(thanSourcesIn: folder.path))
-        try write("Sources/Core/A.swift", 3_000)
+        try write("Sources/Base/Core/A.swift", 3_000)
         #expect(program.isOlder(thanSourcesIn: folder.path))
         // Whoever built since then has found nothing to do for it.
         try write("kho-bench.built", 4_000)

@@ -2,7 +2,7 @@ import BenchMeasure
 import Core
 import NIOCore
 import NIOSSL
-import TestSupport
+import TestTLS
 import Testing
 
 @testable import BenchLoad

@@ -2,7 +2,7 @@ import BenchLoad
 import BenchMeasure
 import BenchTargets
 import Core
-import TestSupport
+import TestTLS
 import Testing
 import Wire
 

@@ -3,6 +3,7 @@ import BenchMeasure
 import BenchTargets
 import Core
 import TestSupport
+import TestTLS
 import Testing
 import Wire
 

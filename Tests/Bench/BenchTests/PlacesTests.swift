@@ -6,7 +6,7 @@ import Testing
 @Suite struct PlacesTests {
     private var checkout: URL {
         URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .deletingLastPathComponent()
+            .deletingLastPathComponent().deletingLastPathComponent()
     }
 
     @Test func resultsLieWhereGitIgnoresThem() throws {

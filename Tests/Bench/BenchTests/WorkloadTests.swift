@@ -7,7 +7,7 @@ import Testing
 @testable import kho_bench
 
 @Suite struct WorkloadTests {
-    private static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("../../Bench/Workloads")
+    private static let folder = URL(fileURLWithPath: #filePath).deletingLastPathComponent().appendingPathComponent("../../../Bench/Workloads")
 
     @Test func everyFileParsesAndIsNamedAsItself() throws {
         let names = try FileManager.default.contentsOfDirectory(atPath: Self.folder.path).filter { $0.hasSuffix(".toml") }

@@ -13,7 +13,7 @@ import Testing
     private let head = "name = \"s\"\nabout = \"a test\"\n"
 
     @Test func everyScenarioOfTheHouseIsSound() throws {
-        let folder = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../Cluster/Scenarios/Files").standardizedFileURL
+        let folder = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../Cluster/Scenarios/Files").standardizedFileURL
         let names = try FileManager.default.contentsOfDirectory(atPath: folder.path).sorted()
         #expect(names.count > 58)
         for name in names {

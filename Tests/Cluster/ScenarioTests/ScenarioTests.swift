@@ -52,7 +52,7 @@ import Testing
     }
 
     private func hold(_ name: String) async throws {
-        let file = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../Cluster/Scenarios/Files/\(name).toml").standardizedFileURL.path
+        let file = URL(fileURLWithPath: #filePath).appendingPathComponent("../../../../Cluster/Scenarios/Files/\(name).toml").standardizedFileURL.path
         var scenario = try Scenario.load(file)
         // Tests claim no times: a machine may be slow. The program does claim it.
         scenario.bounds.leaderWithinMilliseconds = 600_000

@@ -1,4 +1,4 @@
-import TestSupport
+import TestTLS
 
 /// The certificates of these tests.
 enum Certificates {

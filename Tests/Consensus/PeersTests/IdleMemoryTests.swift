@@ -4,6 +4,7 @@ import NIOSSL
 import NIOTLS
 import Synchronization
 import TestSupport
+import TestTLS
 import Testing
 
 @testable import Transport

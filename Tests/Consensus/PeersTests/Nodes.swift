@@ -6,6 +6,7 @@ import NIOCore
 import NIOPosix
 import Synchronization
 import TestSupport
+import TestTLS
 import Testing
 import Transport
 

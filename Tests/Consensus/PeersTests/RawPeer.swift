@@ -4,7 +4,7 @@ import NIOCore
 import NIOPosix
 import NIOSSL
 import Synchronization
-import TestSupport
+import TestTLS
 import Transport
 
 @testable import Peers

@@ -1,5 +1,5 @@
 import Core
-import TestSupport
+import TestTLS
 import Testing
 
 @testable import Transport

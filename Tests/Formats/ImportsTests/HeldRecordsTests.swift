@@ -1,5 +1,5 @@
-import Files
 import KhoClient
+import Tabular
 import Testing
 
 @testable import Imports

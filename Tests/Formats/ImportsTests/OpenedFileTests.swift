@@ -1,6 +1,6 @@
-import Files
 import Imports
 import KhoClient
+import Tabular
 import Testing
 
 /// `kho import` and an upload over HTTP open a file in the same way.

@@ -1,5 +1,5 @@
 import Core
-import Files
+import Tabular
 import Testing
 
 @testable import Imports

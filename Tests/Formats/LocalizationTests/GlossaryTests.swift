@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import Messages
+@testable import Localization
 
 /// One word for one thing, by the glossary of the manual.
 @Suite struct GlossaryTests {
@@ -24,7 +24,7 @@ import Testing
     @Test func noTextHasAWordThatIsRuledOut() throws {
         let words = try ruledOut().map(Self.syllables)
         #expect(words.contains(" nút dẫn đầu ") && words.contains(" bộ dữ liệu "))
-        let pages = try Sources.literals { $0.hasPrefix("Web/OpenData/") }.flatMap(\.pieces)
+        let pages = try Sources.literals { $0.hasPrefix("HTTP/HTTPGateway/OpenData/") }.flatMap(\.pieces)
         for text in Vietnamese.entries.map(\.translation) + pages {
             // "All of the data" has the syllables of another term.
             let syllables = Self.syllables(text).replacingOccurrences(of: " toàn bộ ", with: " ")

@@ -2,7 +2,7 @@ import Core
 import Glibc
 import Testing
 
-@testable import Messages
+@testable import Localization
 
 @Suite struct MessageTests {
     private let vietnamese = Localization(.vietnamese)

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import Messages
+@testable import Localization
 
 /// Finds what can be said to an administrator and is not in `vi.po`, also where no test provokes it.
 @Suite struct MissingTranslationTests {
@@ -38,7 +38,10 @@ import Testing
     @Test func everySentenceOfTheSourcesHasAnEntry() throws {
         let entries = Vietnamese.entries.map { Self.words($0.id) }.joined(separator: "|")
         let literals = try Sources.literals { path in
-            Self.folders.contains { path.hasPrefix($0) } && !Self.exceptions.contains { path.hasPrefix($0) }
+            Self.folders.contains { path.contains("/" + $0) } && !Self.exceptions.contains { path.contains("/" + $0) }
+        }
+        for folder in Self.folders + Self.exceptions {
+            #expect(try Sources.paths().contains { $0.contains("/" + folder) }, "Sources has no \(folder)")
         }
         let pieces = literals.filter { literal in !Self.unseen.contains { strstr(literal.lead, $0) != nil } }
             .flatMap(\.pieces).flatMap(Self.phrases)

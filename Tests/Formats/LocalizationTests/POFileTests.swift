@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Messages
+@testable import Localization
 
 @Suite struct POFileTests {
     private func entries(_ text: String) -> [POFile.Entry] { Array(text.utf8).withUnsafeBytes { POFile($0).entries } }

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Messages
+@testable import Localization
 
 @Suite struct PhraseTableTests {
     private let table = PhraseTable(

@@ -2,10 +2,10 @@ import Foundation
 
 /// The sources of the checkout that the tests were compiled in.
 enum Sources {
-    private static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../Sources")
+    private static let folder = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../../Sources")
 
     /// The path of `vi.po`.
-    static let translations = folder.appending(path: "CTranslations/vi.po").path
+    static let translations = folder.appending(path: "Base/Resources/vi.po").path
 
     /// A string literal of one line.
     struct Literal {
@@ -28,9 +28,11 @@ enum Sources {
         try scan(where: isChosen).flatMap(\.literals)
     }
 
+    /// The paths of all files and folders, from `Sources`.
+    static func paths() throws -> [String] { try FileManager.default.subpathsOfDirectory(atPath: folder.path) }
+
     private static func scan(where isChosen: (String) -> Bool) throws -> [(pieces: [String], literals: [Literal])] {
-        let paths = try FileManager.default.subpathsOfDirectory(atPath: folder.path)
-        return try paths.filter { $0.hasSuffix(".swift") && isChosen($0) }.map { path in
+        try paths().filter { $0.hasSuffix(".swift") && isChosen($0) }.map { path in
             try Data(contentsOf: folder.appending(path: path)).withUnsafeBytes { bytes in
                 var scanner = Scanner(bytes: bytes.bindMemory(to: UInt8.self))
                 scanner.code()

@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-@testable import Messages
+@testable import Localization
 
 /// Finds entries of `vi.po` that nothing says any more.
 ///

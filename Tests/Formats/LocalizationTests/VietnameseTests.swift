@@ -1,10 +1,10 @@
 import Core
-import Files
 import Foundation
 import Records
+import Tabular
 import Testing
 
-@testable import Messages
+@testable import Localization
 
 /// The pairs of English and Vietnamese, as texts.
 @Suite struct VietnameseTests {

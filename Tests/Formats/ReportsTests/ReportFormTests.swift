@@ -1,6 +1,6 @@
-import Files
-import Messages
+import Localization
 import Records
+import Tabular
 import TestSupport
 import Testing
 

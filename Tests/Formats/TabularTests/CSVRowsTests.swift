@@ -1,9 +1,9 @@
 import Core
-import Files
+import Tabular
 import TestSeed
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 @Suite struct CSVRowsTests {
     /// Every row's cells (nil for an empty cell without quotation marks) with its line.

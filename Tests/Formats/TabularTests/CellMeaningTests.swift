@@ -2,7 +2,7 @@ import Core
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// A cell is read as its writer meant it, or not at all.
 @Suite struct CellMeaningTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Options for columns hold for these, and in both passes.
 @Suite struct ColumnOptionTests {

@@ -1,7 +1,7 @@
 import Core
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// What only the values of a file show is rejected if it is certain, and otherwise said.
 @Suite struct DoubtTests {

@@ -2,7 +2,7 @@ import Core
 import Glibc
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Damaged letters are found, and true names and other languages are left alone.
 @Suite struct EncodingDamageTests {

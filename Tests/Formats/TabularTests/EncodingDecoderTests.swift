@@ -2,7 +2,7 @@ import Core
 import TestSeed
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Files are converted to UTF-8, whatever wrote them. Bytes are compared, since strings are equal decomposed too.
 @Suite struct EncodingDecoderTests {

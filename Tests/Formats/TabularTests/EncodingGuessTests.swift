@@ -1,7 +1,7 @@
 import Core
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// The encoding of texts that are not UTF-8 is found by the syllables that they make.
 @Suite struct EncodingGuessTests {

@@ -1,14 +1,14 @@
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Vietnamese names, and what programs make of them. The codes of TCVN3 are those that glibc's iconv gives for TCVN 5712,
 /// those of VNI are xvnkb's.
 enum EncodingSamples {
     /// All names of provinces, districts and communes, and the same with what they are: `Xã An Lạc`.
     static let placeNames: (short: [String], full: [String]) = {
-        let path = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
-        guard let file = try? InputFile(path: "/\(path)/Sources/CDemoData/administrative-units.csv"),
+        let path = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
+        guard let file = try? InputFile(path: "/\(path)/Sources/Base/Resources/administrative-units.csv"),
             let bytes = try? file.bytes(at: 0, count: file.size)
         else { return ([], []) }
         let rows = bytes.split(separator: UInt8(ascii: "\n")).dropFirst().map { line in

@@ -3,7 +3,7 @@ import Glibc
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Files in the form that `kho export` writes, read as they are.
 @Suite struct ExactFileTests {

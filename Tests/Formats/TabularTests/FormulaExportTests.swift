@@ -2,7 +2,7 @@ import Core
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Text stays text in a spreadsheet.
 @Suite struct FormulaExportTests {

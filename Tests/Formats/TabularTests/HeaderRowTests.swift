@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Which rows are the header, and which are records.
 @Suite struct HeaderRowTests {

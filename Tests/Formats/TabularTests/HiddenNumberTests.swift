@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Numbers in quotation marks, formulas and texts of JSON say as much of a file as others.
 @Suite struct HiddenNumberTests {

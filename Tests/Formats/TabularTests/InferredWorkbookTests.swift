@@ -1,7 +1,7 @@
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// What is proposed for cells and names that only a workbook has.
 @Suite struct InferredWorkbookTests {

@@ -1,7 +1,7 @@
 import Core
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Lists of objects, of which none is left out.
 @Suite struct JSONListTests {

@@ -2,7 +2,7 @@ import Core
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 @Suite struct JSONRowsTests {
     /// Each row's line with its cells as `name=text`, or what is wrong with it.

@@ -2,7 +2,7 @@ import Core
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Keys that are made of several columns, and keys that are found by their title.
 @Suite struct JoinedKeyTests {

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Cells that look like a key or a value, and are none.
 @Suite struct KeyCellTests {

@@ -3,9 +3,9 @@ import Glibc
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
-/// Exports that LibreOffice has opened and saved have the same values. `Tests/Files/try-libreoffice` has them written here,
+/// Exports that LibreOffice has opened and saved have the same values. `Tests/Formats/try-libreoffice` has them written here,
 /// saves them, and has them read.
 @Suite struct LibreOfficeTests {
     static let folder = getenv("KHO_LIBREOFFICE").map { String(cString: $0) }

@@ -4,7 +4,7 @@ import JSON
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// A dataset's records to be written and read again, with what is hard to tell from something else.
 struct RandomRecords {

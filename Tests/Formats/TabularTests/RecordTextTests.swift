@@ -4,7 +4,7 @@ import Records
 import TestSeed
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Records as CSV and JSON lines are made from their bytes; what they must be is what the values and the writers of single
 /// texts say.

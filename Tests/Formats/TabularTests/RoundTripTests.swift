@@ -4,7 +4,7 @@ import Records
 import TestSeed
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// What an export writes, an import reads as it was: every value of every kind of field, in each format. Small files have
 /// the least that says how they are written.

@@ -3,7 +3,7 @@ import Records
 import Testing
 import Wire
 
-@testable import Files
+@testable import Tabular
 
 /// The batches of a scan, written piece by piece.
 @Suite struct ScanWritingTests {

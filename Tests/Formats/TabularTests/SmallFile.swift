@@ -1,7 +1,7 @@
 import Core
 import Records
 
-@testable import Files
+@testable import Tabular
 
 /// Files of a few records, written down in a test.
 enum SmallFile {

@@ -3,7 +3,7 @@ import Glibc
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// What a workbook cannot hold ends it where that is known.
 @Suite struct WorkbookLimitTests {

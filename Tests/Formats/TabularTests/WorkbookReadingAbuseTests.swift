@@ -2,7 +2,7 @@ import Core
 import TestSeed
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Workbooks that are damaged, or made to do damage, are refused with little memory.
 @Suite struct WorkbookReadingAbuseTests {

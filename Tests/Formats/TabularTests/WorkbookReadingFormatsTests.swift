@@ -2,7 +2,7 @@ import Core
 import TestSeed
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// What numbers mean by their formats.
 @Suite struct WorkbookReadingFormatsTests {

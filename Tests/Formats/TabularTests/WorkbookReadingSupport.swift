@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// A workbook of parts that a test writes by hand.
 struct HandmadeWorkbook {

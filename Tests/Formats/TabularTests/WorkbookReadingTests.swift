@@ -2,7 +2,7 @@ import Core
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Workbooks as rows, from Kho's own writer and with what other programs write.
 @Suite struct WorkbookReadingTests {

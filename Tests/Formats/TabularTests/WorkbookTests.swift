@@ -4,7 +4,7 @@ import TestSeed
 import TestSupport
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// Records as workbooks of Excel, read by another program's means.
 @Suite struct WorkbookTests {

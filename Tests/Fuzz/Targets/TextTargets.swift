@@ -1,8 +1,8 @@
 import Configuration
 import Core
-import Files
 import JSON
 import Records
+import Tabular
 
 /// What people write: names in certificates, configurations, files to import.
 let textTargets = [

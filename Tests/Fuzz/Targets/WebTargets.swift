@@ -1,6 +1,6 @@
 import Core
 
-@testable import Web
+@testable import HTTPGateway
 
 /// What `kho-http` parses itself. SwiftNIO parses the lines of HTTP.
 let webTargets = [

@@ -4,7 +4,7 @@ import Synchronization
 import TestSupport
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// Bodies that are taken while they come.
 @Suite(.serialized) struct BodyReaderTests {

@@ -6,7 +6,7 @@ import NIOHTTP1
 import TestSupport
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// The pages of records on a real cluster.
 @Suite(.serialized, ServedCluster.Scope()) struct BrowsingTests {

@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 import Wire
 
-@testable import Web
+@testable import HTTPGateway
 
 /// No key and no value is in a report, and nothing of an unlisted dataset in what a caller without a right gets.
 @Suite(.serialized, ServedCluster.Scope()) struct CanaryReportTests {

@@ -5,7 +5,7 @@ import NIOHTTP1
 import Records
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// Requests as proxies, browsers and libraries change them.
 @Suite struct ChangedRequestTests {

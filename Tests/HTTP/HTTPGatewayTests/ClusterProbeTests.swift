@@ -1,7 +1,7 @@
 import KhoClient
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 @Suite struct ClusterProbeTests {
     @Test(arguments: [

@@ -3,7 +3,7 @@ import KhoClient
 import Records
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 @Suite struct FileTagTests {
     private static let changedAt: Int64 = 1_798_094_700_000

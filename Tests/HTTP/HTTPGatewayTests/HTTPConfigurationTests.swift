@@ -2,7 +2,7 @@ import Configuration
 import Core
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 @Suite struct HTTPConfigurationTests {
     private static let least = """

@@ -8,7 +8,7 @@ import TestSupport
 import Testing
 import Wire
 
-@testable import Web
+@testable import HTTPGateway
 
 /// Connections, without a cluster behind them.
 @Suite struct HTTPPortTests {

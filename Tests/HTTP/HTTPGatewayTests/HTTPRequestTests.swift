@@ -5,7 +5,7 @@ import NIOHTTP1
 import Records
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// Requests taken apart.
 @Suite struct HTTPRequestTests {

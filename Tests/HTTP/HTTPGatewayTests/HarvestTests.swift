@@ -4,9 +4,10 @@ import KhoClient
 import NIOCore
 import NIOHTTP1
 import TestSupport
+import TestTLS
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// What portals get that harvest a cluster without open data.
 @Suite struct HarvestTests {

@@ -1,9 +1,9 @@
-import Files
 import Imports
 import OpenAPI
+import Tabular
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// Options of an import in words, as `kho import` and forms have them.
 @Suite struct ImportArgumentsTests {

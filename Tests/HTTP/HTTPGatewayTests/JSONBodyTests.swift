@@ -2,7 +2,7 @@ import Core
 import NIOCore
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 @Suite struct JSONBodyTests {
     /// `{"a":[0,0,…]}` with so many values, the object and the list among them.

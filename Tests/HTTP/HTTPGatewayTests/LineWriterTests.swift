@@ -2,7 +2,7 @@ import Glibc
 import TestSupport
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 @Suite struct LineWriterTests {
     /// Each line comes whole and in its order, or is counted.

@@ -1,10 +1,11 @@
 import Core
 import NIOSSL
 import TestSupport
+import TestTLS
 import Testing
 import Transport
 
-@testable import Web
+@testable import HTTPGateway
 
 /// What the port for callers does when its certificate files change.
 @Suite struct ListenTLSTests {

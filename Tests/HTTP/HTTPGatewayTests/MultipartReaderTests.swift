@@ -2,7 +2,7 @@ import Core
 import TestSeed
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// Forms taken apart in blocks of any size.
 @Suite struct MultipartReaderTests {

@@ -1,7 +1,7 @@
 import Core
 import Records
 
-@testable import Web
+@testable import HTTPGateway
 
 /// Datasets for the tests of pages and of the catalogue.
 enum OpenDataExamples {

@@ -5,7 +5,7 @@ import Reports
 import Testing
 import Wire
 
-@testable import Web
+@testable import HTTPGateway
 
 @Suite struct OpenDataPagesTests {
     private let pages = OpenDataPages(url: "https://data.example.vn/du-lieu", site: Site())

@@ -3,7 +3,7 @@ import Records
 import TestSupport
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// What `kho-http` shows during a pause, on a real cluster.
 @Suite(.serialized, ServedCluster.Scope()) struct PausedPagesTests {

@@ -10,7 +10,7 @@ import TestSupport
 import Testing
 import Wire
 
-@testable import Web
+@testable import HTTPGateway
 
 /// `kho report` and the public catalogue and statistics, on a real cluster.
 @Suite(.serialized, ServedCluster.Scope()) struct PublishedReportTests {

@@ -6,7 +6,7 @@ import TestSupport
 import Testing
 import Wire
 
-@testable import Web
+@testable import HTTPGateway
 
 /// What bounds the cost of a page, without a cluster.
 @Suite struct QuestionBoundsTests {

@@ -5,7 +5,7 @@ import NIOTLS
 import Synchronization
 import TestSupport
 
-@testable import Web
+@testable import HTTPGateway
 
 /// A client that takes nothing of its answers until it is told to.
 final class SlowClient: Sendable {

@@ -2,10 +2,11 @@ import Core
 import NIOSSL
 import Synchronization
 import TestSupport
+import TestTLS
 import Testing
 import Transport
 
-@testable import Web
+@testable import HTTPGateway
 
 /// Callers that do not take their answers, over HTTP and HTTPS.
 @Suite struct SlowReaderTests {

@@ -5,7 +5,7 @@ import KhoClient
 import OpenAPI
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// The routes of stewards on a real cluster.
 @Suite(.serialized, ServedCluster.Scope()) struct StewardshipTests {

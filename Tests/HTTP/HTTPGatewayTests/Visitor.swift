@@ -6,7 +6,7 @@ import NIOHTTP1
 import TestSupport
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// Somebody who reads the open data pages of a `ServedCluster`, below the path `/mo`. The service runs in this process,
 /// so that a test can choose its bounds.

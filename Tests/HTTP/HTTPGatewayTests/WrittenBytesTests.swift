@@ -3,7 +3,7 @@ import JSON
 import KhoClient
 import Testing
 
-@testable import Web
+@testable import HTTPGateway
 
 /// Released output, byte for byte.
 @Suite struct WrittenBytesTests {

@@ -1,6 +1,6 @@
 import Catalogue
 import Core
-import TestSupport
+import TestTLS
 import Testing
 
 @testable import Cryptography

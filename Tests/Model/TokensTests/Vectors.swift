@@ -34,7 +34,7 @@ struct Vectors: Decodable, Sendable {
 
     static let shared: Vectors = {
         let file = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-            .appendingPathComponent("Vectors/tokens/tokens.json")
+            .appendingPathComponent("../Vectors/tokens/tokens.json")
         do { return try JSONDecoder().decode(Vectors.self, from: Data(contentsOf: file)) } catch {
             Issue.record(error, "\(file.path)")
             return Vectors(catalogue: [], tokens: [])

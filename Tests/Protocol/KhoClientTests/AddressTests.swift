@@ -2,6 +2,7 @@ import Core
 import NIOCore
 import NIOPosix
 import TestSupport
+import TestTLS
 import Testing
 import Transport
 

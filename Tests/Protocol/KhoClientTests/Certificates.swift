@@ -1,5 +1,5 @@
 import KhoClient
-import TestSupport
+import TestTLS
 
 /// The certificates of these tests.
 enum Certificates {

@@ -1,7 +1,7 @@
 import Core
 import Records
 import Synchronization
-import TestSupport
+import TestTLS
 import Testing
 
 @testable import KhoClient

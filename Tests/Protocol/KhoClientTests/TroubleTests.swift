@@ -2,6 +2,7 @@ import Core
 import Records
 import TestSeed
 import TestSupport
+import TestTLS
 import Testing
 
 @testable import KhoClient

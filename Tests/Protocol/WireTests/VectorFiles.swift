@@ -69,6 +69,7 @@ struct VectorError: Error { let what: String }
 enum Vectors {
     static let folder = tests.appendingPathComponent("Vectors")
     private static let tests = URL(fileURLWithPath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
+        .deletingLastPathComponent()
 
     /// The releases, by their commits.
     static let releases = names(in: tests.appendingPathComponent("Released")).filter {

@@ -7,7 +7,7 @@ import Harness
 import Logging
 import NIOPosix
 import Synchronization
-import TestSupport
+import TestTLS
 import Testing
 import Transport
 import Wire

@@ -1,7 +1,7 @@
 import Configuration
 import Core
 import Harness
-import TestSupport
+import TestTLS
 import Testing
 import Transport
 

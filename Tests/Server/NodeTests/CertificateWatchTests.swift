@@ -1,7 +1,7 @@
 import Core
 import Harness
 import Logging
-import TestSupport
+import TestTLS
 import Testing
 import Transport
 

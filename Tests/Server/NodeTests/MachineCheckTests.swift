@@ -1,7 +1,7 @@
 import Core
 import NIOCore
 import NIOPosix
-import TestSupport
+import TestTLS
 import Testing
 
 @testable import Node

@@ -143,7 +143,7 @@ import Wire
     /// What the rules and the dashboard ask for is something that nodes have.
     @Test(arguments: ["rules.yml", "dashboard.json", "README.md"])
     func namesAreThoseOfNodes(_ file: String) throws {
-        let folder = "\(#filePath)".replacing("Tests/NodeTests/MetricsPageTests.swift", with: "Cluster/Monitoring/")
+        let folder = "\(#filePath)".replacing("Tests/Server/NodeTests/MetricsPageTests.swift", with: "Cluster/Monitoring/")
         let text = try FileAccess.text(folder + file)
         let known = Set(
             try MetricsReader(Self.page().text).families.flatMap { name, family in

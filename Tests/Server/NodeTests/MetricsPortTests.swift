@@ -7,6 +7,7 @@ import NIOCore
 import NIOPosix
 import Synchronization
 import TestSupport
+import TestTLS
 import Testing
 
 @testable import Node

@@ -91,7 +91,7 @@ import Testing
 
     /// The example names every key that a storage node has.
     @Test func theExampleNamesEveryKey() throws {
-        let file = "\(#filePath)".replacing("Tests/NodeTests/NodeConfigurationTests.swift", with: "Cluster/Example/n1.toml")
+        let file = "\(#filePath)".replacing("Tests/Server/NodeTests/NodeConfigurationTests.swift", with: "Cluster/Example/n1.toml")
         var section = "", named: Set<String> = []
         for line in try FileAccess.text(file).split(separator: "\n") {
             let words = line.drop { $0 == "#" || $0 == " " }

@@ -1,6 +1,6 @@
 import Core
 import Harness
-import TestSupport
+import TestTLS
 import Testing
 
 @testable import Node

@@ -3,6 +3,7 @@ import Core
 import Cryptography
 import Foundation
 import TestSupport
+import TestTLS
 import Tokens
 import Wire
 

@@ -1,6 +1,6 @@
 import KhoClient
 import NIOCore
-import TestSupport
+import TestTLS
 
 /// The certificates of these tests.
 enum Certificates {

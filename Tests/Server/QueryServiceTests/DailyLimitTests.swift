@@ -2,6 +2,7 @@ import Core
 import Disclosures
 import Store
 import TestSupport
+import TestTLS
 import Testing
 import Transport
 import Wire

@@ -3,7 +3,7 @@ import Core
 import KhoClient
 import Records
 import Store
-import TestSupport
+import TestTLS
 import Testing
 import Wire
 

@@ -1,7 +1,7 @@
 import Core
 import Disclosures
 import Foundation
-import TestSupport
+import TestTLS
 import Testing
 import Wire
 

@@ -4,6 +4,7 @@ import NIOCore
 import NIOPosix
 import Records
 import TestSupport
+import TestTLS
 import Testing
 import Wire
 

@@ -2,6 +2,7 @@ import Core
 import KhoClient
 import Records
 import TestSupport
+import TestTLS
 import Testing
 import Wire
 

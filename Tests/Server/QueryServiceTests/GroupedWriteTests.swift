@@ -5,6 +5,7 @@ import Records
 import Store
 import Synchronization
 import TestSupport
+import TestTLS
 import Testing
 import Wire
 

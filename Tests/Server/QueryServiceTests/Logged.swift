@@ -3,7 +3,7 @@ import Core
 import Disclosures
 import KhoClient
 import Records
-import TestSupport
+import TestTLS
 import Testing
 import Wire
 

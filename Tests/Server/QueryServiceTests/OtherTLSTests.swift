@@ -1,6 +1,7 @@
 import Core
 import Foundation
 import TestSupport
+import TestTLS
 import Testing
 import Transport
 import Wire

@@ -2,6 +2,7 @@ import Core
 import KhoClient
 import Reads
 import TestSupport
+import TestTLS
 import Testing
 
 @testable import QueryService

@@ -2,7 +2,7 @@ import Core
 import KhoClient
 import Records
 import Replica
-import TestSupport
+import TestTLS
 import Testing
 import Wire
 

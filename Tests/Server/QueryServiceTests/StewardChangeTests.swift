@@ -2,7 +2,7 @@ import Catalogue
 import Core
 import KhoClient
 import Records
-import TestSupport
+import TestTLS
 import Testing
 import Transport
 

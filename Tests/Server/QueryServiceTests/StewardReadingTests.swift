@@ -1,7 +1,7 @@
 import Catalogue
 import Core
 import KhoClient
-import TestSupport
+import TestTLS
 import Testing
 
 /// The reading methods of STEWARD, over real sockets.

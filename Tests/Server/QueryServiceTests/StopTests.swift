@@ -1,6 +1,7 @@
 import Core
 import Records
 import TestSupport
+import TestTLS
 import Testing
 import Wire
 

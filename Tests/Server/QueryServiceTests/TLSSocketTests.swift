@@ -5,6 +5,7 @@ import NIOPosix
 import Synchronization
 import TLSServer
 import TestSupport
+import TestTLS
 import Testing
 import Wire
 

@@ -2,7 +2,7 @@ import Core
 import Foundation
 import KhoClient
 import Records
-import TestSupport
+import TestTLS
 import Testing
 import Wire
 

@@ -12,6 +12,7 @@ import SegmentLog
 import Store
 import Synchronization
 import TestSupport
+import TestTLS
 import Testing
 import Transport
 

@@ -2,7 +2,7 @@ import Core
 import Records
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// What is proposed for the files that people bring.
 @Suite struct DatasetProposalTests {

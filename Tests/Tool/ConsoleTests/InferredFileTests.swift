@@ -6,7 +6,7 @@ import Records
 import TestSeed
 import Testing
 
-@testable import Files
+@testable import Tabular
 
 /// A file after `infer`, `apply` and `import`: the records are read with the dataset that a catalogue made of the YAML.
 struct InferredFile {
@@ -41,7 +41,7 @@ struct InferredFile {
 /// A proposal works without an edit, and loses no value.
 @Suite struct InferredFileTests {
     private static let samples = URL(filePath: #filePath).deletingLastPathComponent()
-        .appending(path: "../FilesTests/Samples").standardized.path
+        .appending(path: "../../Formats/TabularTests/Samples").standardized.path
 
     /// The samples that are refused, and the lines of the others that are rejected.
     private static let refused: Set<String> = [

@@ -1,6 +1,6 @@
 import Core
-import Files
-import Messages
+import Localization
+import Tabular
 import Testing
 
 @testable import Console

@@ -1,5 +1,5 @@
 import Console
-import Messages
+import Localization
 import Reports
 import Testing
 

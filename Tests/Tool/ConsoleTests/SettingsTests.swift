@@ -1,6 +1,6 @@
 import Core
 import Glibc
-import Messages
+import Localization
 import Testing
 
 @testable import Console

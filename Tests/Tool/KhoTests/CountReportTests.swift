@@ -2,7 +2,7 @@ import Testing
 
 @testable import Console
 @testable import KhoClient
-@testable import Messages
+@testable import Localization
 @testable import kho
 
 /// What `kho count --by` prints.

@@ -3,13 +3,13 @@ import KhoClient
 import Testing
 
 @testable import Console
-@testable import Messages
+@testable import Localization
 @testable import kho
 
 /// `kho help KHO-2003`, and docs/errors.md, which is made of the same table.
 @Suite struct ErrorGuideTests {
     private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
-        .deletingLastPathComponent()
+        .deletingLastPathComponent().deletingLastPathComponent()
     private static let entries = ErrorGuide.groups.flatMap(\.entries)
 
     @Test func nodesErrorsHaveTheirWords() throws {
@@ -27,8 +27,8 @@ import Testing
         // Ports of kho-http.
         let others: Set<UInt16> = [8080, 8081]
         var found: Set<UInt16> = []
-        for room in ["Console", "kho", "khod", "kho-http", "Node", "Web"] {
-            let folder = Self.root.appending(path: "Sources/\(room)")
+        for layer in ["Tool", "HTTP", "Server"] {
+            let folder = Self.root.appending(path: "Sources/\(layer)")
             let paths = try FileManager.default.subpathsOfDirectory(atPath: folder.path)
             for path in paths
             where path.hasSuffix(".swift") && !path.hasPrefix("Errors/") && !path.hasPrefix("Language/") {
@@ -43,7 +43,7 @@ import Testing
         found.subtract(others)
         #expect(found.count > 20)
         for number in found.sorted() {
-            #expect(ErrorGuide.entry(number) != nil, "KHO-\(number) is missing in Sources/Messages/Errors")
+            #expect(ErrorGuide.entry(number) != nil, "KHO-\(number) is missing in Sources/Formats/Localization/Errors")
         }
     }
 
@@ -80,7 +80,7 @@ import Testing
         }
         #expect(
             try String(contentsOf: path, encoding: .utf8) == Self.page,
-            "docs/errors.md differs from Sources/Messages/Errors: KHO_REWRITE=1 swift test --filter ErrorGuideTests")
+            "docs/errors.md differs from Sources/Formats/Localization/Errors: KHO_REWRITE=1 swift test --filter ErrorGuideTests")
     }
 
     private static var page: String {

@@ -7,7 +7,7 @@ import Testing
 
 /// Authorities that this build did not make: those of releases, and those that openssl made.
 extension CertificateTests {
-    private static let releases = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../Released")
+    private static let releases = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../../Released")
 
     /// openssl's text of a certificate without what is random: serial number, dates, key, its identifier, signature.
     private func form(_ path: String) throws -> [Substring] {

@@ -1,6 +1,6 @@
 import ArgumentParser
 import Foundation
-import Messages
+import Localization
 import Testing
 
 @testable import Console
@@ -26,7 +26,7 @@ import Testing
         #expect(
             missing.isEmpty,
             """
-            These sentences have no Vietnamese. Add them to Sources/CTranslations/vi.po:
+            These sentences have no Vietnamese. Add them to Sources/Base/Resources/vi.po:
             \(missing.map { "msgid \($0.debugDescription)\nmsgstr \"\"" }.joined(separator: "\n"))
             """)
     }

@@ -1,7 +1,7 @@
 import Console
 import Core
-import Files
 import Imports
+import Tabular
 import Testing
 
 @testable import kho

@@ -1,6 +1,6 @@
 import Console
 import KhoClient
-import Messages
+import Localization
 import Testing
 
 @testable import kho

@@ -3,7 +3,7 @@ import Core
 import Foundation
 import Testing
 
-@testable import Messages
+@testable import Localization
 @testable import kho
 
 /// In Vietnamese, a name or value comes out as it was given, however much it looks like a sentence of Kho's.

@@ -1,7 +1,7 @@
 import Core
-import Files
 import KhoClient
 import NIOHTTP1
+import Tabular
 import Wire
 
 /// Why a request is not answered with what it asks for, as RFC 9457 writes it. Has the numbers and texts of KHO/1, and

@@ -1,10 +1,10 @@
 import Core
-import Files
-import Messages
+import Localization
 import NIOCore
 import NIOHTTP1
 import Records
 import Reports
+import Tabular
 import Wire
 
 /// The public catalogue and statistics. The node decides what they have.

@@ -1,7 +1,7 @@
 import Core
-import Files
 import KhoClient
 import Records
+import Tabular
 
 /// Which records of a dataset a page is to have, from the parameters of a URL or the members of a JSON object.
 struct PageQuery: Sendable, Equatable {

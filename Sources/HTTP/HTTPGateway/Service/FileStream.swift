@@ -1,6 +1,6 @@
 import Core
-import Files
 import KhoClient
+import Tabular
 
 /// The bytes of a file, made from a scan while they are sent.
 ///

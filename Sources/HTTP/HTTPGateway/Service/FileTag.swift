@@ -1,6 +1,6 @@
 import Core
-import Files
 import KhoClient
+import Tabular
 
 /// The entity tag of a dataset as a file: other bytes have another one (RFC 9110, 8.8.3). It is made of what the cluster tells
 /// of the dataset, so that no record is read for it.

@@ -1,7 +1,7 @@
 import Core
-import Files
 import KhoClient
 import NIOHTTP1
+import Tabular
 
 extension WebService {
     /// `GET` and `POST /v1/datasets/D/records.csv`, `.ndjson`, `.xlsx`: all records that the caller sees, streamed.

@@ -1,7 +1,7 @@
 import Core
 import JSON
 import KhoClient
-import Messages
+import Localization
 import NIOHTTP1
 import Records
 

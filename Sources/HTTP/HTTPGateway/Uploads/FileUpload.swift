@@ -1,8 +1,8 @@
 import Configuration
 import Core
-import Files
 import Imports
 import KhoClient
+import Tabular
 
 /// A file on its way from the disk into a dataset, as `kho import` brings it there.
 struct FileUpload: Sendable {

@@ -1,7 +1,7 @@
 import Core
-import Files
 import Imports
 import NIOCore
+import Tabular
 
 /// Takes the body of an upload apart while it comes: the file goes to the disk, and options are kept. The body is a form with
 /// a part `file`, or the file itself; options stand in the URL, and in the form's other parts.

@@ -1,6 +1,6 @@
 import Core
-import Files
 import Glibc
+import Tabular
 
 /// A file that a caller sends, in a temporary one without a name. It is gone with this. Owned by one task.
 final class UploadedFile {

@@ -1,7 +1,7 @@
 import Core
-import Files
-import Messages
+import Localization
 import Records
+import Tabular
 
 /// Fields of one record as somebody types them: `name=value` words, a JSON object, names that are to be null.
 package struct FieldArguments: Sendable, Equatable {

@@ -1,6 +1,6 @@
 import Core
-import Files
 import Glibc
+import Tabular
 
 /// Bytes of a file or a pipe, in blocks. Closes the file at its end of life.
 package struct ByteSource: ~Copyable {

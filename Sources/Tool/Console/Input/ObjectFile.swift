@@ -1,8 +1,8 @@
 import Catalogue
 import Core
-import Files
 import JSON
 import Records
+import Tabular
 
 /// An object of the catalogue as somebody wrote it, and where it stands.
 package struct WrittenObject: Sendable, Equatable {

@@ -1,6 +1,6 @@
 import Core
-import Files
 import JSON
+import Tabular
 import Yams
 
 /// Reads YAML through libyaml: one or several documents a file. Aliases are followed, and what they repeat is counted against

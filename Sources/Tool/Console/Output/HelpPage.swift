@@ -1,4 +1,4 @@
-import Messages
+import Localization
 
 /// A page of `--help` in the reader's language. The argument parser writes it in English; its form is kept.
 package struct HelpPage {

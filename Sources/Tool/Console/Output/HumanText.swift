@@ -1,5 +1,5 @@
-import Files
-import Messages
+import Localization
+import Tabular
 
 /// Text from anywhere, made fit for a person's terminal.
 package enum HumanText {

@@ -1,6 +1,6 @@
 import Core
 import Glibc
-import Messages
+import Localization
 
 /// How far a long work has come, as one line.
 package struct ProgressState: Sendable, Equatable {

@@ -1,7 +1,7 @@
 import Core
-import Files
 import JSON
 import Records
+import Tabular
 
 /// Many records as text, page by page, so that memory does not grow with their number.
 ///

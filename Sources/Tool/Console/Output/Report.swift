@@ -1,7 +1,7 @@
 import Core
-import Files
 import JSON
-import Messages
+import Localization
+import Tabular
 
 /// `-o`.
 package enum OutputFormat: String, Sendable, CaseIterable {

@@ -1,5 +1,5 @@
 import Core
-import Messages
+import Localization
 import Reports
 
 extension ReportDocument {

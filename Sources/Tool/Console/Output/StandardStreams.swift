@@ -1,6 +1,6 @@
 import Core
 import Glibc
-import Messages
+import Localization
 
 /// Data goes to the standard output, everything else to the standard error.
 package enum StandardStreams {

@@ -1,6 +1,6 @@
 import Core
 import JSON
-import Messages
+import Localization
 
 /// Values of Kho's own members for which a report names no style. The member's name tells what they are.
 ///

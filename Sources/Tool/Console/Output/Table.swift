@@ -1,6 +1,6 @@
 import Core
 import JSON
-import Messages
+import Localization
 import Records
 
 /// Rows in aligned columns, as a person reads them.

@@ -1,6 +1,6 @@
 import Core
 import Glibc
-import Messages
+import Localization
 
 /// How this command reaches its cluster, and where each part of that was said: flags before `KHO_*` variables before the context
 /// before `/etc/kho/kho.toml`.

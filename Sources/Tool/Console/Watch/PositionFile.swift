@@ -1,7 +1,7 @@
 import Core
 import Glibc
 import JSON
-import Messages
+import Localization
 
 /// The file in which `kho watch` keeps how far it has printed, and of what. Locked from `init` until `close`; owned by
 /// one task.

@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// How changes of the catalogue are shown.
 extension ChangeOutcome {

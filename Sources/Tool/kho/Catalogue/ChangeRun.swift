@@ -1,7 +1,7 @@
 import Catalogue
 import Console
 import KhoClient
-import Messages
+import Localization
 
 /// What changes of the catalogue did, or would do.
 struct ChangeOutcome: Sendable {

@@ -1,7 +1,7 @@
 import Catalogue
 import Console
 import KhoClient
-import Messages
+import Localization
 
 /// Says on the standard error what agreements grant, for a command that gives rights back by a code alone.
 ///

@@ -1,7 +1,7 @@
 import Catalogue
 import Console
 import KhoClient
-import Messages
+import Localization
 
 /// A change of one catalogue object, and where it was asked for.
 struct ObjectChange: Equatable, Sendable {

@@ -1,7 +1,7 @@
 import Catalogue
 import Console
 import KhoClient
-import Messages
+import Localization
 
 /// How listed datasets, and a steward's agreements, are shown.
 enum StewardReports {

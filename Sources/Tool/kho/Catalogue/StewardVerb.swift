@@ -1,7 +1,7 @@
 import ArgumentParser
 import Console
 import KhoClient
-import Messages
+import Localization
 import Records
 
 /// A verb of a steward or an administrator, with the members that its options give.

@@ -1,6 +1,6 @@
 import Console
 import KhoClient
-import Messages
+import Localization
 
 /// An agreement, and the stamps and pauses of an object, as lines for people. Days and times are those of Vietnam.
 struct StewardshipLines {

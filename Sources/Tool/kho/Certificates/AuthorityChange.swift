@@ -2,7 +2,7 @@ import Console
 import Core
 import Cryptography
 import Glibc
-import Messages
+import Localization
 import Records
 
 /// A running cluster goes over to another authority: for a while both are trusted.

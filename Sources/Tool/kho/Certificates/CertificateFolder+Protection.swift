@@ -1,7 +1,7 @@
 import Backup
 import Console
 import Core
-import Messages
+import Localization
 
 /// What `--force` and a renewal must not destroy.
 extension CertificateFolder {

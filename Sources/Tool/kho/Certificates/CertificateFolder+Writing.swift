@@ -2,7 +2,7 @@ import Console
 import Core
 import Cryptography
 import Glibc
-import Messages
+import Localization
 
 /// Changes of the folder. One that fails leaves the earlier files as they were.
 extension CertificateFolder {

@@ -1,7 +1,7 @@
 import Console
 import Core
 import Glibc
-import Messages
+import Localization
 
 /// The folder of `--dir`: `ca.crt`, `ca.key` and `NAME.crt`, `NAME.key` of each certificate that was issued.
 package struct CertificateFolder {

@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// Asks the cluster before its certificates are changed, if this machine can reach it.
 struct LockoutCheck {

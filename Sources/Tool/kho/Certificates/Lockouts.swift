@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// Who would be locked out by a change of certificates. A pure value.
 struct Lockouts {

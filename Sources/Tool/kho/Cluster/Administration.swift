@@ -2,7 +2,7 @@ import Configuration
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// The administration ports of a cluster, or of nodes that belong to none yet. Owned by one command.
 struct Administration: Sendable {

@@ -2,7 +2,7 @@ import Configuration
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// The administrative acts of a cluster. Each is in the audit file of the node that answered it.
 struct AuditTrail: Sendable {

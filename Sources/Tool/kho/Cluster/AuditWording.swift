@@ -2,7 +2,7 @@ import Access
 import Catalogue
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// The cells of `kho audit` in the reader's language.
 ///

@@ -3,7 +3,7 @@ import Core
 import Cryptography
 import Glibc
 import KhoClient
-import Messages
+import Localization
 
 /// Draws a backup out of a node into a file. The file gets its name when everything is in it and on the disk; until then it has one that no other download has,
 /// `FILE.part-…`. Where the disk is full it calls `makeRoom`, and goes on if that says that something was deleted.

@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 import Records
 
 /// A backup that a node has begun. The node is told how it ends, since only a stored one counts.

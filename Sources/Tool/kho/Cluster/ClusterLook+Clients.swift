@@ -1,5 +1,5 @@
 import KhoClient
-import Messages
+import Localization
 
 /// Whether anybody answers clients, and who was taken out of service.
 extension ClusterLook {

@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// Whether the nodes can write their disclosure logs.
 extension ClusterLook {

@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// Whether the indexes do what their definitions promise.
 extension ClusterLook {

@@ -1,6 +1,6 @@
 import Console
 import KhoClient
-import Messages
+import Localization
 
 /// The cluster's level: what entries of its log make, and so which releases can run its nodes.
 extension ClusterLook {

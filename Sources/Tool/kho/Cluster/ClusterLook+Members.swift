@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// Why a change of the members, or of their offices, is not made.
 struct Obstacle: Error {

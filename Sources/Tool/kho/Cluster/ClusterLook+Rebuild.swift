@@ -1,6 +1,6 @@
 import Console
 import KhoClient
-import Messages
+import Localization
 
 /// Whether a node's state may be replaced. Nothing takes back the mark that a state is damaged.
 extension ClusterLook {

@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// Whether nodes may restart one after the other, and whose turn it is.
 extension ClusterLook {

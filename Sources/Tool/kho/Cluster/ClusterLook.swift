@@ -2,7 +2,7 @@ import Configuration
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// How the members of a cluster are, as each says of itself at about the same moment.
 struct ClusterLook: Sendable {

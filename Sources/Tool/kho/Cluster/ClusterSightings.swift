@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// Which cluster has answered at which address, and what follows from that for a command.
 struct ClusterSightings: Equatable, Sendable {

@@ -1,9 +1,9 @@
 import Console
 import Core
-import Files
 import KhoClient
-import Messages
+import Localization
 import Synchronization
+import Tabular
 
 extension KhoClient {
     /// The dataset of this code as the caller sees it. One that there is not and one of which the caller sees nothing give the same error, which

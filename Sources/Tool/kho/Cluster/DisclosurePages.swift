@@ -1,7 +1,7 @@
 import Console
 import Core
-import Files
 import JSON
+import Tabular
 
 /// The lines that a search finds as text, piece by piece, so that memory does not grow with their number.
 struct DisclosurePages {

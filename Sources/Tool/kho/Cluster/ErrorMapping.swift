@@ -1,6 +1,6 @@
 import Console
 import KhoClient
-import Messages
+import Localization
 
 extension CommandError {
     static let unreachableNumber: UInt16 = 8007

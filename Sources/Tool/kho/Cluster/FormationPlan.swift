@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// A node as it says of itself on its administration port (`node.identify`).
 @dynamicMemberLookup struct IdentifiedNode: Equatable, Sendable {

@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 import Node
 
 /// What is left of a cluster, as its members say before a node begins a new one with its data.

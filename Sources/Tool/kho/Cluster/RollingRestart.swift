@@ -2,7 +2,7 @@ import Configuration
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// Has nodes restart one after the other, so that the cluster serves all the time.
 struct RollingRestart {

@@ -2,7 +2,7 @@ import Console
 import Core
 import Cryptography
 import KhoClient
-import Messages
+import Localization
 
 /// Where the methods of stewardship are called: at the query nodes if the certificate is a consumer's, and at the
 /// administration ports otherwise. Each call has a connection of its own.

@@ -2,7 +2,7 @@ import ArgumentParser
 import Catalogue
 import Console
 import KhoClient
-import Messages
+import Localization
 
 // What is done with one agreement, by a steward or an administrator.
 extension AgreementCommand {

@@ -2,7 +2,7 @@ import ArgumentParser
 import Catalogue
 import Console
 import KhoClient
-import Messages
+import Localization
 
 /// `kho apply`
 struct ApplyCommand: AsyncParsableCommand {

@@ -2,7 +2,7 @@ import ArgumentParser
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 import Records
 
 /// `kho audit`

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Console
 import KhoClient
-import Messages
+import Localization
 
 extension CatalogueCommand {
     /// `kho catalogue [WORDS]`

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Console
 import Core
-import Messages
+import Localization
 
 extension CertCommand {
     /// `kho cert renew`

@@ -2,7 +2,7 @@ import ArgumentParser
 import Configuration
 import Console
 import KhoClient
-import Messages
+import Localization
 
 /// `kho cluster`
 struct ClusterCommand: ParsableCommand {

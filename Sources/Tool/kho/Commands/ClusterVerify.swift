@@ -3,7 +3,7 @@ import Configuration
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 extension ClusterCommand {
     /// `kho cluster verify`

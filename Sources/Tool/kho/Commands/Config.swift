@@ -3,7 +3,7 @@ import Configuration
 import Console
 import Core
 import Glibc
-import Messages
+import Localization
 import Node
 
 /// `kho config`

@@ -1,6 +1,6 @@
 import Console
 import Glibc
-import Messages
+import Localization
 
 /// The question before something that cannot be undone.
 enum Confirmation {

@@ -2,7 +2,7 @@ import ArgumentParser
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 import Records
 
 /// `kho dataset check`. It is a scan by a consumer, since administrators have no right to keys.

@@ -1,9 +1,9 @@
 import ArgumentParser
 import Console
 import Core
-import Files
 import Glibc
-import Messages
+import Localization
+import Tabular
 
 /// `kho dataset infer FILE`
 struct DatasetInfer: ParsableCommand {

@@ -1,8 +1,8 @@
 import ArgumentParser
 import Console
-import Files
 import KhoClient
-import Messages
+import Localization
+import Tabular
 
 /// `kho delete`
 struct DeleteCommand: AsyncParsableCommand {

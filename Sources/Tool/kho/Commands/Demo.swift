@@ -2,11 +2,11 @@ import ArgumentParser
 import Console
 import Core
 import DemoData
-import Files
 import Harness
 import Imports
 import KhoClient
-import Messages
+import Localization
+import Tabular
 
 /// `kho demo`
 struct DemoCommand: AsyncParsableCommand {

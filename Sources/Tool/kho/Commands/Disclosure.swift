@@ -3,7 +3,7 @@ import Console
 import Core
 import Disclosures
 import KhoClient
-import Messages
+import Localization
 import Node
 import Records
 

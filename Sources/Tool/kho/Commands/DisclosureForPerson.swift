@@ -2,7 +2,7 @@ import Console
 import Core
 import Disclosures
 import KhoClient
-import Messages
+import Localization
 import Records
 
 /// `kho disclosure search --for-person`

@@ -3,7 +3,7 @@ import Console
 import Core
 import Cryptography
 import KhoClient
-import Messages
+import Localization
 import Records
 
 extension DisclosureCommand {

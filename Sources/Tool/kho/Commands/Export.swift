@@ -2,9 +2,9 @@ import ArgumentParser
 import Configuration
 import Console
 import Core
-import Files
 import KhoClient
 import Records
+import Tabular
 
 /// `kho export`
 struct ExportCommand: AsyncParsableCommand {

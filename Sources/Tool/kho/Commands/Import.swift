@@ -1,11 +1,11 @@
 import ArgumentParser
 import Console
 import Core
-import Files
 import Glibc
 import Imports
 import KhoClient
-import Messages
+import Localization
+import Tabular
 
 /// `kho import`
 struct ImportCommand: AsyncParsableCommand {

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Console
 import KhoClient
-import Messages
+import Localization
 
 /// `kho index`
 struct IndexCommand: ParsableCommand {

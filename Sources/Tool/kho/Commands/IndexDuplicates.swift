@@ -1,7 +1,7 @@
 import ArgumentParser
 import Console
-import Files
 import KhoClient
+import Tabular
 
 extension IndexCommand {
     /// `kho index duplicates`. It is a scan by a consumer, since administrators have no right to keys or values.

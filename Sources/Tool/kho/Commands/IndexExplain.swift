@@ -2,7 +2,7 @@ import ArgumentParser
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 extension IndexCommand {
     /// `kho index explain`

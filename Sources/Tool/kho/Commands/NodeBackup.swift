@@ -4,7 +4,7 @@ import Console
 import Core
 import Glibc
 import KhoClient
-import Messages
+import Localization
 import Node
 import Records
 

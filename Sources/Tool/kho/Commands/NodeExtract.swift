@@ -1,10 +1,10 @@
 import ArgumentParser
 import Console
 import Core
-import Files
-import Messages
+import Localization
 import Node
 import Records
+import Tabular
 
 extension NodeCommand {
     /// `kho node extract`

@@ -4,7 +4,7 @@ import Core
 import Cryptography
 import JSON
 import KhoClient
-import Messages
+import Localization
 import Records
 import Tokens
 

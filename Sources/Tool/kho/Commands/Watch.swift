@@ -2,7 +2,7 @@ import ArgumentParser
 import Console
 import Core
 import Glibc
-import Messages
+import Localization
 
 /// `kho watch`
 struct WatchCommand: AsyncParsableCommand {

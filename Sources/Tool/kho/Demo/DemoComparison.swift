@@ -2,7 +2,7 @@ import Console
 import Core
 import DemoData
 import KhoClient
-import Messages
+import Localization
 
 /// Asks the same as each party, and shows the answers side by side.
 struct DemoComparison {

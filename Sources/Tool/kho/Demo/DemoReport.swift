@@ -1,6 +1,6 @@
 import Console
 import Core
-import Messages
+import Localization
 
 /// A check of the demonstration that did not hold.
 struct DemoFailure: Error {

@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 import Records
 import Reports
 

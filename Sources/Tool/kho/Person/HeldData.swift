@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 extension Limits {
     /// Records of one person that `kho person` takes from one dataset. More are a placeholder that many records share.

@@ -1,6 +1,6 @@
 import Console
 import Core
-import Messages
+import Localization
 import Records
 import Reports
 

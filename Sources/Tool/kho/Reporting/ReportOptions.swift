@@ -1,9 +1,9 @@
 import ArgumentParser
 import Console
 import Core
-import Files
-import Messages
+import Localization
 import Reports
+import Tabular
 
 /// Where a report goes, in which form and in which language.
 struct ReportOptions: ParsableArguments {

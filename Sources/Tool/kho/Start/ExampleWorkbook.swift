@@ -1,7 +1,7 @@
 import Console
 import Core
-import Files
 import Records
+import Tabular
 
 /// A small list of invented pharmacies, on which a new user can try `kho dataset infer` and `kho import`.
 enum ExampleWorkbook {

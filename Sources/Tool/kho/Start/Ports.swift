@@ -1,7 +1,7 @@
 import Console
 import Core
 import Glibc
-import Messages
+import Localization
 
 /// Looks at TCP ports before and after a process opens them.
 enum Ports {

@@ -2,7 +2,7 @@ import Console
 import Core
 import Cryptography
 import Glibc
-import Messages
+import Localization
 import Records
 
 /// The certificates of a folder of `kho start`: made by its first start, and renewed by each later one.

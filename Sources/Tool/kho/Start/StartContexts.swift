@@ -1,6 +1,6 @@
 import Console
 import Core
-import Messages
+import Localization
 
 /// The contexts `admin` and `owner` of a folder. Every start saves them, so they come back when their file was deleted
 /// and follow a folder that was moved. Contexts of other clusters never change.

@@ -2,7 +2,7 @@ import Console
 import Core
 import Glibc
 import Harness
-import Messages
+import Localization
 
 /// The folder of `kho start`: where its files are, and how far its first start has come.
 struct StartFolder: Sendable {

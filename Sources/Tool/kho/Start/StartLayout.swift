@@ -1,7 +1,7 @@
 import Configuration
 import Console
 import Core
-import Messages
+import Localization
 import Node
 
 /// What the configurations of a folder say now. They are the user's to edit, and nothing else records the addresses.

@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// One `kho start`, from the start of its processes to their end. Owned by the command's task.
 final class StartRun {

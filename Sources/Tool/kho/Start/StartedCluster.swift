@@ -1,7 +1,7 @@
 import Console
 import Core
 import KhoClient
-import Messages
+import Localization
 
 /// The two nodes of `kho start`, as their administrator reaches them.
 struct StartedCluster: Sendable {

@@ -3,7 +3,7 @@ import Core
 import Glibc
 import Harness
 import KhoClient
-import Messages
+import Localization
 import Node
 import Synchronization
 

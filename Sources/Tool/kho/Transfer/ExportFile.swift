@@ -1,8 +1,8 @@
 import Console
 import Core
-import Files
 import Glibc
 import JSON
+import Tabular
 import Wire
 
 /// Where an export goes: the standard output, or a file with its state beside it (`FILE.kho-export`), so that an interrupted export can go on behind the

@@ -1,8 +1,8 @@
 import ArgumentParser
 import Console
-import Files
 import Imports
 import KhoClient
+import Tabular
 
 /// The forms in which an export writes records.
 enum ExportFormat: String, CaseIterable, Sendable {

@@ -1,9 +1,9 @@
 import Console
 import Core
-import Files
 import Glibc
 import KhoClient
-import Messages
+import Localization
+import Tabular
 
 /// The loop of `kho watch`: asks, prints the answer, and then saves its position.
 struct Follower {

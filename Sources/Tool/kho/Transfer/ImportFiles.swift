@@ -1,8 +1,8 @@
 import Console
 import Core
-import Files
 import Glibc
 import Imports
+import Tabular
 
 /// The files that an import writes beside its own: the rejects, and how far it is. The rejects first: what the state
 /// calls settled must be in their file.

@@ -1,10 +1,10 @@
 import Console
 import Core
-import Files
 import Glibc
 import Imports
 import JSON
-import Messages
+import Localization
+import Tabular
 
 /// How far an import has come, durably, and how it reads its file: in `FILE.kho-import`, or in the user's folder for such states.
 ///

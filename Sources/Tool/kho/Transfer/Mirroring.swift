@@ -1,9 +1,9 @@
 import Console
 import Core
-import Files
 import Imports
 import KhoClient
-import Messages
+import Localization
+import Tabular
 
 /// `kho import --mirror`: removes the records that the file does not have. Half a file is the usual accident, so somebody has to say
 /// how many records may go, before anything is written.

@@ -1,10 +1,10 @@
 import Console
 import Core
-import Files
 import Glibc
 import Imports
 import KhoClient
-import Messages
+import Localization
+import Tabular
 
 extension OpenedFile {
     /// Opens the file that `kho import` was given; `-` is the standard input.

@@ -1,6 +1,6 @@
 import ArgumentParser
-import Files
 import Imports
+import Tabular
 
 /// What somebody says of a file that is read. Each is asked for by name where the file leaves it open, so `--help-hidden`
 /// alone shows them, except for `--key-from`.

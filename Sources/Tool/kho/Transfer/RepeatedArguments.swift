@@ -1,4 +1,4 @@
-import Messages
+import Localization
 
 /// The arguments of the running command, for a remedy that repeats it: with its context, filter and other options.
 struct RepeatedArguments {
