@@ -124,7 +124,7 @@ package struct EngineRun {
         var out = ByteWriter(capacity: 64 << 10)
         let ahead = RecordsAhead()
         var gathered = GetBatch.Gathered()
-        var requests = RequestFigures()
+        var requests = RequestMetrics()
         return try measure(meter) { batch in
             out.bytes.removeAll(keepingCapacity: true)
             let bytes = frames[batch]

@@ -56,7 +56,7 @@ extension KhoTarget {
 
     /// How many indexes every query node can use. Throws if a build has stood still for five minutes.
     func readyIndexes() async throws -> Int {
-        var lists: [[IndexFigures]] = []
+        var lists: [[IndexStatistics]] = []
         for node in nodes { lists.append(try await node.call(.indexList, IndexListRequest())) }
         let (entries, now) = (lists.joined().reduce(0) { $0 + $1.entries }, MonotonicTime.now())
         if lastBuilt?.entries != entries { lastBuilt = (entries, now) }

@@ -48,9 +48,9 @@ import Testing
     }
 
     /// What a node that runs says, as it is in its own state.
-    func indexes(on node: String) async -> [IndexFigures] {
+    func indexes(on node: String) async -> [IndexStatistics] {
         let answer = await world.ask("index.list").first { $0.node == node }?.answer
-        return ((try? [IndexFigures](document: answer ?? [])) ?? []).filter { $0.dataset == code }
+        return ((try? [IndexStatistics](document: answer ?? [])) ?? []).filter { $0.dataset == code }
     }
 
     /// An administrator's command, whose output must not have the canary.

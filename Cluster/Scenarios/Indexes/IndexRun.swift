@@ -70,7 +70,7 @@ import KhoClient
         }
     }
 
-    func indexes(on nodes: [String]) async -> [(node: String, answer: [IndexFigures])] {
+    func indexes(on nodes: [String]) async -> [(node: String, answer: [IndexStatistics])] {
         await stage.ask(.indexList, nodes, IndexListRequest(dataset: Licences.code))
     }
 

@@ -36,10 +36,10 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - Datasets can have indexes, and agreements the action `probe` (`knowsIndexes`).
     /// - Commands travel to the leader in groups (`groupsProposals`).
     /// - There are rules, stewards, listed datasets, stamps and pauses (`knowsStewardship`).
-    package static let withdrawals = Level(rawValue: 3)
+    package static let three = Level(rawValue: 3)
 
     /// The newest level that this build knows.
-    package static let newest = withdrawals
+    package static let newest = three
 
     /// The first release that knows the level; nil for a level that this build does not know.
     package var release: String? {
@@ -76,31 +76,31 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - An added agreement never takes the conditions `absent` and `present` from a writer.
     /// - What is shown can be made in another cluster: agreements on deleted fields, code lists that name themselves.
     /// - The order of a principal's attributes is no change.
-    package var keepsWithdrawals: Bool { self >= .withdrawals }
+    package var keepsWithdrawals: Bool { self >= .three }
 
     /// Whether a write can say by which catalogue its names became numbers, and is refused if that has changed since.
-    package var checksDescriptions: Bool { self >= .withdrawals }
+    package var checksDescriptions: Bool { self >= .three }
 
     /// Whether `require` takes several values for a claim, names nested claims, and matches one word of `scope`.
-    package var knowsClaimForms: Bool { self >= .withdrawals }
+    package var knowsClaimForms: Bool { self >= .three }
 
     /// Whether a dataset's key can have a title.
-    package var knowsKeyTitles: Bool { self >= .withdrawals }
+    package var knowsKeyTitles: Bool { self >= .three }
 
     /// Whether nodes keep a disclosure log, and the state takes its marks.
-    package var logsDisclosures: Bool { self >= .withdrawals }
+    package var logsDisclosures: Bool { self >= .three }
 
     /// Whether a dataset can say `changes: true`, and the state notes since when rights have held.
-    package var keepsChanges: Bool { self >= .withdrawals }
+    package var keepsChanges: Bool { self >= .three }
 
     /// Whether a dataset can have secondary indexes, and an agreement the action `probe`.
-    package var knowsIndexes: Bool { self >= .withdrawals }
+    package var knowsIndexes: Bool { self >= .three }
 
     /// Whether every member reads a message that forwards several commands. It changes nothing that an entry makes.
-    package var groupsProposals: Bool { self >= .withdrawals }
+    package var groupsProposals: Bool { self >= .three }
 
     /// Whether the catalogue holds rules, stewards, listed datasets, references, stamps and pauses.
-    package var knowsStewardship: Bool { self >= .withdrawals }
+    package var knowsStewardship: Bool { self >= .three }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }

@@ -7,7 +7,7 @@ extension ReportDocument {
     /// - Parameters:
     ///   - language: chooses among the owners' names.
     ///   - address: of a dataset's page, by its code; nil if it has none.
-    package init(_ figures: SharingFigures, in language: Language, address: (String) -> String? = { _ in nil }) {
+    package init(_ figures: SharingStatistics, in language: Language, address: (String) -> String? = { _ in nil }) {
         let isPublished = figures.index == nil
         var notes: [Message] = [
             "Datasets and agreements in force are today's. Requests include those of the owner's own systems.",
@@ -23,7 +23,7 @@ extension ReportDocument {
             notes.append("The month is not closed, so its figures will change.")
         }
         let records: [ReportColumn] = isPublished ? [] : ["records"]
-        func section(_ title: Message, _ parties: [SharingFigures.Party], addsDatasets: Bool) -> ReportSection {
+        func section(_ title: Message, _ parties: [SharingStatistics.Party], addsDatasets: Bool) -> ReportSection {
             let rows = parties.map { $0.numbers(withRecords: !isPublished) }
             let columns: [ReportColumn] =
                 ["number of datasets", "agreements in force", "requests"] + records
@@ -74,13 +74,13 @@ extension ReportDocument {
     }
 }
 
-extension SharingFigures.Reads {
+extension SharingStatistics.Reads {
     fileprivate func numbers(withRecords: Bool) -> [Int64] {
         withRecords ? [requests, records ?? 0, downloads] : [requests, downloads]
     }
 }
 
-extension SharingFigures.Party {
+extension SharingStatistics.Party {
     fileprivate var cell: ReportCell {
         if let name = name ?? agency { return .text(name) }
         return .message(isPublic ? "The public" : .anotherAgency)

@@ -62,7 +62,7 @@ package final class AccessPlan: Sendable {
     /// Whether there is a field that every record shows, so that its reader knows which keys there are.
     package let showsEveryKey: Bool
     /// Whether some of the grants, without the others, would allow a put only by a condition. Such a writer may put if absent, and
-    /// a further grant must not take that away. False below `Level.withdrawals`.
+    /// a further grant must not take that away. False below `Level.three`.
     package let putsByCondition: Bool
     /// Nil if nothing that the plan shows has to be logged: it is not personal, or the level keeps no log.
     package let personal: PersonalData?

@@ -42,7 +42,7 @@ package struct IndexPath: Sendable {
     }
 
     /// Whether it has a use for every field of the question's filter, so that another index would hardly be better.
-    package func covers(_ question: Question) -> Bool {
+    package func covers(_ question: Query) -> Bool {
         let bound = FieldMask(index.columns.prefix(boundColumns).lazy.map(\.field))
         return entryFilter != nil || ranges.isEmpty || question.filter?.fields.isSubset(of: bound) ?? true
     }

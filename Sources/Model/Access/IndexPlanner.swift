@@ -8,7 +8,7 @@ import Records
 /// Pure. It knows the catalogue and the question, never a record or a statistic. The selection's keys play no part:
 /// they narrow what is read, and imply no visibility.
 package struct IndexPlanner {
-    let question: Question
+    let question: Query
     let filter: ColumnTest
     /// The grants of the question's action.
     private let grants: [(fields: FieldMask, condition: ColumnTest)]
@@ -21,7 +21,7 @@ package struct IndexPlanner {
     static let workMax = 50_000
 
     /// - Parameter schema: the whole dataset's, since row conditions see hidden fields too.
-    package init(_ question: Question, through plan: AccessPlan, schema: Schema) {
+    package init(_ question: Query, through plan: AccessPlan, schema: Schema) {
         self.question = question
         filter = ColumnTest(question.filter, schema)
         named = question.filter?.fields ?? .none

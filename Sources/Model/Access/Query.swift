@@ -3,7 +3,7 @@ import Core
 import Records
 
 /// What a SCAN or a COUNT asks about fields: its filter, and its order or its group.
-package struct Question: Sendable {
+package struct Query: Sendable {
     /// By one column, null lowest, then by key. Descending is the exact reverse.
     package struct Order: Sendable {
         package let column: Column
@@ -89,7 +89,7 @@ package struct Question: Sendable {
 extension MaskedRecord {
     /// Whether the record belongs to the answer.
     @inline(__always)
-    package func answers(_ question: borrowing Question) -> Bool {
+    package func answers(_ question: borrowing Query) -> Bool {
         if let field = question.arrangedBy, !mask.contains(field) { return false }
         return question.filter.map { fulfils($0) } ?? true
     }

@@ -3,7 +3,7 @@ import Core
 import Records
 
 /// Questions that no index served and that differ in their literals only: what `kho index advise` shows.
-package struct QuestionShape: Equatable, Sendable {
+package struct QueryShape: Equatable, Sendable {
     /// The dataset's code.
     package let dataset: String
     /// Fields and operators, as `SCAN WHERE owner = ? UNDER commune = ? ORDER BY licence_date`. `UNDER` has the row
@@ -16,7 +16,7 @@ package struct QuestionShape: Equatable, Sendable {
     package var nanoseconds: UInt64 = 0
 
     /// Without columns and figures.
-    package init(_ question: Question, through plan: AccessPlan, dataset: Dataset) {
+    package init(_ question: Query, through plan: AccessPlan, dataset: Dataset) {
         func name(_ field: FieldID) -> String { dataset.schema.field(field)?.name ?? "deleted_\(field)" }
         func shape(_ node: Condition.Node, isFolded: Bool = false) -> String {
             func column(_ field: FieldID) -> String { Column(field, isFolded: isFolded).text(name(field)) }
@@ -80,7 +80,7 @@ extension IndexPlanner {
             plan.grants.contains(where: { $0.actions.contains(.scan) && $0.fields.contains(column.field) })
         else { return false }
         return
-            (try? IndexPlanner(Question(orderedBy: column), through: plan, schema: schema).path(through: index).get())
+            (try? IndexPlanner(Query(orderedBy: column), through: plan, schema: schema).path(through: index).get())
             != nil
     }
 }

@@ -11,7 +11,7 @@ extension Agreement {
     func isOver(at time: LogTime) -> Bool { state == .revoked || state == .ended || until.map { $0 <= time } ?? false }
 
     /// Withdrawn by the consumer, or refused by the owner.
-    func answering(_ act: Stamp.Act, reason: String?, _ acting: Acting) throws(CatalogueError) -> Agreement {
+    func answering(_ act: Stamp.Act, reason: String?, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
         if state == .revoked, decided?.act == act { return self }
         guard state == .proposed else {
             let fact = "the agreement is no proposal any more: its state is \(state.rawValue)"
@@ -23,7 +23,7 @@ extension Agreement {
         return new
     }
 
-    func revoking(reason: String?, _ acting: Acting) throws(CatalogueError) -> Agreement {
+    func revoking(reason: String?, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
         guard state != .revoked else { return self }
         guard state != .proposed || reason != nil || !acting.isSteward else {
             throw CatalogueError(path: "reason", message: "a proposal is refused with a reason")
@@ -35,7 +35,7 @@ extension Agreement {
     }
 
     /// An administrator's suspension replaces a steward's, and never the other way round.
-    func suspending(reason: String?, _ acting: Acting) throws(CatalogueError) -> Agreement {
+    func suspending(reason: String?, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
         guard state != .revoked else { throw Self.staysRevoked }
         // Otherwise a steward could suspend what an administrator has ended, and then lift its own suspension.
         if acting.isSteward { try expectApprovedOnce() }
@@ -63,12 +63,12 @@ extension Agreement {
     }
 
     /// An agreement that was approved before there were stamps must not look like a draft once it is out of force.
-    private mutating func rememberApproval(of old: Agreement, _ acting: Acting) {
+    private mutating func rememberApproval(of old: Agreement, _ acting: CommandActor) {
         if old.state == .approved, answered == nil { answered = acting.stamp(.approve) }
     }
 
     /// Leaves the stamps of an administrator's document that has made this agreement of the old one.
-    mutating func stamp(replacing old: Agreement?, _ acting: Acting) {
+    mutating func stamp(replacing old: Agreement?, _ acting: CommandActor) {
         guard self != old else { return }
         if let old { rememberApproval(of: old, acting) }
         switch state {

@@ -2,7 +2,7 @@ import Core
 import Records
 
 extension Catalogue {
-    mutating func applyAgreement(_ document: Document, _ acting: Acting?) throws(CatalogueError) -> CatalogueResult {
+    mutating func applyAgreement(_ document: Document, _ acting: CommandActor?) throws(CatalogueError) -> CatalogueResult {
         var agreement = try agreement(describedBy: document)
         let old = self.agreement(code: agreement.code)
         if old?.state == .revoked { throw Agreement.staysRevoked }
@@ -38,7 +38,7 @@ extension Catalogue {
             members.append("recordsADay")
         } else if document["recordsADay"] != nil {
             throw CatalogueError(
-                path: "recordsADay", message: "agreements have it from level \(Level.withdrawals) on; kho cluster upgrade raises the level")
+                path: "recordsADay", message: "agreements have it from level \(Level.three) on; kho cluster upgrade raises the level")
         }
         try expectStewardship(for: document["reference"], at: "reference", of: "agreements")
         if level.knowsStewardship { members.append("reference") }
@@ -127,7 +127,7 @@ extension Catalogue {
         for (place, document) in documents.enumerated() {
             if document == "probe", !level.knowsIndexes {
                 throw CatalogueError(
-                    path: "actions[\(place)]", message: "agreements have it from level \(Level.withdrawals) on; kho cluster upgrade raises the level")
+                    path: "actions[\(place)]", message: "agreements have it from level \(Level.three) on; kho cluster upgrade raises the level")
             }
             guard let name = document.string, let action = names.first(where: { $0.0 == name })?.1 else {
                 throw CatalogueError(
@@ -141,7 +141,7 @@ extension Catalogue {
     }
 
     /// `*` means every field that there is when the agreement first says so: any other field is granted by name alone.
-    /// Below `Level.withdrawals` it means every field each time.
+    /// Below `Level.three` it means every field each time.
     private func fields(
         _ reader: DocumentReader, of dataset: Dataset, old: Agreement?
     ) throws(CatalogueError) -> FieldMask {

@@ -4,7 +4,7 @@ import Records
 /// Approving an agreement, which can only narrow it, and keeping what the owner has decided from older files.
 extension Catalogue {
     /// The agreement in force, narrowed as the document says.
-    func approved(_ old: Agreement, _ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Agreement {
+    func approved(_ old: Agreement, _ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
         guard old.state != .revoked || old.decided?.act != .withdraw else {
             throw CatalogueError(path: "code", message: "the consumer has withdrawn the proposal, and it stays revoked")
         }

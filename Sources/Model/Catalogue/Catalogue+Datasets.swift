@@ -17,10 +17,10 @@ extension Catalogue {
         if level.knowsIndexes { members.append("indexes") }
         if level.knowsStewardship { members.append("listed") }
         if document["about"] != nil, !level.knowsAbout { throw Self.tooEarly("about", for: .completedDocuments) }
-        if document["keyTitle"] != nil, !level.knowsKeyTitles { throw Self.tooEarly("keyTitle", for: .withdrawals) }
-        if document["person"] != nil, !level.logsDisclosures { throw Self.tooEarly("person", for: .withdrawals) }
-        if document["changes"] != nil, !level.keepsChanges { throw Self.tooEarly("changes", for: .withdrawals) }
-        if document["indexes"] != nil, !level.knowsIndexes { throw Self.tooEarly("indexes", for: .withdrawals) }
+        if document["keyTitle"] != nil, !level.knowsKeyTitles { throw Self.tooEarly("keyTitle", for: .three) }
+        if document["person"] != nil, !level.logsDisclosures { throw Self.tooEarly("person", for: .three) }
+        if document["changes"] != nil, !level.keepsChanges { throw Self.tooEarly("changes", for: .three) }
+        if document["indexes"] != nil, !level.knowsIndexes { throw Self.tooEarly("indexes", for: .three) }
         try expectStewardship(for: document["listed"], at: "listed", of: "datasets")
         let reader = try DocumentReader(
             document, level: level, allowed: level.correctsRights ? members + ["keySensitivity", "about"] : members)

@@ -130,7 +130,7 @@ extension Catalogue {
         guard level.knowsClaimForms else {
             throw CatalogueError(
                 path: path,
-                message: "a claim can have several values from level \(Level.withdrawals) on; kho cluster upgrade")
+                message: "a claim can have several values from level \(Level.three) on; kho cluster upgrade")
         }
         guard (1...Limits.issuerRequiredValues).contains(list.count) else {
             throw CatalogueError(path: path, message: "expected 1 to \(Limits.issuerRequiredValues) values")

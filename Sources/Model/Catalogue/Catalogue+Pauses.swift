@@ -4,7 +4,7 @@ import Records
 /// Announcing and cancelling pauses. A pause is a suspension: no steward ends an administrator's, and an administrator
 /// ends a steward's only with a reference.
 extension Catalogue {
-    func paused(_ old: Agreement, _ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Agreement {
+    func paused(_ old: Agreement, _ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
         var new = old
         new.pauses = try pauses(old.pauses, reader, acting)
         guard new != old else { return old }
@@ -21,7 +21,7 @@ extension Catalogue {
     }
 
     /// A dataset has no `reference`, so its pauses remember the letters that have overridden a steward.
-    func paused(_ old: Dataset, _ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Dataset {
+    func paused(_ old: Dataset, _ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> Dataset {
         var new = old
         new.pauses = try pauses(old.pauses, reader, acting)
         let reference = try reader.optionalText("reference")
@@ -31,11 +31,11 @@ extension Catalogue {
         return new
     }
 
-    private static func overridesSteward(_ pauses: Pauses, _ acting: Acting) -> Bool {
+    private static func overridesSteward(_ pauses: Pauses, _ acting: CommandActor) -> Bool {
         !acting.isSteward && pauses.pending(at: acting.time)?.announced.isBySteward == true
     }
 
-    private func pauses(_ old: Pauses, _ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Pauses {
+    private func pauses(_ old: Pauses, _ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> Pauses {
         let (time, pending) = (acting.time, old.pending(at: acting.time))
         var asked: Pause?
         if try reader.bool("cancel", default: false) {
@@ -67,7 +67,7 @@ extension Catalogue {
     }
 
     /// The pause that the document announces. It never begins before its entry.
-    private func pause(_ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> Pause {
+    private func pause(_ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> Pause {
         let isUrgent = try reader.bool("urgent", default: false)
         guard let from = try reader.moment("from", isEnd: false) ?? (isUrgent ? acting.time : nil) else {
             throw CatalogueError(path: "from", message: "missing")

@@ -4,7 +4,7 @@ import Records
 /// Requests for sharing: agreements in the state `proposed`, under a code that Kho gives.
 extension Catalogue {
     /// Makes a proposal, or finds the one that the same document has made. Nil where the actor is denied.
-    mutating func propose(_ reader: DocumentReader, _ acting: Acting) throws(CatalogueError) -> CatalogueResult? {
+    mutating func propose(_ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> CatalogueResult? {
         let (asker, named) = (try Self.askingAgency(reader), try reader.text("dataset"))
         let (agency, dataset) = (self.agency(code: asker), self.dataset(code: named))
         if acting.isSteward {

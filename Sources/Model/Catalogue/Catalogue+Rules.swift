@@ -29,7 +29,7 @@ extension Catalogue {
 
     mutating func applyRules(_ document: Document) throws(CatalogueError) -> CatalogueResult {
         guard level.knowsStewardship else {
-            let needed = "the catalogue has rules from level \(Level.withdrawals) on; kho cluster upgrade"
+            let needed = "the catalogue has rules from level \(Level.three) on; kho cluster upgrade"
             throw CatalogueError(path: "", message: needed)
         }
         let reader = try DocumentReader(document, level: level, allowed: Self.rulesMembers)
@@ -106,7 +106,7 @@ extension Catalogue {
         guard value != nil, !level.knowsStewardship else { return }
         throw CatalogueError(
             path: path,
-            message: "\(objects) have it from level \(Level.withdrawals) on; kho cluster upgrade raises the level")
+            message: "\(objects) have it from level \(Level.three) on; kho cluster upgrade raises the level")
     }
 }
 

@@ -6,13 +6,13 @@ import Records
 extension Catalogue {
     /// Carries out an act as of a log index and the log's time there. Changes nothing if it throws. Deterministic.
     package mutating func perform(
-        _ act: Act, by actor: PrincipalID, at index: LogIndex, time: LogTime
-    ) throws(ActError) -> ActResult {
+        _ act: StewardCommand, by actor: PrincipalID, at index: LogIndex, time: LogTime
+    ) throws(StewardCommandError) -> ActResult {
         guard let principal = principal(actor), principal.active else { throw .unauthenticated }
         guard principal.role == .administrator || (principal.role == .consumer && principal.steward) else {
             throw .denied
         }
-        let acting = Acting(principal: principal, path: path(of: actor), time: time, endUser: act.endUser)
+        let acting = CommandActor(principal: principal, path: path(of: actor), time: time, endUser: act.endUser)
         let found: CatalogueResult?
         do throws(CatalogueError) { found = try carryOut(act, acting) } catch { throw .refused(error) }
         guard let result = found else { throw .denied }
@@ -33,7 +33,7 @@ extension Catalogue {
     }
 
     /// Nil where the actor is denied.
-    private mutating func carryOut(_ act: Act, _ acting: Acting) throws(CatalogueError) -> CatalogueResult? {
+    private mutating func carryOut(_ act: StewardCommand, _ acting: CommandActor) throws(CatalogueError) -> CatalogueResult? {
         try expectAcceptable(act)
         let reader = try DocumentReader(act.document, level: level, allowed: Self.members(of: act.verb, acting))
         switch act.verb {
@@ -69,10 +69,10 @@ extension Catalogue {
         }
     }
 
-    private func expectAcceptable(_ act: Act) throws(CatalogueError) {
+    private func expectAcceptable(_ act: StewardCommand) throws(CatalogueError) {
         guard level.knowsStewardship else {
             throw CatalogueError(
-                path: "", message: "this needs level \(Level.withdrawals); kho cluster upgrade raises the level")
+                path: "", message: "this needs level \(Level.three); kho cluster upgrade raises the level")
         }
         guard act.document.encoded().count <= Limits.actBytes else {
             throw CatalogueError(path: "", message: "a request has at most \(Limits.actBytes) bytes")
@@ -87,7 +87,7 @@ extension Catalogue {
     }
 
     /// What a verb's document may have. A reference is the letter on which an administrator acts for the owner.
-    private static func members(of verb: Act.Verb, _ acting: Acting) -> [String] {
+    private static func members(of verb: StewardCommand.Verb, _ acting: CommandActor) -> [String] {
         let letter = acting.isSteward ? [] : ["reference"]
         switch verb {
         case .propose:
@@ -100,7 +100,7 @@ extension Catalogue {
     }
 
     /// Nil unless the actor acts for the owner. Only an administrator is told that there is none.
-    private func ownDataset(code: String, _ acting: Acting) throws(CatalogueError) -> Dataset? {
+    private func ownDataset(code: String, _ acting: CommandActor) throws(CatalogueError) -> Dataset? {
         if let dataset = dataset(code: code) { return acting.acts(for: dataset.owner) ? dataset : nil }
         guard !acting.isSteward else { return nil }
         throw CatalogueError(
@@ -108,7 +108,7 @@ extension Catalogue {
     }
 
     /// Nil unless the actor acts for the dataset's owner, or for the consumer.
-    private func ownAgreement(code: String, asConsumer: Bool, _ acting: Acting) throws(CatalogueError) -> Agreement? {
+    private func ownAgreement(code: String, asConsumer: Bool, _ acting: CommandActor) throws(CatalogueError) -> Agreement? {
         guard acting.isSteward else { return try existingAgreement(code: code) }
         guard let agreement = agreement(code: code), let dataset = dataset(agreement.dataset) else { return nil }
         guard asConsumer else { return acting.acts(for: dataset.owner) ? agreement : nil }

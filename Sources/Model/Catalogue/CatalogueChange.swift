@@ -131,7 +131,7 @@ extension Catalogue {
         _ change: CatalogueChange, by actor: PrincipalID?, at index: LogIndex, time: LogTime
     ) throws(CatalogueError) -> CatalogueResult {
         let administrator = level.knowsStewardship ? actor.flatMap { principal($0) } : nil
-        let acting = administrator.map { Acting(principal: $0, path: path(of: $0.id), time: time) }
+        let acting = administrator.map { CommandActor(principal: $0, path: path(of: $0.id), time: time) }
         guard change.kind != .issuer || level.knowsIssuers else { throw Self.issuersUnknown(path: "") }
         var result: CatalogueResult
         switch (change.verb, change.kind) {
@@ -214,7 +214,7 @@ extension Catalogue {
             }
     }
 
-    private mutating func setState(_ document: Document, _ verb: CatalogueChange.Verb, _ acting: Acting?) throws(CatalogueError) -> CatalogueResult {
+    private mutating func setState(_ document: Document, _ verb: CatalogueChange.Verb, _ acting: CommandActor?) throws(CatalogueError) -> CatalogueResult {
         let reader = try DocumentReader(document, level: level, allowed: ["code"])
         let old = try existingAgreement(code: try reader.text("code"))
         guard old.state != .revoked || verb == .revoke else { throw Agreement.staysRevoked }

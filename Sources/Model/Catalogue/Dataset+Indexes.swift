@@ -44,7 +44,7 @@ extension Dataset {
         var (indexes, number) = ([IndexDefinition](), firstNumber)
         for (place, document) in documents.enumerated() {
             let path = "indexes[\(place)]"
-            let own = try DocumentReader(document, level: .withdrawals, path: path, allowed: ["fields", "unique"])
+            let own = try DocumentReader(document, level: .three, path: path, allowed: ["fields", "unique"])
             let columns = try columns(own, "fields", fields: fields, old: old)
             guard (1...Limits.indexColumns).contains(columns.count) else {
                 throw CatalogueError(

@@ -45,7 +45,7 @@ package enum DeletedField {
 extension Dataset {
     var hasDeletedFields: Bool { Int(nextField) - 1 > schema.fields.count }
 
-    /// Parses an agreement's condition, which can name deleted fields from `Level.withdrawals` on.
+    /// Parses an agreement's condition, which can name deleted fields from `Level.three` on.
     func condition(_ text: String, level: Level) throws(ConditionError) -> Condition {
         // Nobody knows a deleted field's kind, and no record is compared with it: the first that fits its values will do.
         let kinds: [ValueKind] = [.string, .int64, .double, .bool]

@@ -221,7 +221,7 @@ package struct Agreement: Equatable, Sendable {
     package var until: LogTime?
     package var state: AgreementState
     /// The dataset's `nextField` when the agreement first had all fields. 0 until then, and only then does `fields: "*"` add
-    /// any. Nil in one that was made below `Level.withdrawals`.
+    /// any. Nil in one that was made below `Level.three`.
     package var starBound: UInt16?
     /// Records with personal data that it shows in a day; nil for any number.
     package var recordsADay: UInt32?

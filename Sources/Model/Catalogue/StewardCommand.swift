@@ -2,7 +2,7 @@ import Core
 import Records
 
 /// A verb of a steward or an administrator on one agreement or dataset, as it is in the log.
-package struct Act: Equatable, Sendable {
+package struct StewardCommand: Equatable, Sendable {
     /// The raw value is the method's name on both ports.
     package enum Verb: String, Sendable, CaseIterable {
         case propose = "agreement.propose"
@@ -54,7 +54,7 @@ package struct Act: Equatable, Sendable {
 }
 
 /// Why an act had no effect. Says nothing of what the actor may not see.
-package enum ActError: Error, Equatable, Sendable {
+package enum StewardCommandError: Error, Equatable, Sendable {
     /// The actor is not registered, or not active.
     case unauthenticated
     /// The actor has no right, or there is no such object.
@@ -73,7 +73,7 @@ package struct ActResult: Equatable, Sendable {
 }
 
 /// Who uses a verb, and when.
-struct Acting {
+struct CommandActor {
     var principal: Principal
     /// `agency/system`.
     var path: String

@@ -171,17 +171,17 @@ extension RawSpan {
 
 extension RecordView {
     /// Where a search through the table has come to.
-    package struct TablePlace {
+    package struct TableOffset {
         fileprivate var entry = RecordLayout.headerBytes
         fileprivate var offset: Int
     }
 
     /// For a first search.
-    package var start: TablePlace { TablePlace(offset: contentStart) }
+    package var start: TableOffset { TableOffset(offset: contentStart) }
 
     /// The field's entry, or nil if the record has none; sought from the place where the last search ended. So fields that are asked for in ascending order cost one
     /// pass over the table. Any other order is as right, and slower.
-    package func slot(of field: FieldID, from place: inout TablePlace) -> Slot? {
+    package func slot(of field: FieldID, from place: inout TableOffset) -> Slot? {
         if place.entry > RecordLayout.headerBytes, bytes.uint16(place.entry - RecordLayout.entryBytes) >= field.rawValue { place = start }
         while place.entry < contentStart {
             let word = bytes.uncheckedUInt64(place.entry)

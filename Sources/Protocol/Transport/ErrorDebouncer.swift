@@ -2,7 +2,7 @@ import Core
 
 /// When a fault of certificate files is told: not before it has lasted, since nobody copies three files at once. A pure
 /// value.
-package struct LastingFault: Sendable {
+package struct ErrorDebouncer: Sendable {
     private static let milliseconds = 30_000.0
 
     private var since: MonotonicTime?
@@ -15,7 +15,7 @@ package struct LastingFault: Sendable {
     /// Notes what was found now, nil for nothing. Returns what is to be told: a fault that has lasted, once.
     package mutating func found(_ fault: String?, now: MonotonicTime) -> String? {
         guard let fault else {
-            self = LastingFault()
+            self = ErrorDebouncer()
             return nil
         }
         let begun = since ?? now

@@ -118,7 +118,7 @@ extension Answering {
 
     /// The same for the same records, and under a key: records keep values of fields that were deleted, and the digest
     /// itself would let a reader try which they are.
-    private func digest(_ figures: DatasetFigures, of dataset: Dataset, _ view: borrowing ReadView) -> UInt128 {
+    private func digest(_ figures: DatasetStatistics, of dataset: Dataset, _ view: borrowing ReadView) -> UInt128 {
         var message = ByteWriter(capacity: 32)
         message.write(raw: Array("digest".utf8))
         message.write(dataset.id.rawValue)

@@ -58,7 +58,7 @@ extension Answering {
     ///   - end: the most bytes that the connection's output may have afterwards.
     ///   - read: nil if the request can show no personal data.
     func writeRecord(
-        _ key: RawSpan, at place: RecordPlace = .unknown, fields: FieldMask?, through plan: AccessPlan, end: Int,
+        _ key: RawSpan, at place: RecordLocation = .unknown, fields: FieldMask?, through plan: AccessPlan, end: Int,
         _ read: LoggedRead?, _ view: borrowing ReadView
     ) throws(StoreError) -> Lookup {
         let (connection, lines) = (connection, worker.turnLines)
@@ -82,7 +82,7 @@ extension Answering {
     /// Answers one GET.
     @inline(never)
     func answerLogged(
-        _ key: RawSpan, at place: RecordPlace, fields: FieldMask?, _ plan: AccessPlan, _ personal: PersonalData,
+        _ key: RawSpan, at place: RecordLocation, fields: FieldMask?, _ plan: AccessPlan, _ personal: PersonalData,
         _ view: borrowing ReadView
     ) {
         guard let read = loggedGet(plan, personal, fields: fields, view) else { return }

@@ -30,13 +30,13 @@ extension Answering {
     /// The question over what the principal may see. A hidden field fails like one that does not exist.
     func question(
         _ paging: Paging, _ plan: AccessPlan, _ view: borrowing ReadView, _ plans: inout PlanCache
-    ) -> Question? {
+    ) -> Query? {
         let isScan = paging.use == .scan
         var isRevocable = false
-        let result: Result<Question, Question.Failure>
-        do throws(Question.Failure) {
+        let result: Result<Query, Query.Failure>
+        do throws(Query.Failure) {
             result = .success(
-                try Question(
+                try Query(
                     isScan ? .scan : .count, filter: paging.selection.filter, order: isScan ? paging.arrangement : "",
                     group: isScan ? "" : paging.arrangement, through: plan
                 ) { list in
@@ -61,8 +61,8 @@ extension Answering {
 
     /// Plans the question in this snapshot.
     func search(
-        _ question: Question, _ plan: AccessPlan, _ progress: SearchProgress, _ view: borrowing ReadView
-    ) -> Search? {
+        _ question: Query, _ plan: AccessPlan, _ progress: SearchProgress, _ view: borrowing ReadView
+    ) -> QueryPlan? {
         do throws(StoreError) {
             var search = try view.search(question, through: plan)
             if progress.isRaceLost { search.raceEntries = 0 }
@@ -75,7 +75,7 @@ extension Answering {
 
     /// Notes how a step was served, for later steps and for administrators.
     func note(
-        _ search: Search, of selection: Selection, _ plan: AccessPlan, _ progress: inout SearchProgress,
+        _ search: QueryPlan, of selection: Selection, _ plan: AccessPlan, _ progress: inout SearchProgress,
         since began: MonotonicTime, _ view: borrowing ReadView
     ) {
         if search.effort.isRaceLost, search.readsDataset { progress.isRaceLost = true }
@@ -83,7 +83,7 @@ extension Answering {
         if let index = search.effort.index {
             if !progress.isNoted { worker.questions.used(index) }
             // It may still be a poor one, such as the commune's for one of its citizens.
-            guard search.effort.records >= QuestionFigures.manyRecords else { return }
+            guard search.effort.records >= QueryMetrics.manyRecords else { return }
         }
         // No advice helps a question that has its index and many records, nor one that is by keys or about everything.
         let question = search.question
@@ -133,7 +133,7 @@ extension Answering {
     }
 
     /// Writes the `asked` line of a request that selects, orders or groups by personal data, unless a limit refuses it.
-    func ask(_ paging: Paging, _ question: Question, in read: LoggedRead) -> Bool {
+    func ask(_ paging: Paging, _ question: Query, in read: LoggedRead) -> Bool {
         let fields = question.fields.intersection(read.personal.fields)
         if worker.turnLines.ask(paging.selection, arrangement: paging.arrangement, about: fields, in: read) {
             return true
@@ -156,7 +156,7 @@ extension Answering {
 
 extension PersonalData {
     /// Whether the request itself tells of a person: by a personal field of its question, or by personal keys.
-    func isAsked(by selection: Selection, _ question: Question) -> Bool {
+    func isAsked(by selection: Selection, _ question: Query) -> Bool {
         hasKeys && selection.hasKeys || !question.fields.intersection(fields).isEmpty
     }
 }

@@ -71,7 +71,7 @@ extension Answering {
         search.wantedRecords = most - (partial?.rows ?? 0)
         if isBrief {
             (search.raceEntries, search.readsDataset) = (Self.brief.entries, false)
-            examinedMax = min(examinedMax, Self.brief.records * Search.recordCost + Self.brief.entries / 4)
+            examinedMax = min(examinedMax, Self.brief.records * QueryPlan.recordCost + Self.brief.entries / 4)
             bytesMax = min(soft, Self.brief.bytes)
         }
         let end: ReadView.ScanEnd

@@ -219,7 +219,7 @@ struct Answering {
     // MARK: Records by their keys
 
     /// Answers one GET of a batch.
-    func answer(_ get: GetBatch.Get, _ key: RawSpan, at place: RecordPlace, _ view: borrowing ReadView, _ plans: inout PlanCache) {
+    func answer(_ get: GetBatch.Get, _ key: RawSpan, at place: RecordLocation, _ view: borrowing ReadView, _ plans: inout PlanCache) {
         guard !connection.isCancelled(stream) else { return fail(.cancelled) }
         guard let plan = plan(get.dataset, for: .get, view, &plans) else { return }
         if plan.showsPersonalData, let personal = plan.personal, personal.isShown(by: get.fields) {

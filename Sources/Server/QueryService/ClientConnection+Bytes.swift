@@ -21,7 +21,7 @@ extension ClientConnection {
 
     /// Whether there is room for the request beside those under way; then it is counted.
     func admit(_ header: FrameHeader, _ opcode: Opcode) -> Bool {
-        guard let operation = RequestFigures.Operation(opcode) else { return true }
+        guard let operation = RequestMetrics.Operation(opcode) else { return true }
         let bytes = RequestBytes.charge(opcode, bodyBytes: header.length)
         let sum = requestBytes.sum + bytes
         if sum > Limits.requestBytesFree + reservedBytes || sum > worker.settings.requestBytesMax {

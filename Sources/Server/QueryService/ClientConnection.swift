@@ -167,7 +167,7 @@ final class ClientConnection: TLSSocketDelegate {
         switch state.receive(header) {
         case .ignore: return
         case let .refuse(error):
-            if let operation = header.opcode.flatMap(RequestFigures.Operation.init) { worker.requests.refused(operation, error.code) }
+            if let operation = header.opcode.flatMap(RequestMetrics.Operation.init) { worker.requests.refused(operation, error.code) }
             write(error, on: header.stream)
         case let .fatal(error): misbehaved(error)
         case let .accept(opcode):

@@ -30,7 +30,7 @@ struct WaitingWatches {
     fileprivate var order: [Group] = []
     /// The end of the last look's snapshot; nil while no look is scheduled.
     fileprivate var looked: ChangeCursor?
-    /// `TurnFigures.turns` at the last look.
+    /// `TurnMetrics.turns` at the last look.
     fileprivate var turns = 0
 }
 

@@ -26,7 +26,7 @@ final class LoopWorker: @unchecked Sendable {
     let settings: QuerySettings
     let audit: @Sendable (QueryEvent) -> Void
     let auditDurably: @Sendable (QueryEvent) async -> Bool
-    let desk: StewardDesk
+    let desk: StewardService
     /// What all connections of the server occupy together.
     let occupancy: Occupancy
     // It calls nothing while it changes.
@@ -68,9 +68,9 @@ final class LoopWorker: @unchecked Sendable {
     private let ahead = RecordsAhead()
     /// Room for the connections that a turn has answered. Empty between turns.
     private var answeredRoom: [ClientConnection] = []
-    var figures = TurnFigures()
-    @exclusivity(unchecked) var requests = RequestFigures()
-    var questions = QuestionFigures()
+    var figures = TurnMetrics()
+    @exclusivity(unchecked) var requests = RequestMetrics()
+    var questions = QueryMetrics()
     var keptViews = KeptViews()
     var largeWrites: LargeWrites
     /// Commands that this turn of the loop has read.
@@ -89,7 +89,7 @@ final class LoopWorker: @unchecked Sendable {
     init(
         eventLoop: any EventLoop, number: Int, replica: Replica, store: StateStore, settings: QuerySettings, occupancy: Occupancy,
         certificateEnds: CertificateEnds, disclosures: DisclosureLog, charges: DailyCharges, backlogBytes: Int,
-        desk: StewardDesk, audit: @escaping @Sendable (QueryEvent) -> Void, auditDurably: @escaping @Sendable (QueryEvent) async -> Bool
+        desk: StewardService, audit: @escaping @Sendable (QueryEvent) -> Void, auditDurably: @escaping @Sendable (QueryEvent) async -> Bool
     ) {
         self.eventLoop = eventLoop
         self.number = number

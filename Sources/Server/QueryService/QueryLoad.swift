@@ -27,7 +27,7 @@ package struct QueryLoad: Equatable, Sendable {
 }
 
 /// What an event loop has done in its turns: a turn answers some of the requests that are ready, and between two of them sockets are read.
-package struct TurnFigures: Equatable, Sendable {
+package struct TurnMetrics: Equatable, Sendable {
     /// Turns so far.
     package var turns = 0
     /// The most requests that take long, or steps of them, in one turn.

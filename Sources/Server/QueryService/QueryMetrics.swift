@@ -4,7 +4,7 @@ import Core
 import Store
 
 /// Which indexes one event loop has used, and which questions none served. Holds no literal, key or value.
-struct QuestionFigures {
+struct QueryMetrics {
     private struct Key: Hashable {
         let dataset: String
         let text: String
@@ -12,7 +12,7 @@ struct QuestionFigures {
 
     /// Requests by the number of the index.
     private(set) var uses: [UInt32: UInt64] = [:]
-    private var shapes: [Key: QuestionShape] = [:]
+    private var shapes: [Key: QueryShape] = [:]
 
     /// Shapes that are kept. A new one takes the place of the cheapest.
     static let shapesMax = 256
@@ -20,15 +20,15 @@ struct QuestionFigures {
     /// Records that a step reads by an index before its question is kept too.
     static let manyRecords = 256
 
-    var all: [QuestionShape] { Array(shapes.values) }
+    var all: [QueryShape] { Array(shapes.values) }
 
     mutating func used(_ index: UInt32) { uses[index, default: 0] += 1 }
 
     /// Notes a step that no index served.
     mutating func missed(
-        _ question: Question, _ plan: AccessPlan, _ dataset: Dataset, isFirstStep: Bool, nanoseconds: UInt64
+        _ question: Query, _ plan: AccessPlan, _ dataset: Dataset, isFirstStep: Bool, nanoseconds: UInt64
     ) {
-        var shape = QuestionShape(question, through: plan, dataset: dataset)
+        var shape = QueryShape(question, through: plan, dataset: dataset)
         let key = Key(dataset: shape.dataset, text: shape.text)
         if let known = shapes[key] {
             shape = known
@@ -46,8 +46,8 @@ struct QuestionFigures {
     }
 
     /// Those of several loops added up, the costliest first.
-    static func costliest(_ all: [QuestionShape]) -> [QuestionShape] {
-        var sums: [Key: QuestionShape] = [:]
+    static func costliest(_ all: [QueryShape]) -> [QueryShape] {
+        var sums: [Key: QueryShape] = [:]
         for var shape in all {
             let key = Key(dataset: shape.dataset, text: shape.text)
             shape.requests += sums[key]?.requests ?? 0

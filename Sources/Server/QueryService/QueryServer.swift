@@ -43,7 +43,7 @@ package final class QueryServer: Sendable {
         let certificateEnds = certificateEnds
         let charges = DailyCharges(earlier: disclosures.chargedAtOpening)
         let backlogBytes = settings.disclosureBacklogBytes / Array(group.makeIterator()).count
-        let desk = StewardDesk(store: store, replica: replica, clock: settings.clock)
+        let desk = StewardService(store: store, replica: replica, clock: settings.clock)
         let tell: @Sendable (QueryEvent) async -> Bool = { event in
             if let auditDurably { return await auditDurably(event) }
             audit(event)
@@ -120,18 +120,18 @@ package final class QueryServer: Sendable {
     }
 
     /// What the event loops have done in their turns.
-    package func turns() async -> [TurnFigures] {
+    package func turns() async -> [TurnMetrics] {
         // All are asked before the first is waited for: each answers between two of its turns.
         let asked = workers.map { worker in worker.eventLoop.submit { worker.figures } }
-        var all: [TurnFigures] = []
+        var all: [TurnMetrics] = []
         for figures in asked { if let figures = try? await figures.get() { all.append(figures) } }
         return all
     }
 
     /// What the event loops have answered since the start.
-    package func requests() async -> RequestFigures {
+    package func requests() async -> RequestMetrics {
         let asked = workers.map { worker in worker.eventLoop.submit { worker.requests } }
-        var sum = RequestFigures()
+        var sum = RequestMetrics()
         for figures in asked { if let figures = try? await figures.get() { sum.add(figures) } }
         return sum
     }
@@ -142,11 +142,11 @@ package final class QueryServer: Sendable {
     }
 
     /// The questions that no index has served since the start, the costliest first; at most 256.
-    package func costlyShapes() async -> [QuestionShape] { QuestionFigures.costliest(await questions().flatMap(\.all)) }
+    package func costlyShapes() async -> [QueryShape] { QueryMetrics.costliest(await questions().flatMap(\.all)) }
 
-    private func questions() async -> [QuestionFigures] {
+    private func questions() async -> [QueryMetrics] {
         let asked = workers.map { worker in worker.eventLoop.submit { worker.questions } }
-        var all: [QuestionFigures] = []
+        var all: [QueryMetrics] = []
         for figures in asked { if let figures = try? await figures.get() { all.append(figures) } }
         return all
     }

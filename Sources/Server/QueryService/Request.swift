@@ -166,7 +166,7 @@ struct CountState {
 struct SearchProgress {
     /// No index ended in time, so later steps do not try again.
     var isRaceLost = false
-    /// The request is in `QuestionFigures`.
+    /// The request is in `QueryMetrics`.
     var isNoted = false
 }
 

@@ -11,8 +11,8 @@ struct RequestBytes {
     struct Charge {
         fileprivate var bits: UInt32 = 0
         var bytes: Int { Int(bits & 0x1FF_FFFF) }
-        var operation: RequestFigures.Operation {
-            RequestFigures.Operation(rawValue: UInt8(truncatingIfNeeded: bits >> 25 & 0x3F)) ?? .get
+        var operation: RequestMetrics.Operation {
+            RequestMetrics.Operation(rawValue: UInt8(truncatingIfNeeded: bits >> 25 & 0x3F)) ?? .get
         }
         var isLargeWrite: Bool { bits & RequestBytes.largeWrite != 0 }
         /// A small GET, which costs nothing more.
@@ -35,7 +35,7 @@ struct RequestBytes {
     }
 
     /// Counts a request. `stream` has none that is counted.
-    mutating func add(_ bytes: Int, _ operation: RequestFigures.Operation, isLargeWrite: Bool, on stream: UInt32) {
+    mutating func add(_ bytes: Int, _ operation: RequestMetrics.Operation, isLargeWrite: Bool, on stream: UInt32) {
         let place = Int(stream) - 1
         if place >= charges.count { Self.makeRoom(for: place, in: &charges) }
         charges[place] = UInt32(bytes) | UInt32(operation.rawValue) << 25 | (isLargeWrite ? Self.largeWrite : 0)
@@ -65,7 +65,7 @@ struct RequestBytes {
     }
 
     /// What is asked on the stream.
-    func operation(of stream: UInt32) -> RequestFigures.Operation {
+    func operation(of stream: UInt32) -> RequestMetrics.Operation {
         let place = Int(stream) - 1
         return (place < charges.count ? Charge(bits: charges[place]) : Charge()).operation
     }

@@ -11,7 +11,7 @@ extension ByteWriter {
     /// - Parameter place: where the record was found, if it was looked for ahead.
     /// - Returns: false if the frame would have more bytes than `max`, header included; nothing is appended then, nor if it throws.
     package mutating func writeRecordFrame(
-        stream: UInt32, info: ReplyInfo, _ key: RawSpan, at place: RecordPlace, fields: FieldMask?, through plan: AccessPlan, _ view: borrowing ReadView,
+        stream: UInt32, info: ReplyInfo, _ key: RawSpan, at place: RecordLocation, fields: FieldMask?, through plan: AccessPlan, _ view: borrowing ReadView,
         max: Int = Limits.frameBytes
     ) throws(StoreError) -> Bool {
         let start = beginFrame(.record, stream: stream, info)
@@ -29,7 +29,7 @@ extension ByteWriter {
     ///
     /// - Returns: whether it is found.
     package mutating func writeRecord(
-        _ key: RawSpan, at place: RecordPlace = .unknown, fields: FieldMask?, through plan: AccessPlan, _ view: borrowing ReadView
+        _ key: RawSpan, at place: RecordLocation = .unknown, fields: FieldMask?, through plan: AccessPlan, _ view: borrowing ReadView
     ) throws(StoreError) -> Bool {
         let found: Void? = try view.get(key, at: place, through: plan) { record in write(found: record, fields: fields) }
         if found == nil { write(false) }

@@ -2,7 +2,7 @@ import Core
 import Wire
 
 /// What clients have asked and how it ended, in plain integers that one event loop owns.
-package struct RequestFigures: Sendable {
+package struct RequestMetrics: Sendable {
     /// What was asked.
     package enum Operation: UInt8, Sendable, CaseIterable {
         case get, multiGet, scan, count, describe, bind, openSession, put, update, delete, batch, watch, steward
@@ -143,7 +143,7 @@ package struct RequestFigures: Sendable {
 
     // MARK: Sums
 
-    package mutating func add(_ other: RequestFigures) {
+    package mutating func add(_ other: RequestMetrics) {
         for place in answers.indices { answers[place] += other.answers[place] }
         for place in failures.indices { failures[place] += other.failures[place] }
         reads.add(other.reads)

@@ -4,7 +4,7 @@ import Store
 import Wire
 
 /// What an act would do, found on a copy of the catalogue.
-struct Trial: Sendable {
+struct DryRun: Sendable {
     let answer: Document
     let isUnchanged: Bool
     /// The agency whose turn the change takes; nil if it needs none.
@@ -12,12 +12,12 @@ struct Trial: Sendable {
 
     /// Throws what the state machine would answer.
     init(
-        _ act: Act, by principal: PrincipalID, as asker: Asker, in catalogue: Catalogue, after state: AppliedState
+        _ act: StewardCommand, by principal: PrincipalID, as asker: Asker, in catalogue: Catalogue, after state: AppliedState
     ) throws(StewardError) {
         guard asker != .system, asker != .anonymous else { throw .denied }
         var copy = catalogue
         let result: ActResult
-        do throws(ActError) {
+        do throws(StewardCommandError) {
             result = try copy.perform(act, by: principal, at: state.position.index.next, time: state.time)
         } catch { throw StewardError(Rejection(of: error)) }
         (answer, isUnchanged) = (result.answer, result.isUnchanged)

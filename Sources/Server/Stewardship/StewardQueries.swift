@@ -4,7 +4,7 @@ import Store
 import Wire
 
 /// The reading methods: functions of a snapshot and of who asks. Each judges the right itself.
-enum Readings {
+enum StewardQueries {
     /// - Parameter bytesMax: of the largest frame that the caller takes.
     static func answer(
         _ method: StewardMethod, _ body: Document, for asker: Asker, bytesMax: Int, _ view: borrowing ReadView

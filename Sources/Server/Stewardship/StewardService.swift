@@ -7,7 +7,7 @@ import Synchronization
 import Wire
 
 /// Carries out steward methods from this node's state. The port must have passed a read barrier since the request came.
-package final class StewardDesk: Sendable {
+package final class StewardService: Sendable {
     private let store: StateStore
     private let replica: Replica
     private let clock: @Sendable () -> MonotonicTime
@@ -30,23 +30,23 @@ package final class StewardDesk: Sendable {
     package func answer(
         _ method: StewardMethod, _ body: Document, from caller: StewardCaller, bytesMax: Int = Limits.frameBytes
     ) async -> Result<Document, StewardError> {
-        guard let verb = Act.Verb(rawValue: method.rawValue) else {
+        guard let verb = StewardCommand.Verb(rawValue: method.rawValue) else {
             return await look(on: reading, for: caller) { asker, view throws(StewardError) in
-                try Readings.answer(method, body, for: asker, bytesMax: bytesMax, view)
+                try StewardQueries.answer(method, body, for: asker, bytesMax: bytesMax, view)
             }
         }
         await enter(caller.principal)
         defer { leave(caller.principal) }
         do throws(StewardError) {
-            return .success(try await change(Act(verb: verb, document: body, endUser: caller.endUser), by: caller))
+            return .success(try await change(StewardCommand(verb: verb, document: body, endUser: caller.endUser), by: caller))
         } catch { return .failure(error) }
     }
 
     // MARK: Changes
 
-    private func change(_ act: Act, by caller: StewardCaller) async throws(StewardError) -> Document {
+    private func change(_ act: StewardCommand, by caller: StewardCaller) async throws(StewardError) -> Document {
         let trial = try await look(on: changing, for: caller) { asker, view throws(StewardError) in
-            try Trial(act, by: caller.principal, as: asker, in: view.catalogue, after: view.state)
+            try DryRun(act, by: caller.principal, as: asker, in: view.catalogue, after: view.state)
         }.get()
         var answer = trial.answer
         if !trial.isUnchanged {

@@ -16,15 +16,15 @@ package struct RecordsAhead {
     }
 
     /// What was found of the record that was appended as this one, for `ReadView.get`.
-    package subscript(number: Int) -> RecordPlace { RecordPlace(found: keys[number]) }
+    package subscript(number: Int) -> RecordLocation { RecordLocation(found: keys[number]) }
 }
 
 /// Where a record was found that was looked for ahead. Good for the snapshot in which it was; in others it says nothing.
-package struct RecordPlace {
+package struct RecordLocation {
     fileprivate(set) var found: Lookahead.Place
 
     /// Not looked for.
-    package static var unknown: RecordPlace { RecordPlace(found: .none) }
+    package static var unknown: RecordLocation { RecordLocation(found: .none) }
 }
 
 extension ReadView {

@@ -21,7 +21,7 @@ package struct ReadView: ~Copyable {
     ///
     /// - Parameter place: where this record was found, for who looked for several together.
     package func get<T>(
-        _ key: RawSpan, at place: RecordPlace = .unknown, through plan: AccessPlan, for action: Actions = .get, _ body: (borrowing MaskedRecord) -> T
+        _ key: RawSpan, at place: RecordLocation = .unknown, through plan: AccessPlan, for action: Actions = .get, _ body: (borrowing MaskedRecord) -> T
     ) throws(StoreError) -> T? {
         Self.check(plan, state.policyIndex)
         guard plan.actions.contains(action) else { return nil }
@@ -37,7 +37,7 @@ package struct ReadView: ~Copyable {
 
     // The transaction is a parameter, so that what is read from it is borrowed for the whole call.
     private static func get<T>(
-        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ place: RecordPlace, through plan: AccessPlan,
+        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ place: RecordLocation, through plan: AccessPlan,
         for action: Actions,
         _ body: (borrowing MaskedRecord) -> T
     ) throws(StoreError) -> T? {
@@ -158,13 +158,13 @@ package struct ReadView: ~Copyable {
     }
 
     /// Every dataset's number of records and digest, as kept with the data.
-    package func figures() throws(StoreError) -> [(dataset: DatasetID, figures: DatasetFigures)] {
-        try DatasetFigures.readAll(reader.transaction, databases).map { (dataset: $0.0, figures: $0.1) }
+    package func figures() throws(StoreError) -> [(dataset: DatasetID, figures: DatasetStatistics)] {
+        try DatasetStatistics.readAll(reader.transaction, databases).map { (dataset: $0.0, figures: $0.1) }
     }
 
     /// Those of one dataset.
-    package func figures(of dataset: DatasetID) throws(StoreError) -> DatasetFigures {
-        try DatasetFigures.read(reader.transaction, databases, dataset)
+    package func figures(of dataset: DatasetID) throws(StoreError) -> DatasetStatistics {
+        try DatasetStatistics.read(reader.transaction, databases, dataset)
     }
 
     /// The membership in force as applied.

@@ -7,9 +7,9 @@ import Records
 package struct RescannedDataset: Equatable, Sendable {
     package var dataset: DatasetID
     /// As kept with the data.
-    package var kept = DatasetFigures()
+    package var kept = DatasetStatistics()
     /// As the stored bytes say.
-    package var found = DatasetFigures()
+    package var found = DatasetStatistics()
     /// Records that do not fit their checksum, or are no records.
     package var damaged: UInt64 = 0
     /// Of the keys and values alone (`ContentDigestion`).
@@ -47,7 +47,7 @@ extension RescannedDataset {
         _ transaction: borrowing ReadTransaction, _ databases: Databases, _ catalogue: Catalogue? = nil, every: Int = 10_000,
         _ goOn: (_ examined: UInt64) -> Bool = { _ in true }
     ) throws(StoreError) -> [RescannedDataset]? {
-        let kept = try DatasetFigures.readAll(transaction, databases)
+        let kept = try DatasetStatistics.readAll(transaction, databases)
         var audit = try IndexAudit(transaction, databases)
         guard var all = try records(transaction, databases, catalogue, &audit, every, goOn) else { return nil }
         let examined = all.reduce(0) { $0 + $1.found.records }

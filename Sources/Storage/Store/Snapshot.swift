@@ -78,7 +78,7 @@ package final class SnapshotSource: @unchecked Sendable {
     private var database = 0
     private var after: [UInt8]?
     /// What the rows of the current database add up to so far, if it is a `SummedDatabase`.
-    private var found = DatasetFigures()
+    private var found = DatasetStatistics()
     private var number: UInt32 = 0
     /// Entries in the chunks so far, of `header.entries`.
     package private(set) var entries: UInt64 = 0
@@ -154,7 +154,7 @@ package final class SnapshotSource: @unchecked Sendable {
         } catch let error as LMDBError { throw .environment(error) } catch { throw (error as? StoreError) ?? .corrupt(path: generation.folder, what: "\(error)") }
         // Like a record's damage, this is found where the state can be repaired.
         try summed?.expect(found, transaction, generation.databases)
-        found = DatasetFigures()
+        found = DatasetStatistics()
         database += 1
         after = nil
     }
@@ -185,7 +185,7 @@ package final class SnapshotSink: @unchecked Sendable {
     private var entries: UInt64 = 0
     private var isPrepared = false
     /// Figures of the records received, in the order of the datasets.
-    private var figures: [(DatasetID, DatasetFigures)] = []
+    private var figures: [(DatasetID, DatasetStatistics)] = []
 
     init(_ header: SnapshotHeader, generation: Generation) throws(StoreError) {
         self.header = header
@@ -231,7 +231,7 @@ package final class SnapshotSink: @unchecked Sendable {
 
     private func add(_ key: [UInt8], _ value: [UInt8]) {
         let dataset = DatasetID(ofStored: key)
-        if figures.last?.0 != dataset { figures.append((dataset, DatasetFigures())) }
+        if figures.last?.0 != dataset { figures.append((dataset, DatasetStatistics())) }
         figures[figures.count - 1].1.records += 1
         figures[figures.count - 1].1.digest = figures[figures.count - 1].1.digest &+ RecordsDigest(key: key.span.bytes, record: value.span.bytes)
     }
@@ -271,7 +271,7 @@ package final class SnapshotSink: @unchecked Sendable {
         let reader = try lmdb { [generation] () throws(LMDBError) in try Reader(generation.environment) }
         _ = try CatalogueLoader.load(reader.transaction, generation.databases)
         _ = try SummedDatabase.verifyAll(reader.transaction, generation.databases)
-        let stated = try DatasetFigures.readAll(reader.transaction, generation.databases).filter { !$0.1.hasRecords(of: DatasetFigures()) }
+        let stated = try DatasetStatistics.readAll(reader.transaction, generation.databases).filter { !$0.1.hasRecords(of: DatasetStatistics()) }
         guard stated.count == figures.count, zip(stated, figures).allSatisfy({ $0.0 == $1.0 && $0.1.hasRecords(of: $1.1) }) else {
             throw .badSnapshot("the digests of its records are not those that it states")
         }

@@ -264,7 +264,7 @@ package final class StateStore: Sendable {
         try withReader { open, reader throws(StoreError) in
             let digest = try StateDigestion.digest(reader.transaction, open.generation.databases)
             let index = try AppliedState.read(reader.transaction, open.generation.databases).position.index
-            let figures = try DatasetFigures.readAll(reader.transaction, open.generation.databases).map { (dataset: $0, figures: $1) }
+            let figures = try DatasetStatistics.readAll(reader.transaction, open.generation.databases).map { (dataset: $0, figures: $1) }
             digested.withLock { marks in
                 guard self.open.generation === open.generation else { return }
                 marks.removeAll { $0.index >= index }

@@ -2,7 +2,7 @@ import Core
 import LMDB
 
 /// How many records a dataset has, and their digest. Two replicas with the same applied index have the same.
-package struct DatasetFigures: Equatable, Sendable {
+package struct DatasetStatistics: Equatable, Sendable {
     package var records: UInt64 = 0
     package var digest = RecordsDigest()
     /// The time of the last change, of datasets that tell people about themselves.
@@ -31,10 +31,10 @@ package struct DatasetFigures: Equatable, Sendable {
     init(records: UInt64 = 0, digest: RecordsDigest = RecordsDigest()) { (self.records, self.digest) = (records, digest) }
 
     /// Whether both are of the same records.
-    func hasRecords(of other: DatasetFigures) -> Bool { records == other.records && digest == other.digest }
+    func hasRecords(of other: DatasetStatistics) -> Bool { records == other.records && digest == other.digest }
 
     /// Takes in what was written.
-    mutating func add(_ other: DatasetFigures) {
+    mutating func add(_ other: DatasetStatistics) {
         records += other.records
         digest = digest &+ other.digest
     }
@@ -42,7 +42,7 @@ package struct DatasetFigures: Equatable, Sendable {
     init(decoding bytes: [UInt8]) throws(StoreError) {
         do throws(DecodingError) {
             self = try bytes.reading { reader throws(DecodingError) in
-                var figures = DatasetFigures()
+                var figures = DatasetStatistics()
                 figures.records = try reader.readUInt64()
                 figures.digest = RecordsDigest(sum: UInt128(try reader.readUInt64()) << 64 | UInt128(try reader.readUInt64()))
                 if !reader.isAtEnd { figures.changedAt = LogTime(milliseconds: try reader.readInt64()) }
@@ -52,14 +52,14 @@ package struct DatasetFigures: Equatable, Sendable {
         } catch { throw .corrupt(path: "meta/figures", what: "\(error)") }
     }
 
-    static func read(_ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases, _ dataset: DatasetID) throws(StoreError) -> DatasetFigures {
+    static func read(_ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases, _ dataset: DatasetID) throws(StoreError) -> DatasetStatistics {
         let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in try transaction.copied(databases.meta, key(dataset)) }
-        return try bytes.map { bytes throws(StoreError) in try DatasetFigures(decoding: bytes) } ?? DatasetFigures()
+        return try bytes.map { bytes throws(StoreError) in try DatasetStatistics(decoding: bytes) } ?? DatasetStatistics()
     }
 
     /// Every dataset's, by number.
-    static func readAll(_ transaction: borrowing ReadTransaction, _ databases: Databases) throws(StoreError) -> [(DatasetID, DatasetFigures)] {
-        try stored(transaction, databases).map { entry throws(StoreError) in (entry.dataset, try DatasetFigures(decoding: entry.bytes)) }
+    static func readAll(_ transaction: borrowing ReadTransaction, _ databases: Databases) throws(StoreError) -> [(DatasetID, DatasetStatistics)] {
+        try stored(transaction, databases).map { entry throws(StoreError) in (entry.dataset, try DatasetStatistics(decoding: entry.bytes)) }
     }
 
     /// The same as bytes.
@@ -83,5 +83,5 @@ package struct DatasetFigures: Equatable, Sendable {
 /// What the datasets of a state added up to at an index, by number.
 package struct FiguresAtIndex: Sendable {
     package let index: LogIndex
-    package let figures: [(dataset: DatasetID, figures: DatasetFigures)]
+    package let figures: [(dataset: DatasetID, figures: DatasetStatistics)]
 }

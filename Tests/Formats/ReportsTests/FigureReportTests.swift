@@ -11,7 +11,7 @@ import Wire
 @Suite struct FigureReportTests {
     /// The three reports with every kind of row, and this as each text of a user.
     private func reports(saying text: String, in language: Language, isPublished: Bool) -> [ReportDocument] {
-        var (due, annex, sharing) = (DueList(), Annex(), SharingFigures())
+        var (due, annex, sharing) = (DueList(), Annex(), SharingStatistics())
         for (place, kind) in (Duty.Kind.allCases + [.renewal]).enumerated() {
             var duty = Duty()
             (duty.kind, duty.agencyName, duty.datasetName, duty.dataset, duty.contact) = (kind, text, text, "d", text)
@@ -26,10 +26,10 @@ import Wire
             entry.fields = [Annex.Field(name: "f", title: text, reach: entry.reach)]
             annex.datasets.append(entry)
         }
-        var (named, everybody, open) = (SharingFigures.Party(), SharingFigures.Party(), SharingFigures.OpenDataset())
+        var (named, everybody, open) = (SharingStatistics.Party(), SharingStatistics.Party(), SharingStatistics.OpenDataset())
         (named.agency, named.name, named.datasets, named.reads.requests) = ("a", text, 2, 1_200)
         (everybody.isPublic, everybody.reads.requests, open.name) = (true, 34, text)
-        (sharing.owners, sharing.consumers) = ([named], [named, SharingFigures.Party(), everybody])
+        (sharing.owners, sharing.consumers) = ([named], [named, SharingStatistics.Party(), everybody])
         (sharing.month, sharing.openDatasets, sharing.isClosed, due.hasRules) = (
             "2026-11", [open], isPublished, isPublished
         )
@@ -82,9 +82,9 @@ import Wire
 
     @Test(arguments: [([0, 5, 0, 0] as [Int64], 3), ([0, 0, 0, 0], 1), ([1, 0, 0, 0], 4)])
     func theMonthsBeginWithTheFirstRead(_ requests: [Int64], _ rows: Int) {
-        var figures = SharingFigures()
+        var figures = SharingStatistics()
         for (place, count) in requests.enumerated() {
-            var month = SharingFigures.Month()
+            var month = SharingStatistics.Month()
             (month.month, month.reads.requests) = ("2026-0\(place + 1)", count)
             figures.months.append(month)
         }

@@ -63,13 +63,13 @@ let catalogueTargets = [
         name: "act",
         run: { bytes in
             try expectStable(
-                "Act", bytes, decode: { try $0.reading { reader throws(DecodingError) in try Act(from: &reader) } },
+                "Act", bytes, decode: { try $0.reading { reader throws(DecodingError) in try StewardCommand(from: &reader) } },
                 encode: { act in written { act.encode(into: &$0) } })
-            guard let act = try? bytes.reading({ reader throws(DecodingError) in try Act(from: &reader) }) else { return }
+            guard let act = try? bytes.reading({ reader throws(DecodingError) in try StewardCommand(from: &reader) }) else { return }
             let catalogue = try newestLevel.get()
             for actor in catalogue.principals {
                 var changed = catalogue
-                do throws(ActError) {
+                do throws(StewardCommandError) {
                     _ = try changed.perform(act, by: actor.id, at: LogIndex(9), time: .zero)
                 } catch {
                     guard case let .refused(refusal) = error, refusal.message.contains("cannot be read again") else { continue }
@@ -131,17 +131,17 @@ private let stewardshipChanges = [
 ]
 
 /// An administrator can carry them out in this order.
-private let someActs: [Act] = {
+private let someActs: [StewardCommand] = {
     let pause: [Document.Member] = [.init("from", "2026-02-01"), .init("until", "2026-02-03"), .init("reason", "r")]
     return [
-        Act(
+        StewardCommand(
             verb: .propose,
             document: ["dataset": "d", "consumerAgency": "b", "actions": ["get"], "fields": "*", "where": "rate > 1", "purpose": "p"]),
-        Act(verb: .approve, document: ["code": "g", "fields": ["name"], "where": "size < 2", "until": "2026-06-30", "recordsADay": 9]),
-        Act(verb: .pauseAgreement, document: .object(pause + [.init("code", "g"), .init("reference", "12/QĐ")])),
-        Act(verb: .suspend, document: ["code": "g", "reason": "r"]), Act(verb: .revoke, document: ["code": "g", "reason": "r"], endUser: "u"),
-        Act(verb: .review, document: ["code": "d"]), Act(verb: .confirm, document: ["code": "d"]),
-        Act(verb: .pauseDataset, document: .object(pause + [.init("code", "d"), .init("urgent", true)])),
+        StewardCommand(verb: .approve, document: ["code": "g", "fields": ["name"], "where": "size < 2", "until": "2026-06-30", "recordsADay": 9]),
+        StewardCommand(verb: .pauseAgreement, document: .object(pause + [.init("code", "g"), .init("reference", "12/QĐ")])),
+        StewardCommand(verb: .suspend, document: ["code": "g", "reason": "r"]), StewardCommand(verb: .revoke, document: ["code": "g", "reason": "r"], endUser: "u"),
+        StewardCommand(verb: .review, document: ["code": "d"]), StewardCommand(verb: .confirm, document: ["code": "d"]),
+        StewardCommand(verb: .pauseDataset, document: .object(pause + [.init("code", "d"), .init("urgent", true)])),
     ]
 }()
 

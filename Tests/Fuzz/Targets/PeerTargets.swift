@@ -37,7 +37,7 @@ let peerTargets = [
             [
                 Command.openSession(PrincipalID(3)).encoded(),
                 Command.mark(mark).encoded(),
-                Command.act(Act(verb: .suspend, document: ["code": "g"], endUser: "u"), actor: PrincipalID(3)).encoded(),
+                Command.act(StewardCommand(verb: .suspend, document: ["code": "g"], endUser: "u"), actor: PrincipalID(3)).encoded(),
                 [1, 7] + [UInt8](repeating: 1, count: 24) + [2, 0, 0, 0, 3],
                 [1, 1, 0, 1, 97, 0, 2, 1, 2, 0, 1, 98, 0, 1, 99],
                 [1, 3] + [UInt8](repeating: 0, count: 3) + [1] + [UInt8](repeating: 0, count: 24) + [0, 1, 3, 0, 0, 0, 7, 0, 1, 65, 0, 0, 0],

@@ -100,17 +100,17 @@ struct SentSnapshot {
     }
 
     private static func correctFigures(in chunks: inout [[Item]?]) {
-        var figures: [[UInt8]: DatasetFigures] = [:]
+        var figures: [[UInt8]: DatasetStatistics] = [:]
         for item in chunks.joined(by: 3) {
-            let key = DatasetFigures.key(DatasetID(item.key.prefix(4).reduce(0) { $0 << 8 | UInt32($1) }))
-            figures[key, default: DatasetFigures()].records += 1
-            figures[key, default: DatasetFigures()].digest =
-                figures[key, default: DatasetFigures()].digest &+ RecordsDigest(key: item.key.span.bytes, record: item.value.span.bytes)
+            let key = DatasetStatistics.key(DatasetID(item.key.prefix(4).reduce(0) { $0 << 8 | UInt32($1) }))
+            figures[key, default: DatasetStatistics()].records += 1
+            figures[key, default: DatasetStatistics()].digest =
+                figures[key, default: DatasetStatistics()].digest &+ RecordsDigest(key: item.key.span.bytes, record: item.value.span.bytes)
         }
         for chunk in chunks.indices {
             for item in (chunks[chunk] ?? []).indices {
-                guard let found = chunks[chunk]?[item], found.database == 0, found.key.starts(with: DatasetFigures.prefix) else { continue }
-                chunks[chunk]?[item].value = figures[found.key, default: DatasetFigures()].encoded()
+                guard let found = chunks[chunk]?[item], found.database == 0, found.key.starts(with: DatasetStatistics.prefix) else { continue }
+                chunks[chunk]?[item].value = figures[found.key, default: DatasetStatistics()].encoded()
             }
         }
     }

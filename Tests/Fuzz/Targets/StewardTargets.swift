@@ -51,7 +51,7 @@ private func readAsReply(_ body: Document) throws {
     try stable(DueList.self)
     try stable(UsageList.self)
     try stable(Annex.self)
-    try stable(SharingFigures.self)
+    try stable(SharingStatistics.self)
     try stable(Publication.self)
 }
 
@@ -64,7 +64,7 @@ private func answers(_ method: StewardMethod, _ body: Document) throws -> [(isPr
             let stewards = ["a", "b"].compactMap { view.catalogue.agency(code: $0) }.map { Asker.steward(of: $0.id) }
             var answers: [(isPrivy: Bool, answer: Document)] = []
             for (place, asker) in ([.administrator] + stewards + [.system, .anonymous]).enumerated() {
-                guard let answer = try? Readings.answer(method, body, for: asker, bytesMax: 4_096, view) else {
+                guard let answer = try? StewardQueries.answer(method, body, for: asker, bytesMax: 4_096, view) else {
                     continue
                 }
                 answers.append((place < 2, answer))

@@ -133,16 +133,16 @@ import Testing
 
     @Test func aPrincipalHasSoManyRequestsAtATime() throws {
         let load = PrincipalLoad(requestsMax: 2, filesMax: 1)
-        var leases = [try load.request(), try load.request(), try load.file()]
-        for more in [load.request, load.file] as [() throws -> Lease] {
+        var permits = [try load.request(), try load.request(), try load.file()]
+        for more in [load.request, load.file] as [() throws -> ConcurrencyPermit] {
             do {
                 _ = try more()
                 Issue.record("one too many")
             } catch let problem as Problem { #expect(problem.status == .tooManyRequests && problem.retryAfter == 1) }
         }
         #expect(!load.isIdle)
-        leases.removeAll()
+        permits.removeAll()
         #expect(load.isIdle)
-        leases.append(try load.request())
+        permits.append(try load.request())
     }
 }

@@ -95,7 +95,7 @@ import Wire
     @Test func visitorsCauseOneQuestionForEachPublishedMonth() async throws {
         let asked = Questions()
         let reports = PublishedReports { method, request async throws(Problem) in
-            var (publication, figures) = (Publication(), SharingFigures())
+            var (publication, figures) = (Publication(), SharingStatistics())
             (publication.months, publication.openMonth) = (["2026-11", "2026-10", "2026-09"], "2026-12")
             guard method == .sharing, let month = request["month"]?.string else { return publication.document }
             asked.months.withLock { $0.append(month) }

@@ -9,7 +9,7 @@ import Testing
 @Suite struct WrittenBytesTests {
     @Test func theMetricsBeforeTheFirstAnswer() {
         #expect(
-            WebFigures().text() == """
+            GatewayMetrics().text() == """
                 # HELP kho_http_answers_total Answers, by status.
                 # TYPE kho_http_answers_total counter
                 # HELP kho_http_body_bytes_total Bytes of answers' bodies.
@@ -42,7 +42,7 @@ import Testing
     }
 
     @Test func theMetricsCountAnswersByStatus() {
-        let figures = WebFigures()
+        let figures = GatewayMetrics()
         for status: UInt in [404, 200, 200] {
             figures.count(
                 EndedAnswer(status: status, note: AnswerNote(), bytes: 5, began: .now(), isWhole: status == 200))

@@ -77,7 +77,7 @@ import Testing
 
     @Test func aWriterIsWarnedOfAUniqueFieldUntilItMayProbe() throws {
         var world = try world()
-        world.catalogue.raise(to: .withdrawals, at: LogIndex(50))
+        world.catalogue.raise(to: .three, at: LogIndex(50))
         try world.change(.dataset, ["code": "d", "indexes": [["fields": ["health"], "unique": ["health"]]]])
         #expect(try explain(world)["warnings"]?.array?.map { $0.string?.hasPrefix("field health is unique") } == [true])
         #expect(try explain(world, "c/sys")["warnings"] == [])

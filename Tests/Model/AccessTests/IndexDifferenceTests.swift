@@ -17,7 +17,7 @@ import Testing
 
     @Test func indexesThatAreAddedDroppedOrKeptAreNamed() throws {
         var world = try World()
-        world.catalogue.raise(to: .withdrawals, at: LogIndex(50))
+        world.catalogue.raise(to: .three, at: LogIndex(50))
         #expect(try lines(&world, ["indexes": [["fields": ["fold(open)"]]]]) == ["+ index (fold(open))"])
         #expect(try lines(&world, [:]) == ["= indexes"])
         let changed = try lines(&world, ["indexes": [["fields": ["open", "person"], "unique": ["open"]]]])
@@ -26,7 +26,7 @@ import Testing
 
     @Test func aUniqueIndexNamesTheAgreementsThatItStops() throws {
         var world = try World()
-        world.catalogue.raise(to: .withdrawals, at: LogIndex(50))
+        world.catalogue.raise(to: .three, at: LogIndex(50))
         try world.agree("puts", ["get", "write"], ["*"])
         try world.agree("elsewhere", ["write"], ["open"])
         try world.agree("suspended", ["write"], ["*"], state: "suspended")
@@ -41,7 +41,7 @@ import Testing
 
     @Test func anAgreementThatAUniqueIndexStopsIsNamedOnce() throws {
         var world = try World()
-        world.catalogue.raise(to: .withdrawals, at: LogIndex(50))
+        world.catalogue.raise(to: .three, at: LogIndex(50))
         let withoutIndex = world.catalogue
         _ = try lines(&world, ["indexes": [["fields": ["person"], "unique": ["person"]]]])
         try world.agree("w", ["get"], ["*"])

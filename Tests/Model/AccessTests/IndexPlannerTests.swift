@@ -12,7 +12,7 @@ import Testing
 
     private func planner(_ filter: String, order: String = "") throws -> IndexPlanner {
         let plan = world.plan()
-        let question = try Question(.scan, filter: filter, order: order, through: plan)
+        let question = try Query(.scan, filter: filter, order: order, through: plan)
         return IndexPlanner(question, through: plan, schema: world.dataset.schema)
     }
 
@@ -77,9 +77,9 @@ import Testing
     @Test mutating func aShapeHasNoLiteralAndItsAdviceIsPermitted() throws {
         try world.agree("g", ["scan"], ["*"], where: "district = $principal.district")
         let filter = "person = 'CANARY' AND fold(open) STARTS WITH 'CANARY'"
-        let question = try Question(.scan, filter: filter, through: world.plan())
+        let question = try Query(.scan, filter: filter, through: world.plan())
         #expect(
-            QuestionShape(question, through: world.plan(), dataset: world.dataset).text
+            QueryShape(question, through: world.plan(), dataset: world.dataset).text
                 == "SCAN WHERE (person = ? AND fold(open) STARTS WITH ?) UNDER district = ?")
         #expect(try planner(filter).advice(for: world.dataset) == ["person", "district", "fold(open)"])
         #expect(try planner("", order: "inner DESC").advice(for: world.dataset) == ["district", "inner"])

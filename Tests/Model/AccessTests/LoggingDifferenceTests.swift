@@ -10,7 +10,7 @@ import Testing
         var catalogue = Catalogue()
         var index: UInt64 = 2
 
-        init(_ level: Level = .withdrawals) throws {
+        init(_ level: Level = .three) throws {
             _ = catalogue.genesis(
                 clusterName: "test", tokenKey: [UInt8](repeating: 7, count: 32), administratorAgency: "a",
                 administrator: "admin", at: LogIndex(1))
@@ -69,7 +69,7 @@ import Testing
         #expect(try changes.lines(.dataset, ["code": "d", "person": .null]) == ["- person key"])
     }
 
-    @Test(arguments: [Level.revocations, .withdrawals])
+    @Test(arguments: [Level.revocations, .three])
     func aLowerSensitivityWarnsWhereItEndsLogging(_ level: Level) throws {
         var changes = try Changes(level)
         func warnings(keys: Document, field: Document) throws -> [String] {

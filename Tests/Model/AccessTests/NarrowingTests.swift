@@ -49,10 +49,10 @@ import Testing
     }
 
     @discardableResult
-    private func act(_ verb: Act.Verb, _ members: [Document.Member], as path: String, _ world: inout World) throws
+    private func act(_ verb: StewardCommand.Verb, _ members: [Document.Member], as path: String, _ world: inout World) throws
         -> Document
     {
-        let (act, actor) = (Act(verb: verb, document: .object(members)), world.principal(path).id)
+        let (act, actor) = (StewardCommand(verb: verb, document: .object(members)), world.principal(path).id)
         return try world.catalogue.perform(act, by: actor, at: world.catalogue.policyIndex.next, time: .zero).answer
     }
 

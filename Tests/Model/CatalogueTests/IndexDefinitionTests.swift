@@ -11,7 +11,7 @@ import Testing
 
     private func world() throws -> World {
         var world = try World()
-        world.catalogue.raise(to: .withdrawals, at: LogIndex(100))
+        world.catalogue.raise(to: .three, at: LogIndex(100))
         try world.change(.dataset, ["code": "houses", "indexes": [Self.byOwner, Self.byRate]])
         return world
     }

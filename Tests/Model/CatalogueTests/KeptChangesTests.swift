@@ -15,7 +15,7 @@ import Testing
 
     @Test(arguments: [Document.null, false]) func itStaysUntilItIsTakenAway(by word: Document) throws {
         var world = try World()
-        world.catalogue.raise(to: .withdrawals, at: LogIndex(100))
+        world.catalogue.raise(to: .three, at: LogIndex(100))
         let bytes = world.houses.encoded()
         try world.change(.dataset, ["code": "houses", "changes": true])
         let document = world.catalogue.document(of: world.houses)

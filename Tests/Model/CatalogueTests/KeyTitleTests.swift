@@ -6,7 +6,7 @@ import Testing
 
 /// The title of a dataset's key (`Level.knowsKeyTitles`).
 @Suite struct KeyTitleTests {
-    private func world(_ level: Level = .withdrawals) throws -> World {
+    private func world(_ level: Level = .three) throws -> World {
         var world = try World()
         if level > .first { world.catalogue.raise(to: level, at: LogIndex(100)) }
         return world

@@ -55,9 +55,9 @@ import Testing
             ["dataset": "dd"], ["dataset": "ddd"], ["dataset": "dd", "fields": ["nam"]], ["fields": []],
             ["fields": ["gon"]], ["where": "deleted_4 IS NULL"], ["code": "gg"], ["consumerAgency": "cc"],
         ]
-        var acts = proposals.map { (Act.Verb.propose, request($0)) }
+        var acts = proposals.map { (StewardCommand.Verb.propose, request($0)) }
         for code: Document in ["dd", "gg", "g", "draft"] {
-            for verb in Act.Verb.allCases where verb != .propose { acts.append((verb, ["code": code, "reason": "r"])) }
+            for verb in StewardCommand.Verb.allCases where verb != .propose { acts.append((verb, ["code": code, "reason": "r"])) }
         }
         for (verb, document) in acts {
             let error = bare.error(verb, document, as: "b/steward")
@@ -70,7 +70,7 @@ import Testing
     func aConsumerAnotherAgencyOrAPlainSystemIsDeniedAsForNoSuchObject(_ path: String) throws {
         var world = try Province()
         let code = try world.propose()
-        for verb in Act.Verb.allCases where verb != .propose && verb != .withdraw {
+        for verb in StewardCommand.Verb.allCases where verb != .propose && verb != .withdraw {
             let name: Document = verb.rawValue.hasPrefix("dataset") ? "d" : code
             #expect(world.error(verb, ["code": name], as: path) == .denied, "\(verb)")
             #expect(world.error(verb, ["code": "none"], as: path) == .denied, "\(verb)")
@@ -145,7 +145,7 @@ import Testing
             #expect(world.refusal(.review, ["code": "d", "reason": .string(reason)]) == "reason")
         }
         for endUser in ["\u{1B}[2J", String(repeating: "u", count: Limits.disclosureTextBytes + 1)] {
-            #expect(throws: ActError.self) { try world.act(.review, ["code": "d"], endUser: endUser) }
+            #expect(throws: StewardCommandError.self) { try world.act(.review, ["code": "d"], endUser: endUser) }
         }
         try world.act(.review, ["code": "d", "reason": .string(longest)])
         try world.act(.confirm, ["code": "d", "reason": "=1+2"])

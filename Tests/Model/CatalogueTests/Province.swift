@@ -55,22 +55,22 @@ struct Province {
 
     @discardableResult
     mutating func act(
-        _ verb: Act.Verb, _ document: Document, as path: String = "a/steward", endUser: String = ""
-    ) throws(ActError) -> Document {
+        _ verb: StewardCommand.Verb, _ document: Document, as path: String = "a/steward", endUser: String = ""
+    ) throws(StewardCommandError) -> Document {
         index = index.next
-        let (act, actor) = (Act(verb: verb, document: document, endUser: endUser), id(path))
+        let (act, actor) = (StewardCommand(verb: verb, document: document, endUser: endUser), id(path))
         return try catalogue.perform(act, by: actor, at: index, time: LogTime(milliseconds: now)).answer
     }
 
     /// What the act would throw; nil if it would be taken.
-    func error(_ verb: Act.Verb, _ document: Document, as path: String = "a/steward") -> ActError? {
+    func error(_ verb: StewardCommand.Verb, _ document: Document, as path: String = "a/steward") -> StewardCommandError? {
         var copy = self
-        do throws(ActError) { try copy.act(verb, document, as: path) } catch { return error }
+        do throws(StewardCommandError) { try copy.act(verb, document, as: path) } catch { return error }
         return nil
     }
 
     /// The place in the document for which the act would be refused.
-    func refusal(_ verb: Act.Verb, _ document: Document, as path: String = "a/steward") -> String? {
+    func refusal(_ verb: StewardCommand.Verb, _ document: Document, as path: String = "a/steward") -> String? {
         if case .refused(let refusal)? = error(verb, document, as: path) { return refusal.path }
         return nil
     }

@@ -16,7 +16,7 @@ import Testing
 
     init() throws {
         world = try World()
-        world.catalogue.raise(to: .withdrawals, at: LogIndex(100))
+        world.catalogue.raise(to: .three, at: LogIndex(100))
         try world.change(.rules, Self.example)
     }
 

@@ -8,7 +8,7 @@ import Testing
 @Suite struct StarTests {
     private static let first = ["name", "unit", "rate", "owner"]
 
-    private func world(_ level: Level = .withdrawals) throws -> World {
+    private func world(_ level: Level = .three) throws -> World {
         var world = try World()
         world.catalogue.raise(to: level, at: LogIndex(100))
         return world
@@ -28,11 +28,11 @@ import Testing
     }
 
     /// Also one that was made before the upgrade.
-    @Test(arguments: [Level.revocations, .withdrawals])
+    @Test(arguments: [Level.revocations, .three])
     func anUnchangedFileDoesNotWiden(madeAt level: Level) throws {
         var world = try world(level)
         try grant("*", in: &world)
-        world.catalogue = try Catalogue(loading: world.entries, level: .withdrawals)
+        world.catalogue = try Catalogue(loading: world.entries, level: .three)
         let file = World.agreement(["fields": "*"])
         var result = try world.change(.agreement, file)
         #expect(result.effect == .unchanged && result.notes.isEmpty)

@@ -14,7 +14,7 @@ import Testing
         Pause(from: LogTime(milliseconds: from), until: LogTime(milliseconds: until), announced: stamp)
     }
 
-    private func world(_ level: Level = .withdrawals) throws -> World {
+    private func world(_ level: Level = .three) throws -> World {
         var world = try World()
         world.catalogue.raise(to: level, at: LogIndex(100))
         try world.change(.agreement, World.agreement())

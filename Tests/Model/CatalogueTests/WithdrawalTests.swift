@@ -9,7 +9,7 @@ import Testing
     private static let system: Document = ["agency": "b", "code": "sys"]
 
     /// With the agreement `g` of `b/sys`.
-    private func world(_ level: Level = .withdrawals) throws -> World {
+    private func world(_ level: Level = .three) throws -> World {
         var world = try World.withIssuer()
         world.catalogue.raise(to: level, at: LogIndex(101))
         try world.change(.agreement, World.agreement())
@@ -37,7 +37,7 @@ import Testing
         try world.change(.agreement, ["code": "g"], verb: .revoke)
         for _ in 0..<2 {
             try world.change(.agreement, ["code": "g"], verb: .delete)
-            world.catalogue = try Catalogue(loading: world.entries, level: .withdrawals)
+            world.catalogue = try Catalogue(loading: world.entries, level: .three)
             let result = try world.change(.agreement, World.agreement(["state": word]))
             #expect(result.effect == .created && result.notes.isEmpty == (word == "revoked"))
             #expect(state(world) == .revoked && world.withdrawals.isEmpty)
@@ -59,7 +59,7 @@ import Testing
         #expect(state(world) == .approved)
     }
 
-    @Test(arguments: [Level.revocations, .withdrawals])
+    @Test(arguments: [Level.revocations, .three])
     func everythingIsDeletedAndAppliedAgain(level: Level) throws {
         var world = try world(level)
         try world.change(.agreement, World.agreement(["code": "all", "consumer": .null, "consumerAgency": "b"]))
@@ -88,7 +88,7 @@ import Testing
         #expect(world.catalogue.issuer(code: "lgsp")?.active == true)
     }
 
-    @Test(arguments: [Level.revocations, .withdrawals])
+    @Test(arguments: [Level.revocations, .three])
     func nullDoesNotActivate(level: Level) throws {
         var world = try world(level)
         try world.change(.principal, Self.system, verb: .deactivate)
@@ -118,7 +118,7 @@ import Testing
 
     // MARK: What differs
 
-    @Test(arguments: [Level.completedDocuments, .withdrawals])
+    @Test(arguments: [Level.completedDocuments, .three])
     func aRevokedAgreementDiffersOnlyFromAFileThatSaysSomethingElse(level: Level) throws {
         var world = try world(level)
         let file = World.agreement(["state": "revoked", "until": "2030-01-31", "actions": ["scan", "get"]])

@@ -34,7 +34,7 @@ import Transport
     @Test func aFaultIsToldOnceItHasLasted() {
         let begin = MonotonicTime.now()
         func after(_ seconds: UInt64) -> MonotonicTime { begin.adding(milliseconds: seconds * 1_000) }
-        var fault = LastingFault()
+        var fault = ErrorDebouncer()
         #expect(fault.found("a", now: begin) == nil && fault.found("a", now: after(29)) == nil)
         #expect(fault.found("a", now: after(30)) == "a" && fault.found("a", now: after(35)) == nil)
         #expect(fault.found("b", now: after(40)) == "b")

@@ -65,12 +65,12 @@ import Wire
         let first = try await begin()
         let number = try #require(first.next).job
         #expect(await refusal { try await piece(after: first, for: "b") } == .refused)
-        #expect(await refusal { try await job.piece(JobPlace(job: number, piece: 2), for: "a") } == .invalidRequest)
+        #expect(await refusal { try await job.piece(JobPosition(job: number, piece: 2), for: "a") } == .invalidRequest)
         let second = try await piece(after: first), again = try await piece(after: first)
         let last = try await piece(after: second), lastAgain = try await piece(after: second)
         #expect([first, second, again, last, lastAgain].flatMap(\.rows) == [1, 2, 2, 3, 3] && last.next == nil)
         #expect(await refusal { try await piece(after: first) } == .invalidRequest)
-        #expect(await refusal { try await job.piece(JobPlace(job: number, piece: 3), for: "a") } == .invalidRequest)
+        #expect(await refusal { try await job.piece(JobPosition(job: number, piece: 3), for: "a") } == .invalidRequest)
     }
 
     @Test func aSecondJobIsRefusedUntilTheFirstHasEnded() async throws {

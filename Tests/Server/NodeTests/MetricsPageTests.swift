@@ -38,7 +38,7 @@ import Wire
             "DAMAGED", "LOW_SPACE", "CLOCK", "AUDIT", "SLOW_DISK", "TOKENS", "DEAF", "NO_SPARE", "CERTIFICATE",
             "DISCLOSURES",
         ]
-        var requests = RequestFigures()
+        var requests = RequestMetrics()
         requests.refused(.get, .badBody)
         requests.beginGets()
         requests.failed(.get, .denied)
@@ -49,12 +49,12 @@ import Wire
         requests.look(MonotonicTime(nanoseconds: 3_000_000))
         var log = DisclosureLog.Figures()
         (log.records, log.freeBytes, log.syncs) = (15, 16, syncs)
-        var index = IndexFigures()
+        var index = IndexStatistics()
         (index.entries, index.duplicates) = (10, 11)
         let file = try TOMLFile(parsing: NodeConfigurationTests.query + NodeConfigurationTests.tls, name: "khod.toml")
         return MetricsPage(
             configuration: try NodeConfiguration(file), clusterName: "a \"b\\c\nd",
-            figures: NodeFigures(status: status, alarms: alarms.map { ($0, $0 == "DEAF") }, deaf: [], connections: 3),
+            figures: NodeMetrics(status: status, alarms: alarms.map { ($0, $0 == "DEAF") }, deaf: [], connections: 3),
             level: .first, leaderChanges: 2, requests: requests,
             certificateEnds: [("certificate", 2_000_000_000), ("ca", 2_100_000_000)], newestBackup: 1_900_000_000,
             process: .now(), freeBytes: 1 << 40,

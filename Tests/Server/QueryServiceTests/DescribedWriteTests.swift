@@ -39,7 +39,7 @@ import Wire
     }
 
     @Test func anOutdatedWriteIsRefusedAndMadeAgainByItsNames() async throws {
-        let (world, client, old) = try await moved(at: .withdrawals)
+        let (world, client, old) = try await moved(at: .three)
         #expect(await put(by: client, in: old.id, describedAt: old.describedAt) == .node(.catalogueChanged))
         #expect(try await client.get(key, from: old.id).value == nil)
         // The query node itself would deny a write to a dataset that is gone.
@@ -134,7 +134,7 @@ import Wire
 
     @Test func aNameThatIsNewerThanTheDescriptionIsFound() async throws {
         struct Unknown: Error {}
-        let (world, client, old) = try await moved(at: .withdrawals)
+        let (world, client, old) = try await moved(at: .three)
         var dataset = old
         func write(_ name: String) async throws {
             try await client.write(to: &dataset) { dataset in
@@ -151,7 +151,7 @@ import Wire
     }
 
     @Test func aRetryGetsTheFirstAnswerWhateverHasChanged() async throws {
-        let (world, client, old) = try await moved(at: .withdrawals)
+        let (world, client, old) = try await moved(at: .three)
         let owner = try world.store.withReadView { view throws(StoreError) in
             view.catalogue.principal(path: "own/sys")?.id
         }

@@ -93,7 +93,7 @@ import Wire
 
     /// Each of the two loops has four of the connections.
     @Test func aTurnThatExceedsTheBoundsMakesSeveralGroups() async throws {
-        let world = try await forwarding(at: .withdrawals)
+        let world = try await forwarding(at: .three)
         let many = try await burst(world, connections: 8, each: 300, of: try world.removal([0x6B]))
         #expect(many.map(\.count).sorted() == [176, 176, Limits.groupedCommands, Limits.groupedCommands])
 

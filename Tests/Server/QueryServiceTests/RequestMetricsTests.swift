@@ -8,8 +8,8 @@ import Testing
 @testable import QueryService
 
 /// Every answer is counted once, by what was asked and how it ended.
-@Suite(.serialized) struct RequestFiguresTests {
-    private typealias Operation = RequestFigures.Operation
+@Suite(.serialized) struct RequestMetricsTests {
+    private typealias Operation = RequestMetrics.Operation
 
     private func with(_ body: (World) async throws -> Void) async throws {
         let world = try await World()
@@ -45,7 +45,7 @@ import Testing
             func more(_ operation: Operation) -> Int { after.successes(operation) - before.successes(operation) }
             #expect(more(.get) == 100 && more(.put) == 1 && more(.scan) == 1 && more(.count) == 0)
             #expect(after.failures(.get, .denied) - before.failures(.get, .denied) == 3)
-            func times(_ histogram: KeyPath<RequestFigures, TimeHistogram>) -> UInt64 {
+            func times(_ histogram: KeyPath<RequestMetrics, TimeHistogram>) -> UInt64 {
                 (after[keyPath: histogram].cumulative.last ?? 0) - (before[keyPath: histogram].cumulative.last ?? 0)
             }
             #expect(times(\.reads) == 103 && times(\.writes) == 1 && times(\.scans) >= 1)

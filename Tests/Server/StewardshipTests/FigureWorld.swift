@@ -92,7 +92,7 @@ final class FigureWorld {
     /// An act of the agency's steward, or for nil of the administrator. Returns the object's code.
     @discardableResult
     func act(_ method: StewardMethod, _ document: Document, by agency: String? = "a") throws -> Document {
-        let act = Act(verb: try #require(Act.Verb(rawValue: method.rawValue)), document: document)
+        let act = StewardCommand(verb: try #require(StewardCommand.Verb(rawValue: method.rawValue)), document: document)
         let actor = try agency.map { try system($0).id } ?? Self.administrator
         guard case .catalogueChanged(let answer)? = try run(.act(act, actor: actor)) else { return .null }
         return answer["code"] ?? .null
@@ -157,7 +157,7 @@ final class FigureWorld {
     ) throws -> Document {
         try store.withReadView { view throws(StoreError) -> Result<Document, StewardError> in
             do throws(StewardError) {
-                return .success(try Readings.answer(method, body, for: asker, bytesMax: bytesMax, view))
+                return .success(try StewardQueries.answer(method, body, for: asker, bytesMax: bytesMax, view))
             } catch { return .failure(error) }
         }.get()
     }
@@ -168,7 +168,7 @@ final class FigureWorld {
         return nil
     }
 
-    func sharing(_ month: String = "2026-11", as asker: Asker = .administrator) throws -> SharingFigures {
-        try SharingFigures(document: try ask(.sharing, ["month": .string(month)], as: asker))
+    func sharing(_ month: String = "2026-11", as asker: Asker = .administrator) throws -> SharingStatistics {
+        try SharingStatistics(document: try ask(.sharing, ["month": .string(month)], as: asker))
     }
 }

@@ -44,7 +44,7 @@ import Wire
             let parts: [KeyPath<ReadCounts, UInt64>] = [\.requests, \.records, \.downloads]
             return parts.map { part in counts.reduce(0) { $0 + Int64($1[keyPath: part]) } }
         }
-        func numbers(_ reads: SharingFigures.Reads) -> [Int64] {
+        func numbers(_ reads: SharingStatistics.Reads) -> [Int64] {
             [reads.requests, reads.records ?? -1, reads.downloads]
         }
 

@@ -101,7 +101,7 @@ struct ModelState {
         return outcome
     }
 
-    private mutating func perform(_ act: Act, by actor: PrincipalID, hasToken: Bool, _ entry: LogEntry, code: String?) -> CommandOutcome {
+    private mutating func perform(_ act: StewardCommand, by actor: PrincipalID, hasToken: Bool, _ entry: LogEntry, code: String?) -> CommandOutcome {
         let before = policy
         if let reason = policy.perform(act, by: actor, hasToken: hasToken, at: entry.time.milliseconds, code: code) { return .rejected(Rejection(reason)) }
         notePolicy(changedFrom: before, entry)

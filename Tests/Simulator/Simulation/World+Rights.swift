@@ -107,7 +107,7 @@ extension World {
             found.append((key.withUnsafeBytes { Array($0) }, out))
             return true
         }
-        if settings.hasStewards, let question = try? Question(.scan, filter: text, through: plan) {
+        if settings.hasStewards, let question = try? Query(.scan, filter: text, through: plan) {
             var search = try view.search(question, through: plan)
             _ = try view.find(&search, from: .at([]), keys: ([], nil, []), examinedMax: 1_000, take)
             if search.effort.index != nil { counts.indexedScans += 1 }

@@ -42,7 +42,7 @@ import Testing
         return if case .written? = outcome { true } else { false }
     }
 
-    @Test(arguments: [Level.revocations, .withdrawals])
+    @Test(arguments: [Level.revocations, .three])
     func ifAbsentStaysAllowed(level: Level) throws {
         let reader = try world(level), writer = try world(level)
         try agree(reader, ["get", "write"], "*")
@@ -55,7 +55,7 @@ import Testing
 
     /// Neither agreement alone tells which keys there are.
     @Test func rightsThatAllowNoConditionAddUpToNone() throws {
-        let world = try world(.withdrawals)
+        let world = try world(.three)
         try agree(world, ["write"], "*")
         try agree(world, ["get", "write"], ["owner"], where: Self.own)
         #expect(try !adds(world))

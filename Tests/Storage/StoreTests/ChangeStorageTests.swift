@@ -78,7 +78,7 @@ import Testing
         let data = try #require(try DurableFiles().read(folder + "/data.mdb", limit: 64 << 20))
         let environment = try Environment(folder: folder, options: .init(mapBytes: 64 << 20))
         let checkpoint = Checkpoint(
-            level: .withdrawals, cluster: old.cluster, generation: 1, applied: old.store.applied.position,
+            level: .three, cluster: old.cluster, generation: 1, applied: old.store.applied.position,
             transaction: try environment.lastTransaction(), pages: Array(data[..<(2 * environment.pageBytes)]))
         let opened = try Fixture(of: old, data: data, checkpoint: checkpoint.encoded)
         #expect(try opened.store.digest() == old.store.digest())
@@ -121,7 +121,7 @@ import Testing
         }
     }
 
-    @Test(arguments: [Level.first, .completedDocuments, .revocations, .withdrawals])
+    @Test(arguments: [Level.first, .completedDocuments, .revocations, .three])
     func aStateWithoutChangesHasNothingOfThem(_ level: Level) throws {
         let world = try Fixture.world(at: level)
         try world.edit(.principal, ["code": "new", "agency": "b"])

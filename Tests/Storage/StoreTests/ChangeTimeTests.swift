@@ -39,7 +39,7 @@ import Testing
         #expect(try changedAt() == nil)
     }
 
-    @Test(arguments: [Level.revocations, .withdrawals])
+    @Test(arguments: [Level.revocations, .three])
     func aNewDescriptionIsAChangeFromLevel3On(_ level: Level) throws {
         let world = try Fixture()
         try world.makeWorld()
@@ -57,6 +57,6 @@ import Testing
             try describe("a@example.vn", time: 10_000), try describe("a@example.vn", time: 11_000),
             try describe("b@example.vn", time: 12_000),
         ]
-        #expect(times == (level == .withdrawals ? [10_000, 10_000, 12_000] : [nil, nil, nil]))
+        #expect(times == (level == .three ? [10_000, 10_000, 12_000] : [nil, nil, nil]))
     }
 }

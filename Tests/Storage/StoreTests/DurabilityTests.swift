@@ -14,7 +14,7 @@ import Testing
         return world
     }
 
-    func figures(_ store: StateStore) throws -> [DatasetFigures] {
+    func figures(_ store: StateStore) throws -> [DatasetStatistics] {
         try store.withReadView { view throws(StoreError) in try view.figures().map(\.figures) }
     }
 

@@ -41,7 +41,7 @@ import Testing
             let bytes = (2 << 20) + extra * 4_096 * 3
             let disk = try #require(Disk(bytes: bytes))
             /// Opens the state on that disk and applies what it has not; the failure, if any, and where it is then.
-            func start() throws -> (failure: StoreError?, checkpoint: LogIndex, figures: [DatasetFigures]?) {
+            func start() throws -> (failure: StoreError?, checkpoint: LogIndex, figures: [DatasetStatistics]?) {
                 let store = try StateStore(directory: disk.path + "/state", cluster: world.cluster, options: .init(mapBytes: 64 << 20))
                 let from = store.checkpointed.index
                 #expect(store.applied.position.index == from)

@@ -142,7 +142,7 @@ import Testing
         #expect(try world.canContinue(after: cursor) && world.told(after: cursor).isEmpty)
     }
 
-    @Test(arguments: [Level.first, .completedDocuments, .revocations, .withdrawals])
+    @Test(arguments: [Level.first, .completedDocuments, .revocations, .three])
     func aStateWithoutIndexesHasNothingOfThemAndBelowTheLevelTheyAreRefused(_ level: Level) throws {
         let world = try Fixture.world(at: level)
         try world.send(world.put("houses", String(repeating: "k", count: 400), [(1, .string("x"))]))

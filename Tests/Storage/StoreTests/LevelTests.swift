@@ -160,7 +160,7 @@ import Testing
         _ = try world.write([world.put("houses", "1", [], kind: .delete)])
         _ = try world.change(.dataset, ["code": "houses"], verb: .delete)
         #expect(try world.catalogue.dataset(houses) == nil)
-        #expect(try !world.dump().contains { $0.key == DatasetFigures.key(houses) })
+        #expect(try !world.dump().contains { $0.key == DatasetStatistics.key(houses) })
         try world.reopen()
         try world.replay()
         #expect(try world.catalogue.dataset(houses) == nil)

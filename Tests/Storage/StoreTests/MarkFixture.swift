@@ -10,7 +10,7 @@ extension Fixture {
     static let reader = UsageKey(owner: "a", dataset: "houses", principal: "consumer/b/canary")
 
     /// The small world at a level.
-    static func world(at level: Level = .withdrawals) throws -> Fixture {
+    static func world(at level: Level = .three) throws -> Fixture {
         let world = try Fixture()
         try world.makeWorld()
         try world.apply(.level(level, actor: admin))

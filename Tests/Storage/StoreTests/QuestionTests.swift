@@ -86,7 +86,7 @@ import Testing
     @Test func theShortestRangeWinsAndWithoutOneTheDatasetIsRead() throws {
         let world = try numbered([["name"], ["day"]])
         let ids = try #require(try world.fixture.catalogue.dataset(code: "d")).indexes.map(\.id)
-        func way(_ filter: String) throws -> Search.Effort {
+        func way(_ filter: String) throws -> QueryPlan.Effort {
             try #require(try world.ask(Asked(filter: filter), as: "a/sys")).1.efforts[0]
         }
         #expect(try way("name > 'a' AND day > 69").index == ids[1])

@@ -35,7 +35,7 @@ final class QuestionWorld {
         /// Indexes, each with its number of ranges.
         var plan: [[Int]] = []
         /// Of the steps that read an index.
-        var efforts: [Search.Effort] = []
+        var efforts: [QueryPlan.Effort] = []
         var countsEntries = false
     }
 
@@ -165,9 +165,9 @@ final class QuestionWorld {
 
     // MARK: Asking
 
-    func question(_ asked: Asked, _ plan: AccessPlan) -> Question? {
+    func question(_ asked: Asked, _ plan: AccessPlan) -> Query? {
         guard plan.actions.contains(asked.action) else { return nil }
-        return try? Question(asked.action, filter: asked.filter, order: asked.order, group: asked.group, through: plan)
+        return try? Query(asked.action, filter: asked.filter, order: asked.order, group: asked.group, through: plan)
         {
             _ in true
         }
@@ -179,7 +179,7 @@ final class QuestionWorld {
         var tally: Tally
         let isCount: Bool
 
-        init(_ question: Question, _ plan: AccessPlan) {
+        init(_ question: Query, _ plan: AccessPlan) {
             tally = Tally(groupedBy: question.group.flatMap { plan.schema.field($0) }, bytesMax: .max)
             isCount = question.action == .count
         }

@@ -87,7 +87,7 @@ import Testing
     @Test func figuresAtMarksAreThoseOfTheirIndexes() throws {
         let world = try filled()
         #expect(world.store.figuresAtMarks.isEmpty)
-        var want: [(LogIndex, [DatasetFigures])] = []
+        var want: [(LogIndex, [DatasetStatistics])] = []
         for number in 0..<6 {
             _ = try world.write([try world.put("units", "mark\(number)", [(1, .string("x"))])])
             _ = try world.store.digest()

@@ -6,7 +6,7 @@ import Testing
 @testable import Store
 
 /// Stewards' verbs as entries of the log. `a/sys` is the steward of `firms` and of its agreement `g`.
-@Suite struct ActTests {
+@Suite struct StewardCommandTests {
     let world: Fixture
 
     init() throws {
@@ -14,9 +14,9 @@ import Testing
         try world.edit(.principal, ["agency": "a", "code": "sys", "steward": true])
     }
 
-    private func command(_ verb: Act.Verb, _ document: Document) throws -> Command {
+    private func command(_ verb: StewardCommand.Verb, _ document: Document) throws -> Command {
         let actor = try #require(try world.catalogue.principal(path: "a/sys"))
-        return .act(Act(verb: verb, document: document, endUser: "u"), actor: actor.id)
+        return .act(StewardCommand(verb: verb, document: document, endUser: "u"), actor: actor.id)
     }
 
     @Test func aNarrowingIsStoredAndBreaksTheConsumersCopy() throws {
@@ -69,9 +69,9 @@ import Testing
         #expect(times.map { $0?.milliseconds } == [5_000, 6_000, 7_000, 8_000])
     }
 
-    @Test(arguments: Act.Verb.allCases)
-    func whatTakesARightAwayIsUrgentWhereSpaceIsShort(_ verb: Act.Verb) throws {
-        let (always, pauses): ([Act.Verb], [Act.Verb]) = (
+    @Test(arguments: StewardCommand.Verb.allCases)
+    func whatTakesARightAwayIsUrgentWhereSpaceIsShort(_ verb: StewardCommand.Verb) throws {
+        let (always, pauses): ([StewardCommand.Verb], [StewardCommand.Verb]) = (
             [.refuse, .suspend, .revoke], [.pauseAgreement, .pauseDataset]
         )
         let (plain, urgent) = (try command(verb, [:]).encoded(), try command(verb, ["urgent": true]).encoded())
@@ -84,7 +84,7 @@ import Testing
         let older = try Fixture.world(at: level)
         let next = older.store.applied.position.index.next
         #expect(throws: StoreError.unknownCommand(next)) {
-            try older.apply(.act(Act(verb: .review, document: ["code": "houses"]), actor: Fixture.admin))
+            try older.apply(.act(StewardCommand(verb: .review, document: ["code": "houses"]), actor: Fixture.admin))
         }
     }
 }

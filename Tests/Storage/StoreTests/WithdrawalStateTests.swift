@@ -21,7 +21,7 @@ import Testing
     private func world(deleting code: Document) throws -> Fixture {
         let world = try Fixture()
         try world.makeWorld()
-        try world.apply(.level(.withdrawals, actor: Fixture.admin))
+        try world.apply(.level(.three, actor: Fixture.admin))
         _ = try world.change(.principal, ["agency": "b", "code": code])
         _ = try world.change(.principal, ["agency": "b", "code": code], verb: .delete)
         return world
@@ -57,7 +57,7 @@ import Testing
 
     /// A replica that loads the catalogue again and again ends as one that never does.
     @Test func aRandomLogMakesOneStateOnEveryReplica() throws {
-        let entries = FixedLog(count: 6_000, level: .withdrawals).entries
+        let entries = FixedLog(count: 6_000, level: .three).entries
         let steady = try Fixture()
         var moving = try Fixture()
         var tagged = 0

@@ -17,16 +17,16 @@ import Testing
     private func look(
         _ nodes: [(trusted: [Authority], issuer: Authority)?], caller: [Authority], own: Authority? = nil,
         days: Int64 = 300, clients: [ClientCertificate] = []
-    ) throws -> ClusterLook {
-        var look = ClusterLookTests.look(
+    ) throws -> ClusterStatus {
+        var look = ClusterStatusTests.look(
             nodes.map { node in
-                guard let node else { return ClusterLookTests.refused }
+                guard let node else { return ClusterStatusTests.refused }
                 let more: Document = [
                     "trusted": node.trusted.document, "issuedBy": .string(node.issuer.fingerprint),
                     "time": .int(Self.now), "certificateEnd": .int(Self.now + 200 * Self.day),
                 ]
                 return .success(
-                    .object((more.members ?? []) + (ClusterLookTests.status("follower", applied: 9).members ?? [])))
+                    .object((more.members ?? []) + (ClusterStatusTests.status("follower", applied: 9).members ?? [])))
             })
         look.holders.caller = CallerCertificate(
             path: "admin.crt", name: try #require(CertificateName(uri: "kho://c/administrator/ops/admin")),
@@ -48,7 +48,7 @@ import Testing
     }
 
     /// Who is named by each reason, and the number of doubts.
-    private func lockouts(_ change: Lockouts.Change, _ look: ClusterLook) throws -> ([String], Int) {
+    private func lockouts(_ change: Lockouts.Change, _ look: ClusterStatus) throws -> ([String], Int) {
         let found = Lockouts(of: change, caller: try #require(look.holders.caller), look: .success(look))
         return (
             found.reasons.map { $0.description.split(separator: " ").prefix(3).joined(separator: " ") },
@@ -58,7 +58,7 @@ import Testing
 
     @Test func healthNamesTheNextStepUntilAllTrustTheNewAuthorityAlone() throws {
         let both = [new, old]
-        let steps: [(ClusterLook, String)] = [
+        let steps: [(ClusterStatus, String)] = [
             (try look([([old], old), ([old], old)], caller: both), "s1, s2 do not trust the new authority yet"),
             (try look([(both, old), (both, old)], caller: [old]), "your ca.crt lacks the new authority"),
             (try look([(both, new), (both, old)], caller: both), "s2 has a certificate of the old authority"),
@@ -142,7 +142,7 @@ import Testing
     @Test func onlyAClockSaysThatACertificateIsNotValidYet() throws {
         let start = Self.now + Self.day, end = start + Self.day
         #expect(try !look([([old], old)], caller: [old]).mayBeValid(from: start, until: end))
-        let older = ClusterLookTests.look([.success(ClusterLookTests.status("follower", applied: 9))])
+        let older = ClusterStatusTests.look([.success(ClusterStatusTests.status("follower", applied: 9))])
         #expect(older.mayBeValid(from: start, until: end) && !older.mayBeValid(from: -2, until: -1))
     }
 

@@ -9,10 +9,10 @@ import Testing
     /// Nil is a node of a release that does not say.
     private func check(_ nodes: BackupStatus?...) -> String {
         let statuses: [Result<Document, KhoError>] = nodes.map { backups in
-            let status = ClusterLookTests.status("follower", applied: 1).members ?? []
+            let status = ClusterStatusTests.status("follower", applied: 1).members ?? []
             return .success(.object(status + (backups.map { [.init("backups", $0.document)] } ?? [])))
         }
-        let check = ClusterLookTests.look(statuses).backup
+        let check = ClusterStatusTests.look(statuses).backup
         #expect(check.holds)
         return (check.warns ? "warn: " : "") + check.finding
     }

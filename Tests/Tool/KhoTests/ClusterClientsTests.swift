@@ -9,14 +9,14 @@ import Testing
     private let drained: Document = ["draining": true, "sendsClientsAway": true]
 
     /// A leader, and a query node with each of these members in its status; nil does not answer.
-    private func look(_ queries: [Document?]) -> ClusterLook {
-        let learner = ClusterLookTests.status("learner", applied: 184_211).members ?? []
+    private func look(_ queries: [Document?]) -> ClusterStatus {
+        let learner = ClusterStatusTests.status("learner", applied: 184_211).members ?? []
         let statuses: [Result<Document, KhoError>] = queries.map { more in
-            guard let more else { return ClusterLookTests.refused }
+            guard let more else { return ClusterStatusTests.refused }
             return .success(.object((more.members ?? []) + learner))
         }
-        return ClusterLookTests.look(
-            [.success(ClusterLookTests.status("leader", applied: 184_211))] + statuses, learners: queries.count)
+        return ClusterStatusTests.look(
+            [.success(ClusterStatusTests.status("leader", applied: 184_211))] + statuses, learners: queries.count)
     }
 
     @Test func healthFailsWhenNoQueryNodeTakesClients() {

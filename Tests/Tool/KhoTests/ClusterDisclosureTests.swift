@@ -9,13 +9,13 @@ import Testing
 
 /// What health and the upgrade make of the nodes' disclosure logs.
 @Suite struct ClusterDisclosureTests {
-    private func look(level: Int64, _ change: (inout NodeStatus.Disclosures) -> Void = { _ in }) -> ClusterLook {
+    private func look(level: Int64, _ change: (inout NodeStatus.Disclosures) -> Void = { _ in }) -> ClusterStatus {
         var log = NodeStatus.Disclosures()
         (log.diskBytes, log.diskFreeBytes, log.unmarkedSeconds) = (100, 21, 3_599)
         change(&log)
-        let status = ClusterLookTests.status("leader", applied: 184_211).members ?? []
+        let status = ClusterStatusTests.status("leader", applied: 184_211).members ?? []
         let more: [Document.Member] = [.init("level", .int(level)), .init("disclosures", log.document)]
-        return ClusterLookTests.look([.success(.object(status + more))])
+        return ClusterStatusTests.look([.success(.object(status + more))])
     }
 
     @Test func aFillingDiskAndLinesWithoutAMarkAreWarnings() throws {
@@ -27,10 +27,10 @@ import Testing
     }
 
     @Test func healthNamesAClockThatIsFarFromTheOthers() throws {
-        func clocks(_ seconds: Int64...) -> ClusterLook.Check? {
-            let (now, status) = (WallClock.now(), ClusterLookTests.status("leader", applied: 184_211).members ?? [])
+        func clocks(_ seconds: Int64...) -> ClusterStatus.Check? {
+            let (now, status) = (WallClock.now(), ClusterStatusTests.status("leader", applied: 184_211).members ?? [])
             let nodes = seconds.map { Document.object(status + [.init("time", .int(now + $0 * 1_000))]) }
-            return ClusterLookTests.look(nodes.map { .success($0) }).checks.first { $0.name == "clocks" }
+            return ClusterStatusTests.look(nodes.map { .success($0) }).checks.first { $0.name == "clocks" }
         }
         #expect(clocks(0, 5, -5) == nil && clocks(9_000, 9_000) == nil)
         let slow = try #require(clocks(0, -90, 0)), fast = try #require(clocks(0, 40 * 86_400 + 600))
@@ -39,8 +39,8 @@ import Testing
     }
 
     @Test func aReportNamesNodesThatHaveLeftAroundItsPeriod() {
-        let day: Int64 = 86_400_000, status = ClusterLookTests.status("leader", applied: 184_211)
-        let nodes = ClusterLookTests.look([.success(status), .success(status)], learners: 1).nodes
+        let day: Int64 = 86_400_000, status = ClusterStatusTests.status("leader", applied: 184_211)
+        let nodes = ClusterStatusTests.look([.success(status), .success(status)], learners: 1).nodes
         let last = [("q2", 99), ("long ago", 60), ("before", 90), ("during", 110), ("after", 140)].map { name, days in
             var mark = MarksPage.Mark()
             (mark.node, mark.time) = (name, Int64(days) * day)

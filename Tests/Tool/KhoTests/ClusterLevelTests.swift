@@ -7,11 +7,11 @@ import Testing
 /// The cluster's level in `kho cluster status`, and to which one `kho cluster upgrade` raises it.
 @Suite struct ClusterLevelTests {
     /// Storage nodes of these levels; nil does not answer.
-    func look(level: Int64, known: [Int64?]) -> ClusterLook {
-        ClusterLookTests.look(
+    func look(level: Int64, known: [Int64?]) -> ClusterStatus {
+        ClusterStatusTests.look(
             known.map { known in
-                guard let known else { return ClusterLookTests.refused }
-                let status = ClusterLookTests.status("follower", applied: 9)
+                guard let known else { return ClusterStatusTests.refused }
+                let status = ClusterStatusTests.status("follower", applied: 9)
                 return .success(
                     .object((status.members ?? []) + [.init("level", .int(level)), .init("knownLevel", .int(known))]))
             })

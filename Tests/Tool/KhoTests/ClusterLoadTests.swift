@@ -9,7 +9,7 @@ import Testing
     private func node(
         state: Int64, free: Int64, reads: Int64 = 0, starts: Int64 = 1, level: Int64 = 2, known: Int64 = 2
     ) -> Result<Document, KhoError> {
-        let status = ClusterLookTests.status("leader", applied: 184_211).members ?? []
+        let status = ClusterStatusTests.status("leader", applied: 184_211).members ?? []
         return .success(
             .object(
                 status + [
@@ -25,28 +25,28 @@ import Testing
     }
 
     @Test func fromFourFifthsOnItIsAWarning() {
-        let look = ClusterLookTests.look([
+        let look = ClusterStatusTests.look([
             node(state: 799, free: 801), node(state: 800, free: 2_000), node(state: 1, free: 400),
         ])
         #expect(look.statusReport.body["nodes"]?.array?.map { $0["usedPercent"] } == [79, 80, 90])
         #expect(look.space.warns && look.space.holds)
         #expect(look.space.finding == "s2 has filled 80 % of [storage] map_size, s3 has filled 90 % of its disk")
-        #expect(!ClusterLookTests.look([node(state: 799, free: 801)]).space.warns)
+        #expect(!ClusterStatusTests.look([node(state: 799, free: 801)]).space.warns)
     }
 
     /// Not while a member is missing, or runs an older release: then it would be refused.
     @Test func aLevelThatCouldBeRaisedIsAWarning() {
         let ready = node(state: 1, free: 4_000, level: 1)
-        #expect(ClusterLookTests.look([ready, ready]).upgrade.warns)
-        #expect(ClusterLookTests.look([ready, ready]).upgrade.finding == "level 1 of 2: kho cluster upgrade")
-        #expect(!ClusterLookTests.look([ready, node(state: 1, free: 4_000, level: 1, known: 1)]).upgrade.warns)
-        #expect(!ClusterLookTests.look([ready, ClusterLookTests.refused]).upgrade.warns)
-        #expect(!ClusterLookTests.look([node(state: 1, free: 4_000)]).upgrade.warns)
+        #expect(ClusterStatusTests.look([ready, ready]).upgrade.warns)
+        #expect(ClusterStatusTests.look([ready, ready]).upgrade.finding == "level 1 of 2: kho cluster upgrade")
+        #expect(!ClusterStatusTests.look([ready, node(state: 1, free: 4_000, level: 1, known: 1)]).upgrade.warns)
+        #expect(!ClusterStatusTests.look([ready, ClusterStatusTests.refused]).upgrade.warns)
+        #expect(!ClusterStatusTests.look([node(state: 1, free: 4_000)]).upgrade.warns)
     }
 
     @Test func requestsInASecondComeFromTwoLooks() {
-        var before = ClusterLookTests.look([node(state: 1, free: 4_000, reads: 1_000), node(state: 1, free: 4_000)])
-        var now = ClusterLookTests.look(
+        var before = ClusterStatusTests.look([node(state: 1, free: 4_000, reads: 1_000), node(state: 1, free: 4_000)])
+        var now = ClusterStatusTests.look(
             [node(state: 1, free: 4_000, reads: 5_000), node(state: 1, free: 4_000, starts: 2)])
         before.taken = MonotonicTime(nanoseconds: 1_000_000_000)
         now.taken = MonotonicTime(nanoseconds: 3_000_000_000)

@@ -5,7 +5,7 @@ import Testing
 @testable import kho
 
 /// How a cluster looks from what its nodes say.
-@Suite struct ClusterLookTests {
+@Suite struct ClusterStatusTests {
     static func member(_ number: Int64, voter: Bool = true) -> Document {
         [
             "node": .int(number), "name": .string(voter ? "s\(number)" : "q\(number)"), "voter": .bool(voter), "peer": .string("10.0.0.\(number):7401"),
@@ -32,8 +32,8 @@ import Testing
         ["node": .int(node), "matchIndex": 1, "state": "replicate", "active": .bool(isActive), "deaf": .bool(isDeaf)]
     }
 
-    static func look(_ statuses: [Result<Document, KhoError>], learners: Int = 0) -> ClusterLook {
-        ClusterLook(
+    static func look(_ statuses: [Result<Document, KhoError>], learners: Int = 0) -> ClusterStatus {
+        ClusterStatus(
             nodes: statuses.enumerated().map { place, status in
                 let whole: Result<NodeStatus, KhoError> = status.map { decoded(.object(($0.members ?? []) + (rest.members ?? []))) }
                 return .init(member: decoded(member(Int64(place) + 1, voter: place < statuses.count - learners)), status: whole)

@@ -7,10 +7,10 @@ import Testing
 /// What health says, and what changes of the members are refused for, by what the nodes say of each other.
 @Suite struct ClusterTruthTests {
     private typealias Status = Result<Document, KhoError>
-    private let down = ClusterLookTests.refused
+    private let down = ClusterStatusTests.refused
 
     private func node(_ more: Document = [:], role: String = "follower") -> Status {
-        .success(.object((more.members ?? []) + (ClusterLookTests.status(role, applied: 184_211).members ?? [])))
+        .success(.object((more.members ?? []) + (ClusterStatusTests.status(role, applied: 184_211).members ?? [])))
     }
 
     /// The first member, which hears these of the others.
@@ -25,13 +25,13 @@ import Testing
     }
 
     /// Three voters; a fourth status is of a storage node without a vote, or of a query node.
-    private func look(_ statuses: Status..., isQuery: Bool = false) -> ClusterLook {
-        var look = ClusterLookTests.look(statuses, learners: statuses.count - 3)
+    private func look(_ statuses: Status..., isQuery: Bool = false) -> ClusterStatus {
+        var look = ClusterStatusTests.look(statuses, learners: statuses.count - 3)
         if statuses.count > 3, !isQuery { look.nodes[3].member.client = "" }
         return look
     }
 
-    private func failed(_ look: ClusterLook) -> [String] { look.checks.filter { !$0.holds }.map(\.name) }
+    private func failed(_ look: ClusterStatus) -> [String] { look.checks.filter { !$0.holds }.map(\.name) }
 
     private func refusal(_ check: () throws -> Void) -> String? {
         do { try check() } catch {

@@ -5,8 +5,8 @@ import Testing
 @testable import kho
 
 @Suite struct IndexCommandTests {
-    private func index(_ change: (inout IndexFigures) -> Void) -> IndexFigures {
-        var index = IndexFigures()
+    private func index(_ change: (inout IndexStatistics) -> Void) -> IndexStatistics {
+        var index = IndexStatistics()
         (index.dataset, index.number, index.fields, index.records) = ("d", 7, ["a"], 1_000)
         change(&index)
         return index
@@ -42,10 +42,10 @@ import Testing
     }
 
     @Test func aMemberOfTheSameLevelWithoutIndexesStopsApplyAndFailsHealth() throws {
-        func look(level: Int64, _ summaries: [IndexSummary?]) -> ClusterLook {
-            ClusterLookTests.look(
+        func look(level: Int64, _ summaries: [IndexSummary?]) -> ClusterStatus {
+            ClusterStatusTests.look(
                 summaries.enumerated().map { place, summary in
-                    var members = ClusterLookTests.status("follower", applied: 9 - Int64(place)).members ?? []
+                    var members = ClusterStatusTests.status("follower", applied: 9 - Int64(place)).members ?? []
                     members.append(.init("level", .int(level)))
                     if let summary { members.append(.init("indexes", summary.document)) }
                     return .success(.object(members))

@@ -7,16 +7,16 @@ import Testing
 /// `kho node rebuild s1` needs another member from which a state can come.
 @Suite struct RebuildSourceTests {
     private typealias Status = Result<Document, KhoError>
-    private let down = ClusterLookTests.refused
+    private let down = ClusterStatusTests.refused
 
     private func node(_ role: String = "follower", applied: Int64 = 9, _ more: Document = [:]) -> Status {
-        .success(.object((more.members ?? []) + (ClusterLookTests.status(role, applied: applied).members ?? [])))
+        .success(.object((more.members ?? []) + (ClusterStatusTests.status(role, applied: applied).members ?? [])))
     }
 
     /// What the refusal says of the other members; nil if there is no refusal.
     private func refusal(_ statuses: Status...) -> [String]? {
         do throws(CommandError) {
-            try ClusterLookTests.look(statuses).checkRebuild(of: "s1")
+            try ClusterStatusTests.look(statuses).checkRebuild(of: "s1")
             return nil
         } catch {
             #expect(error.number == ErrorCode.refused.rawValue && error.remedy != nil)
@@ -35,18 +35,18 @@ import Testing
     }
 
     @Test func anEmptyDirectoryIsNotRebuilt() throws {
-        let nodes = ClusterLookTests.look([node(), node()]).nodes
+        let nodes = ClusterStatusTests.look([node(), node()]).nodes
         var (first, second) = (try nodes[0].status.get(), try nodes[1].status.get())
         (first.identity.name, first.identity.place, first.replica) = ("s1", nil, nil)
         second.identity.name = "s2"
         second.replica?.members = nodes.map(\.member)
-        func look() throws -> ClusterLook {
+        func look() throws -> ClusterStatus {
             let addresses = nodes.compactMap(\.endpoint)
             let statuses = zip(addresses, [first, second]).map { ($0, Result<NodeStatus, KhoError>.success($1)) }
             var survey = Survey(statuses: statuses, sightings: ClusterSightings())
             let cluster = second.identity.place?.clusterID ?? ""
             survey.sightings.all = [.init(address: addresses[1], node: "s2", cluster: cluster)]
-            return try ClusterLook(survey, of: addresses)
+            return try ClusterStatus(survey, of: addresses)
         }
         let empty = try look()
         #expect(empty.refusal(ofDirectoryOf: empty.nodes[0])?.headline == "s1 has an empty data directory")
@@ -63,8 +63,8 @@ import Testing
         let older = node(applied: 8)
         func leader(_ follower: Document) -> Status { node("leader", ["followers": [follower]]) }
         #expect(refusal(node(), older, down)?.first == "s2: its state is older, and it does not follow a leader")
-        #expect(refusal(leader(ClusterLookTests.follower(2)), older, down) == nil)
-        #expect(refusal(leader(ClusterLookTests.follower(2, isActive: false)), older, down) != nil)
+        #expect(refusal(leader(ClusterStatusTests.follower(2)), older, down) == nil)
+        #expect(refusal(leader(ClusterStatusTests.follower(2, isActive: false)), older, down) != nil)
         #expect(refusal(node(), node("leader", applied: 8), down) == nil)
     }
 }

@@ -9,17 +9,17 @@ import Testing
     /// Three voters, of which `s2` leads, and a query node for each of `queries`, which answers or not.
     private func look(
         active: [Int64] = [1, 3], applied: Int64 = 184_211, queries: [Bool] = [true, true]
-    ) -> ClusterLook {
+    ) -> ClusterStatus {
         let followers: [Document] = [1, 3].map { node in
-            ClusterLookTests.follower(node, isActive: active.contains(node))
+            ClusterStatusTests.follower(node, isActive: active.contains(node))
         }
-        let leader = ClusterLookTests.status("leader", applied: 184_211, leader: 2)
+        let leader = ClusterStatusTests.status("leader", applied: 184_211, leader: 2)
         let leading = Document.object((leader.members ?? []) + [.init("followers", .array(followers))])
-        let follower = ClusterLookTests.status("follower", applied: applied, leader: 2)
-        let learner = ClusterLookTests.status("learner", applied: 184_211, leader: 2)
-        return ClusterLookTests.look(
+        let follower = ClusterStatusTests.status("follower", applied: applied, leader: 2)
+        let learner = ClusterStatusTests.status("learner", applied: 184_211, leader: 2)
+        return ClusterStatusTests.look(
             [.success(follower), .success(leading), .success(follower)]
-                + queries.map { $0 ? .success(learner) : ClusterLookTests.refused }, learners: queries.count)
+                + queries.map { $0 ? .success(learner) : ClusterStatusTests.refused }, learners: queries.count)
     }
 
     @Test func queryNodesComeFirstAndTheLeaderLast() {
@@ -39,15 +39,15 @@ import Testing
         #expect(look(queries: [false]).missingVoters.isEmpty, "a query node has no vote")
         #expect(look(active: [3]).missingVoters == ["s1 does not answer the leader"])
         #expect(look(applied: 100_000).missingVoters == ["s1", "s3"].map { "\($0) is 84,211 entries behind" })
-        let silent = ClusterLookTests.look([
-            ClusterLookTests.refused, .success(ClusterLookTests.status("follower", applied: 9)),
+        let silent = ClusterStatusTests.look([
+            ClusterStatusTests.refused, .success(ClusterStatusTests.status("follower", applied: 9)),
         ])
         #expect(silent.missingVoters == ["no node leads", "s1: 10.0.0.2:7402: Connection refused"])
     }
 
     @Test func aVoterThatSomebodyElseRestartedEndsTheRound() throws {
         let earlier = look()
-        func after(restartOf place: Int) throws -> ClusterLook {
+        func after(restartOf place: Int) throws -> ClusterStatus {
             var look = earlier
             var status = try look.nodes[place].status.get()
             status.identity.starts = 99
@@ -61,7 +61,7 @@ import Testing
     }
 
     @Test func aVoterThatSomebodyElseReservedEndsTheRound() throws {
-        func look(reserving place: Int) throws -> ClusterLook {
+        func look(reserving place: Int) throws -> ClusterStatus {
             var look = self.look()
             var status = try look.nodes[place].status.get()
             status.replica?.isAboutToRestart = true
@@ -78,7 +78,7 @@ import Testing
         var node = look().nodes[3]
         func remedy(_ answer: Result<RestartAnswer, KhoError>) -> String? {
             do throws(CommandError) {
-                try ClusterLook.checkRestart(of: [node], answers: [answer])
+                try ClusterStatus.checkRestart(of: [node], answers: [answer])
                 return nil
             } catch { return error.remedy?.description }
         }

@@ -22,11 +22,11 @@ import Testing
         func node(newest: Int64, authorities: Int64) -> Result<Document, KhoError> {
             let more: Document = ["authorityStart": .int(newest), "authorities": .int(authorities)]
             return .success(
-                .object((more.members ?? []) + (ClusterLookTests.status("follower", applied: 9).members ?? [])))
+                .object((more.members ?? []) + (ClusterStatusTests.status("follower", applied: 9).members ?? [])))
         }
-        let look = ClusterLookTests.look([
+        let look = ClusterStatusTests.look([
             node(newest: 1_000, authorities: 1), node(newest: 2_000, authorities: 2),
-            node(newest: 2_000, authorities: 1), ClusterLookTests.refused,
+            node(newest: 2_000, authorities: 1), ClusterStatusTests.refused,
         ])
         #expect(look.distrusting(.init(fingerprint: "a", start: 1_000, end: 0)).map(\.name) == ["s3"])
         #expect(look.distrusting(.init(fingerprint: "b", start: 2_000, end: 0)).map(\.name) == ["s1"])

@@ -1,5 +1,5 @@
 /// Where a cell stands in its sheet: `C17`.
-struct CellPlace: Equatable {
+struct CellReference: Equatable {
     /// From 0 on, as the cells of a `FileRow`.
     var column: Int
     /// From 1 on.
@@ -55,9 +55,9 @@ package struct MergedCells: Equatable, Sendable {
     /// As a part has it: `A1:C2`.
     init?(_ text: UnsafePointer<CChar>) {
         var text = text
-        guard let first = CellPlace(&text), text.pointee == 0x3A else { return nil }
+        guard let first = CellReference(&text), text.pointee == 0x3A else { return nil }
         text += 1
-        guard let last = CellPlace(&text) else { return nil }
+        guard let last = CellReference(&text) else { return nil }
         (firstRow, lastRow) = (min(first.row, last.row), max(first.row, last.row))
         (firstColumn, lastColumn) = (min(first.column, last.column), max(first.column, last.column))
     }

@@ -114,7 +114,7 @@ final class SheetHandler: XMLHandler {
             default: break
             }
         }
-        guard let number, number > line, number <= CellPlace.rowsMax else {
+        guard let number, number > line, number <= CellReference.rowsMax else {
             return refuse("the row behind it is out of order or there twice", .saveAgain)
         }
         line = number
@@ -142,7 +142,7 @@ final class SheetHandler: XMLHandler {
             switch UInt8(bitPattern: name[0]) {
             case UInt8(ascii: "r"):
                 var text = value
-                guard let place = CellPlace(&text), place.row == line, place.column > cell.column else {
+                guard let place = CellReference(&text), place.row == line, place.column > cell.column else {
                     isInPlace = false
                     return
                 }
@@ -203,7 +203,7 @@ final class SheetHandler: XMLHandler {
     }
 
     private func refuse(_ message: String, _ remedy: OptionText? = nil) {
-        let column = CellPlace(column: cell.column, row: line).columnName
+        let column = CellReference(column: cell.column, row: line).columnName
         refuse(FileRefusal(message, column: column.isEmpty ? nil : column, line: line, remedy: remedy))
     }
 }

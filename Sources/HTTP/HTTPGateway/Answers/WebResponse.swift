@@ -18,7 +18,7 @@ package struct WebResponse: Sendable {
     /// The connection ends with it.
     package var closes = false
     /// Counts for its principal until the last byte was taken.
-    package var lease: Lease?
+    package var permit: ConcurrencyPermit?
     /// For the log.
     package var note = AnswerNote()
 

@@ -41,7 +41,7 @@ final class PublishedReports: Sendable {
     }
 
     /// - Parameter month: one of `Publication.months`, which bounds what is kept.
-    func sharing(_ month: String) async throws(Problem) -> SharingFigures {
+    func sharing(_ month: String) async throws(Problem) -> SharingStatistics {
         try await once(month) { [question] () async throws(Problem) in
             try await question(.sharing, MonthRequest(month: month).document)
         }

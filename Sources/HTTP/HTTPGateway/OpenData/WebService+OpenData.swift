@@ -27,7 +27,7 @@ extension WebService {
         }
         let isEnglish = path.first == "en"
         let language: Language = isEnglish ? .english : .vietnamese
-        let lease = try callers.anonymous.load.request()
+        let permit = try callers.anonymous.load.request()
         var response: WebResponse
         do throws(Problem) {
             response = try await page(Array(isEnglish ? path.dropFirst() : path[...]), request, in: language)
@@ -43,7 +43,7 @@ extension WebService {
             }
             if let seconds = error.retryAfter { response.headers.add(name: "Retry-After", value: "\(seconds)") }
         }
-        response.lease = lease
+        response.permit = permit
         return response
     }
 
@@ -84,12 +84,12 @@ extension WebService {
     private func harvest(
         _ type: String, _ name: String, _ write: (OpenDataCopy) -> String
     ) async throws(Problem) -> WebResponse {
-        let lease = try callers.anonymous.load.request()
+        let permit = try callers.anonymous.load.request()
         let copy = try await openData.copy()
         let body = try await copy.page(name) { Array(write(copy).utf8) }
         var response = Self.document(type, body)
         response.headers.add(name: "Access-Control-Allow-Origin", value: "*")
-        response.lease = lease
+        response.permit = permit
         return response
     }
 

@@ -3,13 +3,13 @@ import Prometheus
 import Synchronization
 
 /// Counts of a process, as Prometheus reads them.
-package final class WebFigures: Sendable {
+package final class GatewayMetrics: Sendable {
     private struct State {
         var answers: [UInt: Int] = [:]
         var bytes = 0
         var cut = 0
         /// By upper bound, the last without one.
-        var durations = [UInt64](repeating: 0, count: WebFigures.bounds.count + 1)
+        var durations = [UInt64](repeating: 0, count: GatewayMetrics.bounds.count + 1)
         var microseconds: UInt64 = 0
     }
 

@@ -9,11 +9,11 @@ package final class Monitor: Responder {
     private static let methods: [HTTPMethod] = [.GET, .HEAD, .OPTIONS]
 
     private let probe: ClusterProbe
-    private let figures: WebFigures
+    private let figures: GatewayMetrics
     private let certificates: WebCertificates
     private let log: RequestLog?
 
-    init(probe: ClusterProbe, figures: WebFigures, certificates: WebCertificates, log: RequestLog?) {
+    init(probe: ClusterProbe, figures: GatewayMetrics, certificates: WebCertificates, log: RequestLog?) {
         self.log = log
         self.probe = probe
         self.figures = figures

@@ -11,7 +11,7 @@ final class WebCertificates: Sendable {
     private struct State {
         /// The client also reloads by itself, so what is new is found by comparing with what was logged last.
         var logged: TLSContent
-        var faults = [LastingFault(), LastingFault()]
+        var faults = [ErrorDebouncer(), ErrorDebouncer()]
     }
 
     /// The sections of the configuration, in the order of `faults`.

@@ -60,8 +60,8 @@ package final class Callers: Sendable {
             return caller
         }
         if let known { return known }
-        let lease = try strangers.request()
-        defer { withExtendedLifetime(lease) {} }
+        let permit = try strangers.request()
+        defer { withExtendedLifetime(permit) {} }
         let client = client.as(.token(token)).withGrace(milliseconds: lateSeconds * 1_000)
         let principal: String
         do throws(KhoError) { principal = try await client.identity().principal } catch {

@@ -20,35 +20,35 @@ package final class PrincipalLoad: Sendable {
             && waits.load(ordering: .relaxed) == 0
     }
 
-    /// Counts a request until its lease is released. Throws if there are as many as may be.
-    func request() throws(Problem) -> Lease {
+    /// Counts a request until its permit is released. Throws if there are as many as may be.
+    func request() throws(Problem) -> ConcurrencyPermit {
         guard requests.wrappingAdd(1, ordering: .relaxed).newValue <= requestsMax else {
             requests.wrappingSubtract(1, ordering: .relaxed)
             throw .tooMany("more than \(requestsMax) requests at a time")
         }
-        return Lease(self, .request)
+        return ConcurrencyPermit(self, .request)
     }
 
     /// The same of a file that goes or comes.
-    func file() throws(Problem) -> Lease {
+    func file() throws(Problem) -> ConcurrencyPermit {
         guard files.wrappingAdd(1, ordering: .relaxed).newValue <= filesMax else {
             files.wrappingSubtract(1, ordering: .relaxed)
             throw .tooMany("more than \(filesMax) files at a time")
         }
-        return Lease(self, .file)
+        return ConcurrencyPermit(self, .file)
     }
 
     /// The same of a request that may wait for a change. There may be as many as of the others, and beside them. How
     /// many of them really wait is bounded by the node.
-    func wait() throws(Problem) -> Lease {
+    func wait() throws(Problem) -> ConcurrencyPermit {
         guard waits.wrappingAdd(1, ordering: .relaxed).newValue <= requestsMax else {
             waits.wrappingSubtract(1, ordering: .relaxed)
             throw Problem(.throttled).ofChanges
         }
-        return Lease(self, .wait)
+        return ConcurrencyPermit(self, .wait)
     }
 
-    fileprivate func release(_ kind: Lease.Kind) {
+    fileprivate func release(_ kind: ConcurrencyPermit.Kind) {
         switch kind {
         case .request: requests.wrappingSubtract(1, ordering: .relaxed)
         case .file: files.wrappingSubtract(1, ordering: .relaxed)
@@ -58,7 +58,7 @@ package final class PrincipalLoad: Sendable {
 }
 
 /// Something under way, which counts as long as this lives.
-package final class Lease: Sendable {
+package final class ConcurrencyPermit: Sendable {
     fileprivate enum Kind { case request, file, wait }
 
     private let load: PrincipalLoad

@@ -18,7 +18,7 @@ extension WebService {
             response.headers.add(name: "ETag", value: tag.text)
             return response
         }
-        let lease = try caller.load.file()
+        let permit = try caller.load.file()
         // By an outdated view the first records would be read, logged and charged twice.
         if current == nil, caller.kind == .token { _ = try await caller.freshView(code) }
         // The first records come before the answer's head, since what is wrong with the question can be said there alone.
@@ -48,7 +48,7 @@ extension WebService {
         if let tag = FileTag(kind, query, view, now, restMilliseconds: patience.restMilliseconds) {
             response.headers.add(name: "ETag", value: tag.text)
         }
-        response.lease = lease
+        response.permit = permit
         return response.disclosing(download.disclosure)
     }
 }

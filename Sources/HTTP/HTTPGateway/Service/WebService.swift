@@ -17,7 +17,7 @@ package final class WebService: Responder {
     let patience: Patience
     let uploads: UploadRoom
     let waits = Waits()
-    package let figures = WebFigures()
+    package let figures = GatewayMetrics()
     let log: RequestLog?
     /// The header field that brings tokens; nil where everybody is anonymous.
     let tokenHeader: String?
@@ -54,11 +54,11 @@ package final class WebService: Responder {
             let isFeed = if case .changes = route { true } else { false }
             let wait = isFeed ? ChangesQuery.waitMilliseconds(of: request) ?? 0 : 0
             do throws(Problem) {
-                let lease = try wait > 0 ? caller.load.wait() : caller.load.request()
+                let permit = try wait > 0 ? caller.load.wait() : caller.load.request()
                 var response = try await answer(route, method, request, caller)
                 // Only what the caller has seen: the log would otherwise hold whatever strangers ask for.
                 (response.note.principal, response.note.dataset) = (caller.principal, route.dataset)
-                response.lease = response.lease ?? lease
+                response.permit = response.permit ?? permit
                 response.note.leaveOut(wait: wait, since: request.began)
                 decorate(&response, mayBeKept: caller.kind == .anonymous && method == .GET && route.mayBeKept)
                 return response

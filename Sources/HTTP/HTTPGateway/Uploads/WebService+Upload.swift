@@ -19,8 +19,8 @@ extension WebService {
         let view = try await caller.freshView(code)
         guard view.description.actions.contains(.write) else { throw Problem(.denied) }
         guard let body = request.incoming else { throw Problem(.internal) }
-        let lease = try caller.load.file()
-        defer { withExtendedLifetime(lease) {} }
+        let permit = try caller.load.file()
+        defer { withExtendedLifetime(permit) {} }
         return try await withTaskExecutorPreference(UploadThreads.shared) { () async throws(Problem) -> WebResponse in
             let file = try await reader.read(body)
             defer { withExtendedLifetime(file) {} }

@@ -41,7 +41,7 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var accessExplain: AdminCall<ExplainRequest, AccessExplanation> { .init(.accessExplain) }
     package static var tokenCheck: AdminCall<TokenCheckRequest, TokenCheckAnswer> { .init(.tokenCheck) }
 
-    package static var indexList: AdminCall<IndexListRequest, [IndexFigures]> { .init(.indexList) }
+    package static var indexList: AdminCall<IndexListRequest, [IndexStatistics]> { .init(.indexList) }
     package static var indexExplain: AdminCall<IndexQuestion, IndexExplanation> { .init(.indexExplain) }
     package static var indexAdvise: AdminCall<NoBody, [CostlyQuestion]> { .init(.indexAdvise) }
     package static var datasetQuality: AdminCall<QualityRequest, QualityStep> { .init(.datasetQuality) }

@@ -1,7 +1,7 @@
 import Core
 
 /// Which piece of a search or a verification is asked for.
-package struct JobPlace: AdminObject {
+package struct JobPosition: AdminObject {
     package var job: Int64 = 0
     /// From 1; the request that begins the job is answered with piece 0. The last one given may be asked for again.
     package var piece: Int64 = 0
@@ -28,7 +28,7 @@ package struct LogSearchRequest: AdminRequestBody {
     /// The first and the last day in Vietnam, as `2026-12-01`.
     package var since: String?
     package var until: String?
-    package var from: JobPlace?
+    package var from: JobPosition?
 
     package init() {}
 
@@ -51,10 +51,10 @@ package struct LogSearchRequest: AdminRequestBody {
 /// The request of `disclosure.verify`.
 package struct LogVerifyRequest: AdminRequestBody {
     /// Nil begins a verification.
-    package var from: JobPlace?
+    package var from: JobPosition?
 
     package init() {}
-    package init(from: JobPlace?) { self.from = from }
+    package init(from: JobPosition?) { self.from = from }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) { coder.optional("from", &from) }
 }
@@ -68,7 +68,7 @@ package struct LogPiece: AdminObject {
     /// In the first piece: the logs of which the node has files, and all that have marks in the period.
     package var logs: [Log] = []
     /// Nil in the last piece.
-    package var next: JobPlace?
+    package var next: JobPosition?
 
     package init() {}
 

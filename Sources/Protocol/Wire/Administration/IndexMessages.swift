@@ -10,7 +10,7 @@ package struct IndexListRequest: AdminRequestBody {
 }
 
 /// One index in a node's state. It tells numbers, never a key, a value or how far in the keys a build is.
-package struct IndexFigures: AdminObject {
+package struct IndexStatistics: AdminObject {
     package enum State: String, CaseIterable, AdminValue {
         case building, ready
         /// It is built, and long keys keep it out of use.
@@ -53,13 +53,13 @@ package struct IndexSummary: AdminObject {
     package var total: Int64 = 0
     package var building: Int64 = 0
     /// The first of those with duplicates or long keys.
-    package var troubled: [IndexFigures] = []
+    package var troubled: [IndexStatistics] = []
 
     /// So that a status stays small.
     private static let troubledMax = 20
 
     package init() {}
-    package init(_ all: [IndexFigures]) {
+    package init(_ all: [IndexStatistics]) {
         (total, building) = (Int64(all.count), Int64(all.count { $0.state == .building }))
         troubled = Array(all.filter { $0.duplicates > 0 || $0.longKeys > 0 }.prefix(Self.troubledMax))
     }

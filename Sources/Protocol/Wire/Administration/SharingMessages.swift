@@ -40,7 +40,7 @@ extension UsageSum {
 }
 
 /// The answer of `sharing`: the statistics of one month.
-package struct SharingFigures: AdminObject {
+package struct SharingStatistics: AdminObject {
     /// The log time of the state, in milliseconds since 1970.
     package var time: Int64 = 0
     /// Nil in the published form.

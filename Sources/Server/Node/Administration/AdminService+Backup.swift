@@ -21,7 +21,7 @@ extension AdminService {
         do throws(KeyFileError) { key = try BackupKey(path: path) } catch { throw Failure(.refused, "\(error)") }
         let (identity, cluster) = (runtime.identity, stack.place.cluster)
         // The newest in the log: a node that is removed gets that entry, but never hears that it was committed.
-        let membership = await NodeFigures.take(stack, runtime, monitor).status.membership
+        let membership = await NodeMetrics.take(stack, runtime, monitor).status.membership
         let isMember = membership.contains(stack.place.node) && !membership.leaving.contains(stack.place.node)
         // Before the image is taken, which is then at least as new.
         let (staleness, now) = (stack.replica.stalenessMilliseconds, WallClock.now())

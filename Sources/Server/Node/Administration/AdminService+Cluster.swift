@@ -89,7 +89,7 @@ extension AdminService {
         let marks = stack.store.figuresAtMarks
         return try authorised(caller, stack) { view throws(StoreError) in
             let catalogue = view.catalogue
-            func row(_ dataset: DatasetID, _ figures: DatasetFigures) -> Digests.Dataset {
+            func row(_ dataset: DatasetID, _ figures: DatasetStatistics) -> Digests.Dataset {
                 .init(code: catalogue.dataset(dataset)?.code ?? "\(dataset)", records: Int64(figures.records), digest: figures.digest.description)
             }
             let now = Digests(appliedIndex: Int64(view.state.position.index.rawValue), datasets: try view.figures().map { row($0.dataset, $0.figures) })

@@ -126,7 +126,7 @@ extension AdminService {
         return stack
     }
 
-    private func piece(_ place: JobPlace, _ caller: AdminCaller) async throws(Failure) -> LogPiece {
+    private func piece(_ place: JobPosition, _ caller: AdminCaller) async throws(Failure) -> LogPiece {
         try authorise(caller, try stack())
         return try await disclosureJob.piece(place, for: caller.description)
     }

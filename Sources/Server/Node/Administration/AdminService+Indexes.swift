@@ -8,7 +8,7 @@ import Wire
 /// What administrators are told of indexes: definitions, numbers and shapes of questions, but no key and no value.
 extension AdminService {
     /// The indexes in this node's state. Works without a quorum.
-    func listIndexes(_ request: IndexListRequest, _ caller: AdminCaller) async throws(Failure) -> [IndexFigures] {
+    func listIndexes(_ request: IndexListRequest, _ caller: AdminCaller) async throws(Failure) -> [IndexStatistics] {
         let stack = try stack()
         await barrierIfPossible(stack)
         let (catalogue, all) = try authorised(caller, stack) { view throws(StoreError) in
@@ -68,13 +68,13 @@ extension AdminService {
 
 extension ReadView {
     /// Every index of the catalogue, dataset by dataset, without its uses.
-    func indexFigures() throws(StoreError) -> [IndexFigures] {
-        var all: [IndexFigures] = []
+    func indexFigures() throws(StoreError) -> [IndexStatistics] {
+        var all: [IndexStatistics] = []
         for dataset in catalogue.datasets where !dataset.indexes.isEmpty {
             let records = try figures(of: dataset.id).records
             for index in dataset.indexes {
                 let status = try status(of: index)
-                var row = IndexFigures()
+                var row = IndexStatistics()
                 (row.dataset, row.number, row.fields) = (dataset.code, Int64(index.id), dataset.columnNames(of: index))
                 row.unique = Array(row.fields.prefix(index.uniqueColumns))
                 row.state = status.isUsable ? .ready : status.isBuilt ? .unused : .building

@@ -43,7 +43,7 @@ extension AdminService {
             return NodeStatus(identity: identity, lostState: .init(damage: damage, alarms: ["DAMAGED"]))
         }
         try authorise(caller, stack)
-        let figures = await NodeFigures.take(stack, runtime, monitor)
+        let figures = await NodeMetrics.take(stack, runtime, monitor)
         var replica = NodeStatus.Replica(figures)
         replica.space = space(stack)
         replica.disclosures = stack.disclosureStatus(runtime.configuration)
@@ -95,7 +95,7 @@ extension AdminService {
 
 extension NodeStatus.Replica {
     /// With the members that the node's figures hold.
-    fileprivate init(_ figures: NodeFigures) {
+    fileprivate init(_ figures: NodeMetrics) {
         let status = figures.status
         self.init()
         raftRole = "\(status.raft.role)"
@@ -128,11 +128,11 @@ extension NodeStatus.Replica {
     }
 
     /// Adds what a query node has answered since it started.
-    fileprivate mutating func count(_ answered: RequestFigures, _ turns: [TurnFigures]) {
-        func successes(_ operations: [RequestFigures.Operation]) -> Int64 {
+    fileprivate mutating func count(_ answered: RequestMetrics, _ turns: [TurnMetrics]) {
+        func successes(_ operations: [RequestMetrics.Operation]) -> Int64 {
             operations.reduce(0) { $0 + Int64(answered.successes($1)) }
         }
-        func sum(_ figure: (TurnFigures) -> Int64) -> Int64 { turns.reduce(0) { $0 + figure($1) } }
+        func sum(_ figure: (TurnMetrics) -> Int64) -> Int64 { turns.reduce(0) { $0 + figure($1) } }
         requests = .init(
             reads: successes([.get, .multiGet, .scan, .count, .watch]),
             writes: successes([.put, .update, .delete, .batch]))

@@ -66,7 +66,7 @@ final class DisclosureJob: Sendable {
         return await step(course, of: number)
     }
 
-    func piece(_ place: JobPlace, for owner: String) async throws(Failure) -> LogPiece {
+    func piece(_ place: JobPosition, for owner: String) async throws(Failure) -> LogPiece {
         let taken: Result<Course, Failure> = state.withLock { state in
             guard state.number == place.job, state.owner == owner, let course = state.course else {
                 return .failure(Failure(.refused, "the node has ended this job after a pause; repeat the command"))
@@ -89,7 +89,7 @@ final class DisclosureJob: Sendable {
         var piece = LogPiece()
         (piece.rows, piece.gaps, piece.logs) = (step.rows, step.gaps, course.next == 0 ? course.logs : [])
         course.next += 1
-        piece.next = step.isLast ? nil : JobPlace(job: number, piece: course.next)
+        piece.next = step.isLast ? nil : JobPosition(job: number, piece: course.next)
         course.last = piece
         giveBack(course, of: number)
         return piece

@@ -12,7 +12,7 @@ final class CertificateWatch: Sendable {
     private let configuration: NodeConfiguration
     private let identity: RenewableIdentity
     private let logger: Logger
-    private let lasting = Mutex(LastingFault())
+    private let lasting = Mutex(ErrorDebouncer())
     /// Looks block on the disk.
     private let queue = DispatchQueue(label: "kho-certificates")
 

@@ -3,12 +3,12 @@ import Wire
 
 /// What Prometheus reads about indexes: sums, since the page names no dataset.
 struct IndexMetrics {
-    var indexes: [IndexFigures]
+    var indexes: [IndexStatistics]
 
     func add(to page: inout MetricsText) {
         page.add(
             "kho_indexes", .gauge, "Indexes of all datasets, by their state.",
-            IndexFigures.State.allCases.map { state in
+            IndexStatistics.State.allCases.map { state in
                 ([("state", state.rawValue)], indexes.count { $0.state == state })
             })
         page.add("kho_index_entries", .gauge, "Entries of all indexes.", indexes.reduce(0) { $0 + $1.entries })

@@ -8,16 +8,16 @@ struct MetricsPage {
     let configuration: NodeConfiguration
     let clusterName: String
     /// Nil before the node belongs to a cluster.
-    let figures: NodeFigures?
+    let figures: NodeMetrics?
     let level: Level?
     let leaderChanges: Int
     /// Nil on a storage node.
-    let requests: RequestFigures?
+    let requests: RequestMetrics?
     /// Seconds since 1970 at which files are worth nothing any more, by their keys in `[tls]`.
     let certificateEnds: [(file: String, seconds: Int64)]
     /// Seconds since 1970.
     let newestBackup: Int64?
-    let process: ProcessFigures
+    let process: ProcessMetrics
     let freeBytes: Int?
     var expiries = Expiries()
     /// Nil before the node belongs to a cluster.
@@ -53,7 +53,7 @@ struct MetricsPage {
             Readiness.reasons(figures).isEmpty ? 1 : 0)
     }
 
-    private func addReplica(_ figures: NodeFigures, to page: inout MetricsText) {
+    private func addReplica(_ figures: NodeMetrics, to page: inout MetricsText) {
         let status = figures.status
         if let level {
             page.add("kho_level", .gauge, "The cluster's level, as this node has it.", Int(level.rawValue))
@@ -93,14 +93,14 @@ struct MetricsPage {
         }
     }
 
-    private func addClients(_ requests: RequestFigures, to page: inout MetricsText) {
+    private func addClients(_ requests: RequestMetrics, to page: inout MetricsText) {
         var counts: [(MetricsText.Labels, Int)] = []
-        for operation in RequestFigures.Operation.allCases {
+        for operation in RequestMetrics.Operation.allCases {
             func add(_ outcome: String, _ count: Int) {
                 counts.append(([("operation", "\(operation)"), ("outcome", outcome)], count))
             }
             add("ok", requests.successes(operation))
-            for failure in RequestFigures.Failure.allCases {
+            for failure in RequestMetrics.Failure.allCases {
                 add("\(failure)", requests.failures(operation, failure))
             }
         }

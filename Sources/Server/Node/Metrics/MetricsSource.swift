@@ -22,9 +22,9 @@ struct MetricsSource: Sendable {
         }
     }
 
-    private func figures() async -> NodeFigures? {
+    private func figures() async -> NodeMetrics? {
         guard let stack = runtime.stack else { return nil }
-        return await NodeFigures.take(stack, runtime, monitor)
+        return await NodeMetrics.take(stack, runtime, monitor)
     }
 
     func page() async -> MetricsPage {

@@ -3,7 +3,7 @@ import QueryService
 import Replica
 
 /// What a node that belongs to a cluster says of itself at a moment: to administrators, and as metrics.
-struct NodeFigures {
+struct NodeMetrics {
     let status: ReplicaStatus
     /// All that there are, in their order, and whether the node raises them.
     let alarms: [(name: String, isRaised: Bool)]
@@ -16,11 +16,11 @@ struct NodeFigures {
     /// Whether other nodes have refused it since it last reached one.
     var isRefused = false
 
-    static func take(_ stack: ReplicaStack, _ runtime: NodeRuntime, _ monitor: NodeMonitor) async -> NodeFigures {
+    static func take(_ stack: ReplicaStack, _ runtime: NodeRuntime, _ monitor: NodeMonitor) async -> NodeMetrics {
         let status: ReplicaStatus = await withCheckedContinuation { continuation in
             stack.replica.status { continuation.resume(returning: $0) }
         }
-        return NodeFigures(
+        return NodeMetrics(
             status: status, alarms: monitor.judged(status, stack, runtime), deaf: monitor.deaf,
             connections: stack.query?.connections ?? 0,
             takesClients: stack.query != nil && !monitor.sendsClientsAway.load(ordering: .relaxed),

@@ -2,7 +2,7 @@ import Core
 import Glibc
 
 /// What the system says of this process. Read from `/proc/self`.
-struct ProcessFigures {
+struct ProcessMetrics {
     var cpuSeconds = 0.0
     var residentBytes = 0
     var virtualBytes = 0
@@ -17,8 +17,8 @@ struct ProcessFigures {
         (WallClock.now() - Int64(MonotonicTime.now().nanoseconds / 1_000_000)) / 1_000)
 
     /// Blocks for some microseconds, longer with thousands of connections.
-    static func now() -> ProcessFigures {
-        var figures = ProcessFigures()
+    static func now() -> ProcessMetrics {
+        var figures = ProcessMetrics()
         let ticks = Double(max(1, sysconf(Int32(_SC_CLK_TCK)))), page = sysconf(Int32(_SC_PAGESIZE))
         // The program's name may hold anything; the fields behind it are numbered from 3 on in proc(5).
         let stat = (try? FileAccess.text("/proc/self/stat")) ?? ""

@@ -9,7 +9,7 @@ enum Readiness {
     static let staleMillisecondsMax: UInt64 = 5_000
 
     /// Why clients should go to another node, or administrators should look at this one. None of a node that is ready.
-    static func reasons(_ figures: NodeFigures?) -> [String] {
+    static func reasons(_ figures: NodeMetrics?) -> [String] {
         guard let figures else { return ["belongs to no cluster yet"] }
         let status = figures.status
         var reasons: [String] = []

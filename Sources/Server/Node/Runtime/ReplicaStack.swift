@@ -22,7 +22,7 @@ final class ReplicaStack: Sendable {
     let query: QueryServer?
     let queryAudit: QueryAudit?
     /// The administration port's.
-    let desk: StewardDesk
+    let desk: StewardService
     let disclosures: DisclosureLog
     let disclosureUpkeep: DisclosureUpkeep
     private let indexBuilder: IndexBuilder
@@ -116,7 +116,7 @@ final class ReplicaStack: Sendable {
         } else {
             (query, queryAudit) = (nil, nil)
         }
-        desk = StewardDesk(store: store, replica: replica)
+        desk = StewardService(store: store, replica: replica)
         indexBuilder = IndexBuilder(store: store, replica: replica, query: query, loops: Array(loops.clients.makeIterator()))
         self.store = store
         logger.info(

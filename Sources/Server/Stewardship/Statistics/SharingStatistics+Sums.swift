@@ -5,7 +5,7 @@ import Wire
 /// The sums of the marks in one month.
 typealias MonthlyUsage = [(key: UsageKey, counts: ReadCounts)]
 
-extension SharingFigures {
+extension SharingStatistics {
     /// The statistics of the scope's datasets, without the hash of the marks.
     ///
     /// - Parameter usage: all sums of a month, in or outside the scope.
@@ -44,7 +44,7 @@ private struct SharingSums {
     struct Sum {
         var datasets: Set<DatasetID> = []
         var reads = ReadCounts()
-        var row = SharingFigures.Party()
+        var row = SharingStatistics.Party()
     }
 
     private let scope: FigureScope
@@ -73,7 +73,7 @@ private struct SharingSums {
             let owner = party(catalogue.agency(dataset.owner)?.code ?? "")
             owners[owner, default: Sum()].datasets.insert(dataset.id)
             for agreement in agreements[dataset.id] ?? [] {
-                let more = SharingFigures.Party(counting: agreement, in: month, at: time, catalogue.rules)
+                let more = SharingStatistics.Party(counting: agreement, in: month, at: time, catalogue.rules)
                 guard more.agreements + more.proposals > 0 else { continue }
                 let consumer = agreement.consumerCodes(in: catalogue).map { party($0.agency) } ?? .unnamed
                 owners[owner, default: Sum()].row.addAgreements(of: more)
@@ -83,23 +83,23 @@ private struct SharingSums {
         }
     }
 
-    func rows(_ sums: [Party: Sum]) -> [SharingFigures.Party] {
+    func rows(_ sums: [Party: Sum]) -> [SharingStatistics.Party] {
         sums.sorted { $0.key < $1.key }.map { party, sum in
             var row = sum.row
             if case .agency(let code) = party {
                 (row.agency, row.name) = (code, scope.catalogue.agency(code: code)?.name)
             }
             (row.isPublic, row.datasets) = (party == .everybody, Int64(sum.datasets.count))
-            row.reads = SharingFigures.Reads(sum.reads, withRecords: !scope.isPublished)
+            row.reads = SharingStatistics.Reads(sum.reads, withRecords: !scope.isPublished)
             return row
         }
     }
 
-    var openDatasets: [SharingFigures.OpenDataset] {
+    var openDatasets: [SharingStatistics.OpenDataset] {
         let rows = datasets.filter(\.isOpenData).map { dataset in
-            var row = SharingFigures.OpenDataset()
+            var row = SharingStatistics.OpenDataset()
             (row.code, row.name, row.nameEnglish) = (dataset.code, dataset.name, dataset.about?.nameEnglish)
-            row.reads = SharingFigures.Reads(byDataset[dataset.code] ?? ReadCounts(), withRecords: true)
+            row.reads = SharingStatistics.Reads(byDataset[dataset.code] ?? ReadCounts(), withRecords: true)
             return row
         }
         return rows.sorted { a, b in
@@ -108,7 +108,7 @@ private struct SharingSums {
     }
 }
 
-extension SharingFigures.Reads {
+extension SharingStatistics.Reads {
     fileprivate init(_ counts: ReadCounts, withRecords: Bool) {
         self.init()
         (requests, downloads) = (Int64(clamping: counts.requests), Int64(clamping: counts.downloads))
@@ -116,7 +116,7 @@ extension SharingFigures.Reads {
     }
 }
 
-extension SharingFigures.Party {
+extension SharingStatistics.Party {
     /// What one agreement adds to a row.
     fileprivate init(counting agreement: Agreement, in month: CalendarMonth, at time: LogTime, _ rules: Rules?) {
         self.init()

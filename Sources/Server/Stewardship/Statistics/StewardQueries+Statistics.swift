@@ -4,7 +4,7 @@ import Store
 import Wire
 
 /// The methods that reports are made from.
-extension Readings {
+extension StewardQueries {
     static func due(_ request: DueRequest, for asker: Asker, _ view: borrowing ReadView) throws(StewardError) -> DueList
     {
         let scope = try FigureScope(asker, agency: request.agency, forStewards: true, in: view.catalogue)
@@ -51,7 +51,7 @@ extension Readings {
 
     static func sharing(
         _ request: MonthRequest, for asker: Asker, _ view: borrowing ReadView
-    ) throws(StewardError) -> SharingFigures {
+    ) throws(StewardError) -> SharingStatistics {
         let scope = try FigureScope.of(.statistics, for: asker, agency: request.agency, in: view.catalogue)
         guard let month = CalendarMonth(text: request.month) else {
             throw .invalid("month", "expected a month such as 2026-11")
@@ -59,7 +59,7 @@ extension Readings {
         let time = view.state.time
         guard !scope.isPublished || closedMonths(at: time).contains(month) else { throw .denied }
         try requireLog(view.catalogue)
-        var figures = try SharingFigures(of: scope, in: month, at: time) { month throws(StewardError) in
+        var figures = try SharingStatistics(of: scope, in: month, at: time) { month throws(StewardError) in
             try view.usage(in: month)
         }
         figures.index = scope.isPublished ? nil : view.appliedIndex

@@ -9,7 +9,7 @@ extension Applier {
     /// - Parameter results: of the changes that `catalogue` has just taken.
     func noteChangedDatasets(_ results: [CatalogueResult], _ transaction: borrowing WriteTransaction) throws(StoreError)
     {
-        guard catalogue.level >= .withdrawals else { return }
+        guard catalogue.level >= .three else { return }
         for result in results where result.kind == .dataset && result.stored != nil {
             // The same entry may have deleted it again.
             guard let dataset = catalogue.dataset(code: result.code), catalogue.isToldOf(dataset.id) else { continue }

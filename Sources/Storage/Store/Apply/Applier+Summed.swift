@@ -6,7 +6,7 @@ extension Applier {
     /// As of the entries applied.
     func figures(
         of database: SummedDatabase, _ transaction: borrowing WriteTransaction
-    ) throws(StoreError) -> DatasetFigures {
+    ) throws(StoreError) -> DatasetStatistics {
         if let known = summed[database.rawValue] { return known }
         return try database.figures(transaction, databases)
     }

@@ -119,13 +119,13 @@ extension Applier {
 
     /// Writes the records, and keeps the figures: once for each run of changes to one dataset.
     private func carryOut(_ changes: [Change], keys: RawSpan, records: RawSpan, _ transaction: inout WriteTransaction) throws(StoreError) {
-        var (added, removed) = (DatasetFigures(), DatasetFigures())
+        var (added, removed) = (DatasetStatistics(), DatasetStatistics())
         for (place, change) in changes.enumerated() {
             let key = RecordKey(change.dataset, keys.extracting(change.key))
-            if let old = change.old { removed.add(DatasetFigures(records: 1, digest: old)) }
+            if let old = change.old { removed.add(DatasetStatistics(records: 1, digest: old)) }
             if let new = change.new {
                 let record = records.extracting(new)
-                added.add(DatasetFigures(records: 1, digest: RecordsDigest(key: key.bytes, record: record)))
+                added.add(DatasetStatistics(records: 1, digest: RecordsDigest(key: key.bytes, record: record)))
                 do throws(LMDBError) { try transaction.set(databases.records, key.bytes, record) } catch { throw .environment(error) }
             } else {
                 try delete(&transaction, databases.records, key.bytes.withUnsafeBytes { [UInt8]($0) })
@@ -136,7 +136,7 @@ extension Applier {
                 figures.records -= removed.records
                 figures.digest = figures.digest &- removed.digest
             }
-            (added, removed) = (DatasetFigures(), DatasetFigures())
+            (added, removed) = (DatasetStatistics(), DatasetStatistics())
         }
     }
 

@@ -20,9 +20,9 @@ final class Applier {
     /// Records that are about to be written: kept for its memory.
     var records: [UInt8] = []
     /// Figures of the datasets that this transaction touches, written back at its end. In the order of first touch.
-    var figures: [(dataset: DatasetID, figures: DatasetFigures)] = []
+    var figures: [(dataset: DatasetID, figures: DatasetStatistics)] = []
     /// The same of each `SummedDatabase`; nil for one that it has not touched.
-    var summed = [DatasetFigures?](repeating: nil, count: SummedDatabase.allCases.count)
+    var summed = [DatasetStatistics?](repeating: nil, count: SummedDatabase.allCases.count)
     /// That of the entry at hand.
     private var time = LogTime.zero
     /// Sessions that this transaction uses, written back at its end.
@@ -97,7 +97,7 @@ final class Applier {
     /// Writes what was kept for the end of the transaction, and how far the log has been applied.
     func finish(_ transaction: inout WriteTransaction) throws(StoreError) {
         for (dataset, figures) in figures {
-            try put(&transaction, databases.meta, DatasetFigures.key(dataset), figures.encoded())
+            try put(&transaction, databases.meta, DatasetStatistics.key(dataset), figures.encoded())
         }
         try writeStatuses(&transaction)
         try writeSummed(&transaction)
@@ -209,10 +209,10 @@ final class Applier {
     }
 
     /// No act changes a dataset's description or records, so none moves the time of its last change.
-    private func perform(_ act: Act, by actor: PrincipalID, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> CommandOutcome {
+    private func perform(_ act: StewardCommand, by actor: PrincipalID, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> CommandOutcome {
         var changed = catalogue
         let done: ActResult
-        do throws(ActError) { done = try changed.perform(act, by: actor, at: entry.index, time: entry.time) } catch { return .rejected(Rejection(of: error)) }
+        do throws(StewardCommandError) { done = try changed.perform(act, by: actor, at: entry.index, time: entry.time) } catch { return .rejected(Rejection(of: error)) }
         try store(changed, done.results, at: entry, &transaction)
         return .catalogueChanged(done.answer)
     }
@@ -268,23 +268,23 @@ final class Applier {
     /// How many records a dataset has, as of the entries applied.
     func records(of dataset: DatasetID, _ transaction: borrowing WriteTransaction) throws(StoreError) -> UInt64 {
         if let known = figures.first(where: { $0.dataset == dataset }) { return known.figures.records }
-        return try DatasetFigures.read(transaction, databases, dataset).records
+        return try DatasetStatistics.read(transaction, databases, dataset).records
     }
 
     /// Of a dataset that is deleted.
     private func forgetFigures(_ dataset: DatasetID, _ transaction: inout WriteTransaction) throws(StoreError) {
         figures.removeAll { $0.dataset == dataset }
-        try delete(&transaction, databases.meta, DatasetFigures.key(dataset))
+        try delete(&transaction, databases.meta, DatasetStatistics.key(dataset))
     }
 
     /// Keeps the figures of a dataset whose records the entry at hand changes.
-    func adjust(_ dataset: DatasetID, _ transaction: borrowing WriteTransaction, _ change: (inout DatasetFigures) -> Void) throws(StoreError) {
+    func adjust(_ dataset: DatasetID, _ transaction: borrowing WriteTransaction, _ change: (inout DatasetStatistics) -> Void) throws(StoreError) {
         let place: Int
         if let known = figures.firstIndex(where: { $0.dataset == dataset }) {
             place = known
         } else {
             place = figures.count
-            figures.append((dataset, try DatasetFigures.read(transaction, databases, dataset)))
+            figures.append((dataset, try DatasetStatistics.read(transaction, databases, dataset)))
         }
         change(&figures[place].figures)
         figures[place].figures.changedAt = catalogue.isToldOf(dataset) ? time : nil

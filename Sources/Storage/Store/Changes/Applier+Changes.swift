@@ -75,7 +75,7 @@ extension Applier {
 
     /// The first rows that are no longer kept. Takes them out of the figures.
     private func oldChanges(
-        at time: LogTime, rowsMax: Int, _ figures: inout DatasetFigures, _ transaction: borrowing WriteTransaction
+        at time: LogTime, rowsMax: Int, _ figures: inout DatasetStatistics, _ transaction: borrowing WriteTransaction
     ) throws(StoreError) -> [ChangeRow.Place] {
         var places: [ChangeRow.Place] = []
         oldestChange = time

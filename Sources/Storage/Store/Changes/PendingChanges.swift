@@ -61,7 +61,7 @@ struct PendingChanges {
     ///
     /// - Returns: the number of rows.
     mutating func store(
-        at time: LogTime, in database: Database, _ figures: inout DatasetFigures, _ transaction: inout WriteTransaction
+        at time: LogTime, in database: Database, _ figures: inout DatasetStatistics, _ transaction: inout WriteTransaction
     ) throws(LMDBError) -> Int {
         var (start, part) = (0, UInt16(0))
         for place in ends.indices {

@@ -25,7 +25,7 @@ package enum Command: Equatable, Sendable {
     /// where there is nothing to do. The outcome is `written`. From `Level.knowsIndexes` on.
     case indexStep(index: UInt32)
     /// A verb of a steward or an administrator. The outcome is `catalogueChanged`. From `Level.knowsStewardship` on.
-    case act(Act, actor: PrincipalID)
+    case act(StewardCommand, actor: PrincipalID)
 
     package struct Genesis: Equatable, Sendable {
         package var clusterName: String
@@ -202,7 +202,7 @@ package enum Command: Equatable, Sendable {
             case Self.indexStepKind: command = .indexStep(index: try reader.readUInt32())
             case Self.actKind:
                 let actor = PrincipalID(try reader.readUInt32())
-                command = .act(try Act(from: &reader), actor: actor)
+                command = .act(try StewardCommand(from: &reader), actor: actor)
             default: throw .invalid(at: 1, "unknown kind of command")
             }
             try reader.expectEnd()

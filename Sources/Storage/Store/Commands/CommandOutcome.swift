@@ -97,7 +97,7 @@ package struct Rejection: Equatable, Sendable {
         self.text = text.shortened(toBytes: Limits.refusalTextBytes)
     }
 
-    package init(of error: ActError) {
+    package init(of error: StewardCommandError) {
         switch error {
         case .unauthenticated: self.init(.unauthenticated)
         case .denied: self.init(.denied)

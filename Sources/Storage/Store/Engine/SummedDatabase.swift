@@ -26,17 +26,17 @@ enum SummedDatabase: Int, CaseIterable {
     /// The count and the digest that `meta` states.
     func figures(
         _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
-    ) throws(StoreError) -> DatasetFigures {
+    ) throws(StoreError) -> DatasetStatistics {
         let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in
             try transaction.copied(databases.meta, metaKey)
         }
-        guard let bytes else { return DatasetFigures() }
-        return try DatasetFigures(decoding: bytes)
+        guard let bytes else { return DatasetStatistics() }
+        return try DatasetStatistics(decoding: bytes)
     }
 
     /// Throws damage unless `meta` states what all rows were found to add up to.
     func expect(
-        _ found: DatasetFigures, _ transaction: borrowing ReadTransaction, _ databases: Databases
+        _ found: DatasetStatistics, _ transaction: borrowing ReadTransaction, _ databases: Databases
     ) throws(StoreError) {
         guard try figures(transaction, databases).hasRecords(of: found) else {
             throw .corrupt(path: name, what: "the stored rows are not those that were written")
@@ -53,7 +53,7 @@ enum SummedDatabase: Int, CaseIterable {
         _ goOn: () -> Bool = { true }
     ) throws(StoreError) -> Bool {
         for database in allCases {
-            var found = DatasetFigures()
+            var found = DatasetStatistics()
             var audit = database == .indexes ? try IndexAudit(transaction, databases) : nil
             do {
                 let cursor = try transaction.cursor(databases[database])
@@ -72,7 +72,7 @@ enum SummedDatabase: Int, CaseIterable {
     }
 }
 
-extension DatasetFigures {
+extension DatasetStatistics {
     /// Counts a row.
     mutating func add(key: RawSpan, value: RawSpan) {
         records &+= 1
@@ -80,7 +80,7 @@ extension DatasetFigures {
     }
 
     /// Takes out rows that were counted.
-    mutating func remove(_ other: DatasetFigures) {
+    mutating func remove(_ other: DatasetStatistics) {
         records &-= other.records
         digest = digest &- other.digest
     }

@@ -62,7 +62,7 @@ extension Applier {
         do throws(LMDBError) { try transaction.put(databases[.indexes], key, value.span.bytes) } catch {
             throw .environment(error)
         }
-        let one = DatasetFigures(records: 1, digest: RecordsDigest(key: key, record: value.span.bytes))
+        let one = DatasetStatistics(records: 1, digest: RecordsDigest(key: key, record: value.span.bytes))
         var all = try figures(of: .indexes, transaction)
         all.add(one)
         summed[SummedDatabase.indexes.rawValue] = all

@@ -113,7 +113,7 @@ extension Applier {
         let bytes = keys
         for entry in found { try remove(entry, in: bytes.span.bytes, fromIndexAt: place, &transaction) }
         guard isLast else { return }
-        guard statuses.remove(at: place).status.figures == DatasetFigures() else { throw IndexKey.damage }
+        guard statuses.remove(at: place).status.figures == DatasetStatistics() else { throw IndexKey.damage }
         try delete(&transaction, databases.meta, IndexStatus.key(index))
     }
 }

@@ -8,9 +8,9 @@ enum IndexEntries {
     static func value(of key: RawSpan) -> Checksum { Checksum(repeating: CRC32C.of(key).bigEndian) }
 
     /// The count and the digest of one entry.
-    static func figures(of key: RawSpan) -> DatasetFigures {
+    static func figures(of key: RawSpan) -> DatasetStatistics {
         let value = value(of: key)
-        return DatasetFigures(records: 1, digest: RecordsDigest(key: key, record: value.span.bytes))
+        return DatasetStatistics(records: 1, digest: RecordsDigest(key: key, record: value.span.bytes))
     }
 
     /// Throws damage unless the entry fits its checksum.

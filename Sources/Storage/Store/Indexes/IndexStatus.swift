@@ -8,7 +8,7 @@ package struct IndexStatus: Equatable, Sendable {
     enum Phase: UInt8 { case building, built, dropped }
 
     /// The count and the digest of the entries.
-    var figures = DatasetFigures()
+    var figures = DatasetStatistics()
     /// Entries that would have to go for the unique columns to be unique. Only a build adds any.
     package internal(set) var duplicates: UInt64 = 0
     /// Records up to the cursor that have no entry, since their keys are longer than `Limits.indexedKeyBytes`.
@@ -50,7 +50,7 @@ package struct IndexStatus: Equatable, Sendable {
         }
         let (high, low): (UInt64, UInt64) = (bytes.number(at: 8), bytes.number(at: 16))
         let digest = RecordsDigest(sum: UInt128(high) << 64 | UInt128(low))
-        figures = DatasetFigures(records: bytes.number(at: 0), digest: digest)
+        figures = DatasetStatistics(records: bytes.number(at: 0), digest: digest)
         duplicates = bytes.number(at: 24)
         longKeys = bytes.number(at: 32)
         self.phase = phase

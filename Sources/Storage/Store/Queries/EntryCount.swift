@@ -9,7 +9,7 @@ package struct EntryCount {
     package enum Progress: Sendable { case more, complete, tooManyGroups }
 
     package private(set) var tally: Tally
-    package private(set) var search: Search
+    package private(set) var search: QueryPlan
     private var walk: EntryWalk
     /// The snapshot's.
     private var position: LogIndex
@@ -17,7 +17,7 @@ package struct EntryCount {
     private let tests: [(column: Int, ranges: [EntryRange])]
     private let groupColumn: Int?
 
-    fileprivate init(_ path: IndexPath, _ filter: [ValueSet], _ search: Search, _ tally: Tally, at position: LogIndex) {
+    fileprivate init(_ path: IndexPath, _ filter: [ValueSet], _ search: QueryPlan, _ tally: Tally, at position: LogIndex) {
         (self.search, self.tally, self.position) = (search, tally, position)
         self.search.effort.index = path.index.id
         walk = EntryWalk(EntryRange.all(of: path), IndexKey(path.index, search.schema))
@@ -54,7 +54,7 @@ package struct EntryCount {
         var (head, run, passes) = ([UInt8](), UInt64(0), false)
         // Runs of one group mostly follow each other.
         var (last, group, hasRoom) = ([UInt8](), Int?.none, true)
-        let recordsMax = search.effort.records + max(1, examinedMax / Search.recordCost)
+        let recordsMax = search.effort.records + max(1, examinedMax / QueryPlan.recordCost)
         func beginRun(_ entry: RawSpan) throws(StoreError) -> Bool {
             if passes { tally.add(run, to: group) }
             let parts = try layout.parts(of: entry)
@@ -88,7 +88,7 @@ package struct EntryCount {
 
     /// The place of an entry's group. The entry has the value, but for a long text, which only its record has whole.
     private static func group(
-        of entry: RawSpan, _ parts: IndexKey.Parts, column: RawSpan, _ tally: inout Tally, _ search: inout Search,
+        of entry: RawSpan, _ parts: IndexKey.Parts, column: RawSpan, _ tally: inout Tally, _ search: inout QueryPlan,
         _ view: borrowing ReadView
     ) throws(StoreError) -> Int? {
         if let field = tally.field, let value = IndexKey.value(ofColumn: column, field) {
@@ -123,7 +123,7 @@ package struct EntryCount {
 extension ReadView {
     /// Begins to count the whole dataset's records by entries. Nil if no index decides the count, or if one with more
     /// bound columns finds its few records sooner.
-    package func entryCount(_ search: inout Search, into tally: Tally) throws(StoreError) -> EntryCount? {
+    package func entryCount(_ search: inout QueryPlan, into tally: Tally) throws(StoreError) -> EntryCount? {
         Self.check(search.plan, state.policyIndex)
         // Among those with most bounds: the sooner the group's column comes, the longer are the runs.
         func rank(_ path: IndexPath) -> (Int, Int) {

@@ -5,21 +5,21 @@ import Records
 
 /// A question with the indexes that it may use in one snapshot, and what was read for it. Made anew for each step of a
 /// request, so an index that was dropped or finished in between changes the way and not the answer.
-package struct Search {
+package struct QueryPlan {
     /// What a search has read by indexes. It depends only on what the caller sees.
     package struct Effort: Equatable, Sendable {
         /// The number of the index that served; nil if the dataset was read.
         package internal(set) var index: UInt32?
         package internal(set) var entries = 0
         package internal(set) var records = 0
-        /// No index ended within `Search.raceEntries`.
+        /// No index ended within `QueryPlan.raceEntries`.
         package internal(set) var isRaceLost = false
 
         /// In records of a scan of the dataset: an entry takes a quarter of that time, a record by its key eight times.
-        var cost: Int { entries / 4 + records * Search.recordCost }
+        var cost: Int { entries / 4 + records * QueryPlan.recordCost }
     }
 
-    package let question: Question
+    package let question: Query
     let plan: AccessPlan
     let schema: Schema
     /// Permitted and usable, those with more bound columns first.
@@ -53,11 +53,11 @@ package struct Search {
 
 extension ReadView {
     /// Plans a question. Reads the catalogue, and the status of each permitted index.
-    package func search(_ question: Question, through plan: AccessPlan) throws(StoreError) -> Search {
+    package func search(_ question: Query, through plan: AccessPlan) throws(StoreError) -> QueryPlan {
         Self.check(plan, state.policyIndex)
         guard let dataset = catalogue.dataset(plan.dataset), !dataset.indexes.isEmpty,
             plan.actions.contains(question.action)
-        else { return Search(question: question, plan: plan, schema: plan.schema, paths: []) }
+        else { return QueryPlan(question: question, plan: plan, schema: plan.schema, paths: []) }
         let planner = IndexPlanner(question, through: plan, schema: dataset.schema)
         var paths: [IndexPath] = []
         for index in dataset.indexes {
@@ -68,6 +68,6 @@ extension ReadView {
             paths.insert(path, at: paths.firstIndex { $0.boundColumns < bound } ?? paths.count)
             if planner.needsNoOther(than: path) { break }
         }
-        return Search(question: question, plan: plan, schema: dataset.schema, paths: paths)
+        return QueryPlan(question: question, plan: plan, schema: dataset.schema, paths: paths)
     }
 }

@@ -31,9 +31,9 @@ extension ReadView {
         guard let found, let what, found.actions.contains(counts ? .count : .scan) else {
             return document(refused: "the principal has no right to ask this")
         }
-        let question: Question
-        do throws(Question.Failure) {
-            question = try Question(counts ? .count : .scan, filter: filter, order: order, group: group, through: found)
+        let question: Query
+        do throws(Query.Failure) {
+            question = try Query(counts ? .count : .scan, filter: filter, order: order, group: group, through: found)
             {
                 plan($0)?.actions.isEmpty == false
             }

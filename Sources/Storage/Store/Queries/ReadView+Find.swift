@@ -15,7 +15,7 @@ extension ReadView {
     ///     order's column and the key.
     ///   - keys: of the selection. Without an order `start` is not below its `from`.
     package func find(
-        _ search: inout Search, from start: Start, keys: (from: [UInt8], to: [UInt8]?, prefix: [UInt8]),
+        _ search: inout QueryPlan, from start: Start, keys: (from: [UInt8], to: [UInt8]?, prefix: [UInt8]),
         examinedMax: Int, _ body: Found
     ) throws(StoreError) -> ScanEnd {
         Self.check(search.plan, state.policyIndex)
@@ -49,15 +49,15 @@ extension ReadView {
 
     /// Reads the record of an entry, through the mask and the whole filter. False if `body` says so.
     func visit(
-        _ key: RawSpan, at place: RecordPlace = .unknown, _ search: inout Search, _ body: Found
+        _ key: RawSpan, at place: RecordLocation = .unknown, _ search: inout QueryPlan, _ body: Found
     ) throws(StoreError) -> Bool {
         search.effort.records += 1
         return try Self.visit(reader.transaction, databases, key, place, search.plan, search.question, body)
     }
 
     private static func visit(
-        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ place: RecordPlace,
-        _ plan: AccessPlan, _ question: Question, _ body: Found
+        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ place: RecordLocation,
+        _ plan: AccessPlan, _ question: Query, _ body: Found
     ) throws(StoreError) -> Bool {
         do {
             if let bytes = try transaction.get(databases.records, plan.dataset.rawValue, key, at: place.found) {
@@ -76,7 +76,7 @@ extension ReadView {
 
     /// Reads the records of several ranges in the order of their entries' positions.
     private func merge(
-        _ ranges: [EntryRange], of path: IndexPath, _ keys: KeyRange, _ search: inout Search, examinedMax: Int,
+        _ ranges: [EntryRange], of path: IndexPath, _ keys: KeyRange, _ search: inout QueryPlan, examinedMax: Int,
         _ body: Found
     ) throws(StoreError) -> ScanEnd {
         search.effort.index = path.index.id

@@ -65,7 +65,7 @@ struct FoundKeys {
 /// made of hidden records too. So they are tried.
 extension ReadView {
     /// Walks the paths in turns. The keys of the first that ends within `search.raceEntries`; nil if none does.
-    func race(_ paths: [IndexPath], _ keys: KeyRange, _ search: inout Search) throws(StoreError) -> FoundKeys? {
+    func race(_ paths: [IndexPath], _ keys: KeyRange, _ search: inout QueryPlan) throws(StoreError) -> FoundKeys? {
         var walks: [EntryWalk] = []
         var found: [FoundKeys] = []
         var (walked, turn) = (0, 32)
@@ -96,7 +96,7 @@ extension ReadView {
     }
 
     /// Reads the records of the smallest keys, ascending.
-    func read(_ found: FoundKeys, _ search: inout Search, examinedMax: Int, _ body: Found) throws(StoreError) -> ScanEnd
+    func read(_ found: FoundKeys, _ search: inout QueryPlan, examinedMax: Int, _ body: Found) throws(StoreError) -> ScanEnd
     {
         search.effort.index = found.index
         let (bytes, places) = (found.bytes, found.places)

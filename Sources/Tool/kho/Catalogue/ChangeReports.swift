@@ -85,7 +85,7 @@ extension ChangeOutcome {
         let changed = objects.filter(\.result.isChanged).map(\.row)
         if !changed.isEmpty { out += CatalogueReports.applied(changed).table(colours) }
         let rest = objects.count - changed.count
-        if rest > 0 { out += Localization.current.lines("\(ClusterLook.counted(rest, "object")) unchanged\n") }
+        if rest > 0 { out += Localization.current.lines("\(ClusterStatus.counted(rest, "object")) unchanged\n") }
         if requests > 1 {
             let most = HumanText.grouped(ChangeLimits.changes)
             out += Localization.current.lines(
@@ -99,7 +99,7 @@ extension ChangeOutcome {
     /// The answer of a dry run, for people: the same lines as `kho diff`.
     func plannedText(colours: Bool) -> String {
         let differences = differences
-        let count = ClusterLook.counted(objects.count, "object")
+        let count = ClusterStatus.counted(objects.count, "object")
         guard !differences.isEmpty else { return Localization.current.lines("\(count) unchanged\n") }
         return Self.table(differences, colours)
             + Localization.current.lines("\(changed) of \(count) would change; nothing was applied\n")
@@ -113,18 +113,18 @@ extension ChangeOutcome {
 extension ChangeOutcome {
     func tellUncompared() {
         guard uncompared > 0 else { return }
-        let count = ClusterLook.counted(uncompared, "object")
+        let count = ClusterStatus.counted(uncompared, "object")
         StandardStreams.warn(
             "\(count) not compared, because too many before them differ; apply some of the files first")
     }
 
     /// Whether the cluster's level lets files give back what was taken.
-    private var forgetsWithdrawals: Bool { level.map { $0 < Level.withdrawals.rawValue } ?? false }
+    private var forgetsWithdrawals: Bool { level.map { $0 < Level.three.rawValue } ?? false }
 
     /// Warns that a deletion does not last, where that is so.
     func tellDeletionIsForgotten() {
         guard forgetsWithdrawals else { return }
-        let needed = Int(Level.withdrawals.rawValue)
+        let needed = Int(Level.three.rawValue)
         StandardStreams.warn(
             """
             remove it from your files too: below level \(needed), kho apply brings it back with its rights; \
@@ -136,7 +136,7 @@ extension ChangeOutcome {
     /// Warns of agreements to which `fields: "*"` gives further fields, where an unchanged file can do that.
     func tellWidened(by changes: [ObjectChange]) {
         guard forgetsWithdrawals else { return }
-        let needed = Int(Level.withdrawals.rawValue)
+        let needed = Int(Level.three.rawValue)
         let widened = Set(lines.filter { $0.change.hasPrefix("~ fields ") }.map(\.objectName))
         for change in changes where change.document["fields"] == "*" && widened.contains(change.objectName) {
             StandardStreams.warn(

@@ -50,9 +50,9 @@ struct LockoutCheck {
     /// Three rounds of questions share the time: to the context's nodes, to the other members, and for the clients.
     private static func look(
         _ administration: Administration, until end: ContinuousClock.Instant
-    ) async -> Result<ClusterLook, CommandError> {
+    ) async -> Result<ClusterStatus, CommandError> {
         let hurried = administration.limited(to: (end - .now) / 3)
-        do throws(CommandError) { return .success(try await ClusterLook.take(hurried).withHolders(hurried)) } catch {
+        do throws(CommandError) { return .success(try await ClusterStatus.take(hurried).withHolders(hurried)) } catch {
             return .failure(error)
         }
     }

@@ -20,7 +20,7 @@ struct Lockouts {
     private(set) var awaitsNodes = false
 
     /// - Parameter look: with its clients, or why no node answers.
-    init(of change: Change, caller: CallerCertificate, look: Result<ClusterLook, CommandError>) {
+    init(of change: Change, caller: CallerCertificate, look: Result<ClusterStatus, CommandError>) {
         switch change {
         case .renew(let authority, let includesNodes):
             if includesNodes { expectTrust(of: caller, in: authority) }
@@ -44,9 +44,9 @@ struct Lockouts {
 
     /// A node that refuses the handshake of a certificate of the new authority has answered the question too.
     private mutating func answer(
-        _ look: Result<ClusterLook, CommandError>, to caller: CallerCertificate,
+        _ look: Result<ClusterStatus, CommandError>, to caller: CallerCertificate,
         about authority: NodeDescription.Authority
-    ) -> ClusterLook? {
+    ) -> ClusterStatus? {
         guard case .failure(let error) = look else { return try? look.get() }
         let isRefused = error.details.contains { $0.description.contains("does not trust this certificate") }
         if isRefused, caller.issuedBy == authority.fingerprint {
@@ -63,10 +63,10 @@ struct Lockouts {
         reasons.append("your \(caller.authorityPath) lacks the new authority: copy ca.crt there")
     }
 
-    private mutating func expectTrust(of look: ClusterLook, in authority: NodeDescription.Authority) {
+    private mutating func expectTrust(of look: ClusterStatus, in authority: NodeDescription.Authority) {
         let unaware = look.distrusting(authority)
         if !unaware.isEmpty {
-            reasons.append(.relayed(ClusterLook.unaware(unaware)))
+            reasons.append(.relayed(ClusterStatus.unaware(unaware)))
             awaitsNodes = true
         }
         for node in look.nodes where node.identity?.trusts(authority) == nil {
@@ -75,7 +75,7 @@ struct Lockouts {
         }
     }
 
-    private mutating func expectNodes(of look: ClusterLook, issuedBy authority: NodeDescription.Authority) {
+    private mutating func expectNodes(of look: ClusterStatus, issuedBy authority: NodeDescription.Authority) {
         for node in look.nodes {
             switch node.identity?.isIssued(by: authority) {
             case false?:
@@ -91,7 +91,7 @@ struct Lockouts {
     /// A client that has not connected since its successor was issued may well have it. Its open connection is no
     /// reason either: it looks like that of a thief, whom the change is to cut off.
     private mutating func expectClients(
-        of look: ClusterLook, issuedBy authority: NodeDescription.Authority,
+        of look: ClusterStatus, issuedBy authority: NodeDescription.Authority,
         _ successors: [(name: CertificateName, issuedAt: Int64)]
     ) {
         var unseen: [String] = []

@@ -156,7 +156,7 @@ struct Administration: Sendable {
 
     /// The error with how many voters answer, and why the others do not.
     private func explained(_ error: CommandError) async -> CommandError {
-        guard let look = try? await ClusterLook.take(self) else { return error }
+        guard let look = try? await ClusterStatus.take(self) else { return error }
         return look.explanation(of: error)
     }
 }

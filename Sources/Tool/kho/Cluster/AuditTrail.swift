@@ -24,7 +24,7 @@ struct AuditTrail: Sendable {
         _ administration: Administration, _ request: AuditRequest,
         keeping wanted: @escaping @Sendable (AuditAct) -> Bool
     ) async throws(CommandError) -> AuditTrail {
-        let look = try await ClusterLook.take(administration).warningOfOtherClusters()
+        let look = try await ClusterStatus.take(administration).warningOfOtherClusters()
         let parts = await withTaskGroup(of: Part.self) { group in
             for node in look.nodes { group.addTask { await part(of: node, administration, request, wanted) } }
             return await group.reduce(into: []) { $0.append($1) }
@@ -33,7 +33,7 @@ struct AuditTrail: Sendable {
     }
 
     private static func part(
-        of node: ClusterLook.Node, _ administration: Administration, _ request: AuditRequest,
+        of node: ClusterStatus.Node, _ administration: Administration, _ request: AuditRequest,
         _ wanted: (AuditAct) -> Bool
     ) async -> Part {
         var part = Part(node: node.name, failure: node.trouble), request = request

@@ -26,11 +26,11 @@ struct ClientCertificates: Sendable {
     }
 
     static func ends(_ administration: Administration) async throws(CommandError) -> ClientCertificates {
-        await ask(try await ClusterLook.take(administration), administration)
+        await ask(try await ClusterStatus.take(administration), administration)
     }
 
     /// Asks the members that have answered the look.
-    static func ask(_ look: ClusterLook, _ administration: Administration) async -> ClientCertificates {
+    static func ask(_ look: ClusterStatus, _ administration: Administration) async -> ClientCertificates {
         // Release 0.1.0 knows neither levels nor this method.
         let nodes = look.nodes.filter { $0.identity?.knownLevel != nil && $0.endpoint != nil }
         let answers = await administration.askAll(nodes.compactMap(\.endpoint), .nodeCertificates)

@@ -29,11 +29,11 @@ extension [LogGap] {
 /// The disclosure logs of a cluster's members, and their marks in its state.
 struct ClusterLogs {
     private let administration: Administration
-    private let nodes: [ClusterLook.Node]
+    private let nodes: [ClusterStatus.Node]
 
     init(_ administration: Administration) async throws(CommandError) {
         self.administration = administration
-        nodes = try await ClusterLook.take(administration).warningOfOtherClusters().nodes.sorted { $0.name < $1.name }
+        nodes = try await ClusterStatus.take(administration).warningOfOtherClusters().nodes.sorted { $0.name < $1.name }
     }
 
     /// Asks whichever node answers.
@@ -78,7 +78,7 @@ struct ClusterLogs {
     }
 
     /// Has one node mark what it has logged and counted. False if something may still lack its mark.
-    static func mark(_ node: ClusterLook.Node, _ administration: Administration, within limit: Duration) async -> Bool {
+    static func mark(_ node: ClusterStatus.Node, _ administration: Administration, within limit: Duration) async -> Bool {
         guard node.trouble == nil, let endpoint = node.endpoint else { return false }
         switch await administration.ask(endpoint, .disclosureMark, NoBody(), within: limit) {
         case .success(let answer): return answer.isMarked
@@ -93,7 +93,7 @@ struct ClusterLogs {
     ///
     /// - Parameter last: the last mark of each log.
     static func absences(
-        of last: [MarksPage.Mark], among nodes: [ClusterLook.Node], in period: Range<Int64>
+        of last: [MarksPage.Mark], among nodes: [ClusterStatus.Node], in period: Range<Int64>
     ) -> [Message] {
         let newest = Dictionary(last.map { ($0.node, $0.time) }, uniquingKeysWith: max)
         let gone = newest.sorted { $0.key < $1.key }.filter { name, time in
@@ -188,7 +188,7 @@ struct ClusterLogs {
 
     /// Runs a job on one member after the other, and holds one piece at a time. Throws if no member begins it.
     private func walk<Request>(
-        _ call: AdminCall<Request, LogPiece>, _ take: ([Document]) -> Void, request: (JobPlace?) -> Request
+        _ call: AdminCall<Request, LogPiece>, _ take: ([Document]) -> Void, request: (JobPosition?) -> Request
     ) async throws(CommandError) -> [LogGap] {
         var (gaps, logs): ([LogGap], [LogPiece.Log]) = ([], [])
         var (hasBegun, refusal): (Bool, CommandError?) = (false, nil)
@@ -197,7 +197,7 @@ struct ClusterLogs {
                 gaps.append(LogGap(node: node.name, reason: node.trouble ?? "no answer", isSilence: true))
                 continue
             }
-            var place: JobPlace?
+            var place: JobPosition?
             do throws(KhoError) {
                 let client = try AdminClient(
                     endpoints: [endpoint.description], tls: administration.tls, settings: administration.settings)

@@ -1,12 +1,12 @@
 import Console
 import KhoClient
 
-extension ClusterLook {
+extension ClusterStatus {
     /// `kho cluster status`.
     var statusReport: Report { statusReport(since: nil) }
 
     /// - Parameter before: a look at the same cluster some seconds ago, for what nodes do in a second.
-    func statusReport(since before: ClusterLook?) -> Report {
+    func statusReport(since before: ClusterStatus?) -> Report {
         let rows = nodes.map { row($0, since: before) }
         let queries = nodes.count { !$0.isVoter && $0.servesClients }
         let learners = nodes.count - voters.count - queries
@@ -45,7 +45,7 @@ extension ClusterLook {
             })
     }
 
-    private func row(_ node: Node, since before: ClusterLook?) -> Document {
+    private func row(_ node: Node, since before: ClusterStatus?) -> Document {
         var members: [Document.Member] = [
             .init("node", .string("n\(node.member.node)")), .init("name", .string(node.name)),
             .init("address", .string(node.member.peer)), .init("admin", .string(node.member.admin)),

@@ -1,7 +1,7 @@
 import Console
 import KhoClient
 
-extension ClusterLook {
+extension ClusterStatus {
     /// A daily backup and two hours to take it, as in the alert `KhoBackupOld`.
     static let backupSecondsMax: Int64 = 26 * 3_600
 

@@ -2,7 +2,7 @@ import Core
 import KhoClient
 
 /// Certificates that expire: without new ones their holders are cut off.
-extension ClusterLook {
+extension ClusterStatus {
     /// The certificates besides those of the nodes.
     struct Holders: Sendable {
         var caller: CallerCertificate?
@@ -14,7 +14,7 @@ extension ClusterLook {
     static let warningDays: Int64 = 30, urgentDays: Int64 = 7
 
     /// The same look with the caller's files and the clients that the nodes have seen.
-    func withHolders(_ administration: Administration) async -> ClusterLook {
+    func withHolders(_ administration: Administration) async -> ClusterStatus {
         var look = self
         look.holders.caller = CallerCertificate(administration.tls)
         look.holders.clients = await ClientCertificates.ask(self, administration)

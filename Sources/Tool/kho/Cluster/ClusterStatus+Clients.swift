@@ -2,7 +2,7 @@ import KhoClient
 import Localization
 
 /// Whether anybody answers clients, and who was taken out of service.
-extension ClusterLook {
+extension ClusterStatus {
     /// Fails if there are query nodes and none takes clients. A cluster without any may be meant so.
     var clients: Check {
         guard nodes.contains(where: \.servesClients) else {

@@ -2,7 +2,7 @@ import Console
 import Core
 
 /// Whether the nodes agree on the time. A query node dates its disclosure log and its daily limits by its own clock.
-extension ClusterLook {
+extension ClusterStatus {
     /// Seconds from the other clocks at which one is a warning: well above the time between the nodes' answers.
     private static let clockWarningSeconds: UInt64 = 60
     /// The same for a failed check, as for the alarm `CLOCK`.

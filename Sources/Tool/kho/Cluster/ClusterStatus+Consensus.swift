@@ -1,7 +1,7 @@
 import KhoClient
 
 /// What the cluster does, as opposed to which of its nodes answer the caller.
-extension ClusterLook {
+extension ClusterStatus {
     /// Milliseconds since a node's state was last confirmed as current, from which `/readyz` fails too.
     private static let staleMilliseconds: Int64 = 5_000
 

@@ -4,7 +4,7 @@ import KhoClient
 import Localization
 
 /// Whether the nodes can write their disclosure logs.
-extension ClusterLook {
+extension ClusterStatus {
     /// Marks come every ten minutes.
     static let unmarkedSecondsMax: Int64 = 3_600
 

@@ -4,7 +4,7 @@ import KhoClient
 import Localization
 
 /// Whether the indexes do what their definitions promise.
-extension ClusterLook {
+extension ClusterStatus {
     /// Nil if no dataset has an index.
     var indexes: Check? {
         guard let status = newestReplica?.indexes, status.total > 0 else { return nil }
@@ -29,7 +29,7 @@ extension ClusterLook {
     }
 }
 
-extension IndexFigures {
+extension IndexStatistics {
     /// What somebody should correct, each with its way on.
     var findings: [String] {
         var found: [String] = []

@@ -3,7 +3,7 @@ import KhoClient
 import Localization
 
 /// The cluster's level: what entries of its log make, and so which releases can run its nodes.
-extension ClusterLook {
+extension ClusterStatus {
     /// The highest that a member names, since no level falls. Nodes of the first release name none and have level 0.
     var level: Int64 { nodes.compactMap { $0.identity?.level }.max() ?? 0 }
 

@@ -2,7 +2,7 @@ import Console
 import KhoClient
 
 /// How full nodes are, and how much they do.
-extension ClusterLook {
+extension ClusterStatus {
     /// Of its state's limit, or of its disk, from which a node is said to be nearly full.
     static let fullPercent = 80
 
@@ -56,7 +56,7 @@ extension ClusterLook {
     }
 
     /// The row's members for those columns.
-    func load(of node: Node, since before: ClusterLook?) -> [Document.Member] {
+    func load(of node: Node, since before: ClusterStatus?) -> [Document.Member] {
         let (state, disk) = shares(of: node)
         let used = [state, disk].compactMap(\.self).max()
         var members: [Document.Member] = [
@@ -69,7 +69,7 @@ extension ClusterLook {
     }
 
     /// Requests that the node answers in a second; nil if it does not count them, or has begun anew.
-    private func rate(of count: (NodeStatus.Requests) -> Int64, _ node: Node, since before: ClusterLook) -> Int64? {
+    private func rate(of count: (NodeStatus.Requests) -> Int64, _ node: Node, since before: ClusterStatus) -> Int64? {
         let seconds = Double(taken.nanoseconds(since: before.taken)) / 1e9
         guard seconds > 0, let now = node.replica?.requests,
             let old = before.nodes.first(where: { $0.member.node == node.member.node }),

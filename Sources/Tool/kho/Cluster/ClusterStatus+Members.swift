@@ -35,7 +35,7 @@ struct Obstacle: Error {
 }
 
 /// What is checked before the members change. The leader checks the quorum again when it makes the change.
-extension ClusterLook {
+extension ClusterStatus {
     func checkPromotion(of name: String) throws(Obstacle) {
         let node = try named(name)
         if let refusal = refusal(ofDirectoryOf: node) { throw Obstacle(kind: .lasting, error: refusal) }
@@ -233,11 +233,11 @@ extension Administration {
     /// - Parameter isConfirmed: whether the change would be sent. A mistake then ends with the number and the exit
     ///   status of the node's refusal, and otherwise as wrong usage.
     func look(
-        isConfirmed: Bool = true, passing check: (ClusterLook) throws(Obstacle) -> Void
-    ) async throws(CommandError) -> ClusterLook {
+        isConfirmed: Bool = true, passing check: (ClusterStatus) throws(Obstacle) -> Void
+    ) async throws(CommandError) -> ClusterStatus {
         let end = self.end(atLeast: Self.memberPatience)
         while true {
-            let look = try await ClusterLook.take(self)
+            let look = try await ClusterStatus.take(self)
             try look.checkOneCluster()
             do throws(Obstacle) {
                 try check(look)

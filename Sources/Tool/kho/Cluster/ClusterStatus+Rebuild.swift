@@ -3,7 +3,7 @@ import KhoClient
 import Localization
 
 /// Whether a node's state may be replaced. Nothing takes back the mark that a state is damaged.
-extension ClusterLook {
+extension ClusterStatus {
     /// Throws unless another member can send this one a state. A state that is marked already has nothing to lose.
     func checkRebuild(of name: String) throws(CommandError) {
         let node = try member(name)

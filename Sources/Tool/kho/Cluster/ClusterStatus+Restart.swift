@@ -4,7 +4,7 @@ import KhoClient
 import Localization
 
 /// Whether nodes may restart one after the other, and whose turn it is.
-extension ClusterLook {
+extension ClusterStatus {
     /// Why a voter that restarts now could stop writes: who does not follow the leader. Empty if all do.
     var missingVoters: [String] { (leader == nil ? ["no node leads"] : []) + voters.compactMap(absence) }
 
@@ -27,7 +27,7 @@ extension ClusterLook {
 
     /// Throws if a voter other than `expected` has started since an earlier look. Two commands that wait for the same
     /// voter would go on in the same moment, each with another one.
-    func checkNoVoterStarted(since earlier: ClusterLook, but expected: String?) throws(CommandError) {
+    func checkNoVoterStarted(since earlier: ClusterStatus, but expected: String?) throws(CommandError) {
         for voter in voters where voter.name != expected {
             guard let before = try? earlier.member(voter.name).identity, before.starts != voter.identity?.starts
             else { continue }

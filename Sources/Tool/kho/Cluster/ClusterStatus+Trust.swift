@@ -19,7 +19,7 @@ extension NodeDescription {
 }
 
 /// Which authorities the nodes and the caller trust.
-extension ClusterLook {
+extension ClusterStatus {
     /// The members that are known not to trust the authority.
     func distrusting(_ authority: NodeDescription.Authority) -> [Node] {
         nodes.filter { $0.identity?.trusts(authority) == false }

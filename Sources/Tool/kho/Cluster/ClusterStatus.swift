@@ -5,7 +5,7 @@ import KhoClient
 import Localization
 
 /// How the members of a cluster are, as each says of itself at about the same moment.
-struct ClusterLook: Sendable {
+struct ClusterStatus: Sendable {
     /// One member.
     struct Node: Sendable {
         var member: ClusterMember
@@ -58,14 +58,14 @@ struct ClusterLook: Sendable {
     /// Asks the nodes of the settings who belongs to the cluster, and each member how it is.
     ///
     /// - Parameter isBrief: for a caller that needs the membership alone. Slow members may then seem not to answer.
-    static func take(_ administration: Administration, isBrief: Bool = false) async throws(CommandError) -> ClusterLook {
+    static func take(_ administration: Administration, isBrief: Bool = false) async throws(CommandError) -> ClusterStatus {
         var survey = await administration.survey(isBrief: isBrief)
-        var look = try ClusterLook(survey, of: administration.endpoints)
+        var look = try ClusterStatus(survey, of: administration.endpoints)
         let end = ContinuousClock.now + min(settling, administration.lookLimit / 2)
         while !isBrief, look.isUnsettled, ContinuousClock.now < end {
             try? await Task.sleep(for: .milliseconds(100))
             await survey.refresh(administration)
-            look = try ClusterLook(survey, of: administration.endpoints)
+            look = try ClusterStatus(survey, of: administration.endpoints)
         }
         return look
     }
@@ -74,7 +74,7 @@ struct ClusterLook: Sendable {
     func checkOneCluster() throws(CommandError) { try ContextWatch.admit(sightings, isChange: true) }
 
     /// The same look, after a warning if the addresses answer as different clusters or as a former one.
-    func warningOfOtherClusters() -> ClusterLook {
+    func warningOfOtherClusters() -> ClusterStatus {
         try? ContextWatch.admit(sightings, isChange: false)
         return self
     }
@@ -167,7 +167,7 @@ struct ClusterLook: Sendable {
     }
 }
 
-extension ClusterLook {
+extension ClusterStatus {
     /// The cluster that is meant, of those that have answered at these addresses.
     init(_ survey: Survey, of endpoints: [Endpoint]) throws(CommandError) {
         let told = survey.answers.filter { $0.replica?.members.isEmpty == false }

@@ -73,7 +73,7 @@ struct FormationPlan: Equatable, Sendable {
     ///
     /// - Parameter running: the cluster that answers at `addresses`, those of the settings, if no voter has a place yet.
     static func checkAlone(
-        _ voters: [IdentifiedNode], _ learners: [IdentifiedNode], running: ClusterLook?, at addresses: [Endpoint]
+        _ voters: [IdentifiedNode], _ learners: [IdentifiedNode], running: ClusterStatus?, at addresses: [Endpoint]
     ) throws(CommandError) {
         for node in learners {
             guard let cluster = node.place?.clusterID, !voters.contains(where: { $0.place?.clusterID == cluster }) else { continue }

@@ -63,7 +63,7 @@ struct RescanRound: Sendable {
         guard let result = answer.result else { return [answer.reason ?? "its rescan has not ended"] }
         return result.datasets.filter { !$0.isSound }.map { row in
             let (dataset, damaged) = (row.code, row.damaged)
-            if damaged > 0 { return "\(dataset): \(ClusterLook.counted(Int(damaged), "record")) \(damaged == 1 ? "does" : "do") not fit the checksum" }
+            if damaged > 0 { return "\(dataset): \(ClusterStatus.counted(Int(damaged), "record")) \(damaged == 1 ? "does" : "do") not fit the checksum" }
             if row.records != row.found { return "\(dataset): \(row.found) records are stored where \(row.records) were written" }
             return "\(dataset): the stored records are not those that were written"
         }

@@ -65,9 +65,9 @@ struct RollingRestart {
     }
 
     /// How the cluster is, once every voter follows: a leader may just have been elected.
-    private func whole(until end: ContinuousClock.Instant, naming names: [String] = []) async throws -> ClusterLook {
+    private func whole(until end: ContinuousClock.Instant, naming names: [String] = []) async throws -> ClusterStatus {
         while true {
-            let look = try await ClusterLook.take(administration)
+            let look = try await ClusterStatus.take(administration)
             try look.checkOneCluster()
             for name in names { _ = try look.member(name) }
             try look.checkLevelIsKnown(by: look.voters)
@@ -83,8 +83,8 @@ struct RollingRestart {
     ///   - restarted: the node that this command has restarted since the earlier look.
     ///   - reserved: the node whose restart this command has reserved.
     private func whole(
-        since earlier: ClusterLook, restarted: String? = nil, reserved: String? = nil
-    ) async throws -> ClusterLook {
+        since earlier: ClusterStatus, restarted: String? = nil, reserved: String? = nil
+    ) async throws -> ClusterStatus {
         let look = try await whole(until: administration.end(after: patience.duration))
         try look.checkNoVoterStarted(since: earlier, but: restarted)
         try look.checkNoVoterReserved(but: reserved)
@@ -92,16 +92,16 @@ struct RollingRestart {
     }
 
     /// Asks every node whether it would, before the first one does.
-    private func checkAll(_ names: [String], _ look: ClusterLook) async throws {
+    private func checkAll(_ names: [String], _ look: ClusterStatus) async throws {
         let nodes = look.nodes.filter { names.contains($0.name) }
         let answers = await administration.askAll(try nodes.map(endpoint), .nodeRestart, RestartRequest(isDryRun: true))
         // Such a node may agree, and then starts with the release that is installed.
         try look.checkLevelIsKnown(by: zip(nodes, answers).filter { (try? $1.get()) == nil }.map(\.0))
-        try ClusterLook.checkRestart(of: nodes, answers: answers)
+        try ClusterStatus.checkRestart(of: nodes, answers: answers)
     }
 
     /// - Parameter ordered: is called once the node has been told to restart.
-    private func restart(_ node: ClusterLook.Node, _ look: ClusterLook, ordered: () -> Void) async throws -> Row {
+    private func restart(_ node: ClusterStatus.Node, _ look: ClusterStatus, ordered: () -> Void) async throws -> Row {
         let endpoint = try endpoint(node)
         let only = administration.only(endpoint)
         let role = node.isVoter ? "storage" : node.servesClients ? "query" : "learner"
@@ -145,7 +145,7 @@ struct RollingRestart {
     }
 
     /// Reserves a voter's restart, and only then looks at the others: of two commands, at least one sees the other.
-    private func reserve(_ node: ClusterLook.Node, _ only: Administration, _ look: ClusterLook) async throws -> Int64 {
+    private func reserve(_ node: ClusterStatus.Node, _ only: Administration, _ look: ClusterStatus) async throws -> Int64 {
         let reservation = Int64.random(in: 1 ... .max)
         try await send(RestartRequest(isDryRun: true, reservation: reservation), to: node, only)
         _ = try await whole(since: look, reserved: node.name)
@@ -153,26 +153,26 @@ struct RollingRestart {
     }
 
     /// Has the node end. One that ended before its answer was there did what it was told.
-    private func order(_ node: ClusterLook.Node, _ only: Administration, _ reservation: Int64?) async throws {
+    private func order(_ node: ClusterStatus.Node, _ only: Administration, _ reservation: Int64?) async throws {
         do throws(CommandError) { try await send(RestartRequest(reservation: reservation), to: node, only) } catch {
             guard error.number == WireError(.outcomeUnknown).number else { throw error }
         }
     }
 
     private func send(
-        _ request: RestartRequest, to node: ClusterLook.Node, _ only: Administration
+        _ request: RestartRequest, to node: ClusterStatus.Node, _ only: Administration
     ) async throws(CommandError) {
         _ = try await only.call(.nodeRestart, request, target: .verbatim(node.name)) { refusal in
             guard refusal.path == RestartRequest.reservationPath else { return nil }
-            return .checkFailed("\(node.name): \(Message.relayed(refusal.detail))", remedy: ClusterLook.whoElse)
+            return .checkFailed("\(node.name): \(Message.relayed(refusal.detail))", remedy: ClusterStatus.whoElse)
         }
     }
 
     /// Why the node is not back yet; nil if it can answer in another process than before and, as a voter, follows.
     /// `cluster` is there if the node runs again, and other voters may be the reason.
     private func missing(
-        _ node: ClusterLook.Node, _ endpoint: Endpoint
-    ) async -> (reason: String, cluster: ClusterLook?)? {
+        _ node: ClusterStatus.Node, _ endpoint: Endpoint
+    ) async -> (reason: String, cluster: ClusterStatus?)? {
         let (limit, before) = (administration.lookLimit, node.identity?.starts)
         var reason: String?
         switch await administration.ask(endpoint, .nodeRestart, RestartRequest(isDryRun: true), within: limit) {
@@ -183,7 +183,7 @@ struct RollingRestart {
         case let .success(answer) where answer.starts == before: return ("it has not ended yet", nil)
         case .success: break
         }
-        guard let look = try? await ClusterLook.take(administration), let now = try? look.member(node.name) else {
+        guard let look = try? await ClusterStatus.take(administration), let now = try? look.member(node.name) else {
             return ("no node answers", nil)
         }
         guard let reason = reason ?? (now.isVoter ? look.absence(of: now) : nil) else { return nil }
@@ -193,11 +193,11 @@ struct RollingRestart {
     }
 
     /// Has the leader drain, and waits until every voter follows another one.
-    private func handOver(_ node: ClusterLook.Node, _ only: Administration, _ earlier: ClusterLook) async throws {
+    private func handOver(_ node: ClusterStatus.Node, _ only: Administration, _ earlier: ClusterStatus) async throws {
         tell("\(node.name) hands leadership over")
         _ = try await only.call(.nodeDrain, DrainRequest(isOn: true), target: .verbatim(node.name))
         let end = administration.end(after: min(patience.duration, .seconds(20)))
-        while [nil, node.name].contains(try await ClusterLook.take(administration, isBrief: true).leader?.name) {
+        while [nil, node.name].contains(try await ClusterStatus.take(administration, isBrief: true).leader?.name) {
             guard ContinuousClock.now < end else {
                 throw CommandError.checkFailed(
                     "\(node.name) is still the leader: no other voter takes over", remedy: "kho cluster health")
@@ -208,12 +208,12 @@ struct RollingRestart {
     }
 
     /// Ends the draining of a node that this command does not restart after all.
-    private func resume(_ node: ClusterLook.Node, _ only: Administration) async {
+    private func resume(_ node: ClusterStatus.Node, _ only: Administration) async {
         guard (try? await only.call(.nodeDrain, DrainRequest(isOn: false))) == nil else { return }
         tell("\(node.name) may still be drained; kho node resume \(node.name)")
     }
 
-    private func endpoint(_ node: ClusterLook.Node) throws(CommandError) -> Endpoint {
+    private func endpoint(_ node: ClusterStatus.Node) throws(CommandError) -> Endpoint {
         guard let endpoint = node.endpoint else {
             throw .bug("\(node.name) has no administration address")
         }

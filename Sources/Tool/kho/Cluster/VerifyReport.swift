@@ -18,7 +18,7 @@ struct VerifyReport: Sendable {
             .init("index", index.map { .int($0) } ?? .null), .init("mark", .bool(comparison.isMark)), .init("nodes", .array(nodes.map { .string($0) })), .init("datasets", .array(datasets)),
         ]
         if let rescans { body.append(.init("rescans", .array(rescans.rows))) }
-        var heading = index.map { "\(ClusterLook.counted(nodes.count, "node")) compared at log index \(HumanText.grouped($0))" + (comparison.isMark ? ", an earlier index, because writes never paused" : "") }
+        var heading = index.map { "\(ClusterStatus.counted(nodes.count, "node")) compared at log index \(HumanText.grouped($0))" + (comparison.isMark ? ", an earlier index, because writes never paused" : "") }
         if let rescans, let line = heading {
             let sound = nodes.count - rescans.unsound.count
             heading = line + "; stored records undamaged on \(sound == nodes.count ? "all" : "\(sound)") of them"
@@ -51,7 +51,7 @@ struct VerifyReport: Sendable {
     var verdict: String {
         let count = comparison.rows.filter { !$0.isEqual }.count
         var parts: [String] = []
-        if count > 0 { parts.append("\(ClusterLook.counted(count, "dataset")) \(count == 1 ? "differs" : "differ") between nodes") }
+        if count > 0 { parts.append("\(ClusterStatus.counted(count, "dataset")) \(count == 1 ? "differs" : "differ") between nodes") }
         let damaged = (rescans?.unsound ?? []).map(\.node)
         if !damaged.isEmpty { parts.append("the stored records of \(damaged.joined(separator: ", ")) are damaged") }
         return parts.joined(separator: "; ")

@@ -57,7 +57,7 @@ struct ApplyOptions: ParsableArguments {
         let changes = try files.changes(only: kind)
         guard !dryRun else { return try await preview(changes, cluster, output) }
         let administration = try cluster.administration()
-        if changes.contains(where: \.needsIndexes), let look = try? await ClusterLook.take(administration) { try look.checkIndexesAreKnown() }
+        if changes.contains(where: \.needsIndexes), let look = try? await ClusterStatus.take(administration) { try look.checkIndexesAreKnown() }
         let outcome = await ChangeRun(administration).apply(changes)
         if outcome.failure == nil || outcome.changed > 0 { output.print(outcome) }
         outcome.tellWidened(by: changes)

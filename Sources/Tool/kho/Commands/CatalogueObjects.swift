@@ -71,7 +71,7 @@ enum AgreementNoun: CatalogueNoun {
     /// The same at the cluster's time, which after an outage is days behind every clock. Asks the nodes only if a term depends on it.
     static func withTerms(_ agreements: [Document], _ administration: Administration) async throws(CommandError) -> [Document] {
         guard agreements.contains(where: { $0["from"] != nil || $0["until"] != nil || $0["meta"]?["pause"] != nil }) else { return withTerms(agreements, at: 0) }
-        let look = try await ClusterLook.take(administration)
+        let look = try await ClusterStatus.take(administration)
         return withTerms(agreements, at: look.nodes.compactMap { $0.replica?.logTime }.max() ?? 0)
     }
 }

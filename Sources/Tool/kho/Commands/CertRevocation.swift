@@ -33,7 +33,7 @@ extension CertCommand {
                 throw CommandError.certificate("\(olderThan) is not the certificate of a node or client")
             }
             let administration = try cluster.administration()
-            let look = try await ClusterLook.take(administration)
+            let look = try await ClusterStatus.take(administration)
             try expectTrusted(info, chain: text, look)
             guard look.mayBeValid(from: info.notBefore, until: info.notAfter) else {
                 throw CommandError.certificate(
@@ -86,7 +86,7 @@ extension CertCommand {
             let end = administration.end()
             var behind = ["query nodes"]
             repeat {
-                if let look = try? await ClusterLook.take(administration) {
+                if let look = try? await ClusterStatus.take(administration) {
                     behind = look.nodes.filter {
                         $0.servesClients && $0.replica.map { $0.policyIndex >= index } != true
                     }.map(\.name)
@@ -104,7 +104,7 @@ extension CertCommand {
         }
 
         /// A successor that the nodes refuse would leave its holder without a certificate.
-        private func expectTrusted(_ info: CertificateInfo, chain: String, _ look: ClusterLook) throws(CommandError) {
+        private func expectTrusted(_ info: CertificateInfo, chain: String, _ look: ClusterStatus) throws(CommandError) {
             let path = try cluster.settings().ca?.value ?? ""
             guard let authority = info.authority(among: try Self.text(of: path), chain: chain) else {
                 throw .certificate(
@@ -120,7 +120,7 @@ extension CertCommand {
         }
 
         /// A node that still uses an older certificate would be cut off by its own cluster.
-        private func expectInUse(_ info: CertificateInfo, by name: String, _ look: ClusterLook) throws(CommandError) {
+        private func expectInUse(_ info: CertificateInfo, by name: String, _ look: ClusterStatus) throws(CommandError) {
             guard let node = look.nodes.first(where: { $0.name.utf8.elementsEqual(name.utf8) }) else { return }
             guard let begin = node.identity?.certificateStart else {
                 if yes { return }

@@ -19,7 +19,7 @@ extension CertCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            let look = try await ClusterLook.take(administration).warningOfOtherClusters().withHolders(administration)
+            let look = try await ClusterStatus.take(administration).warningOfOtherClusters().withHolders(administration)
             async let principals = Self.list("principal", look, administration)
             async let issuers = Self.list("issuer", look, administration)
             let catalogue = await (principals: principals, issuers: issuers)
@@ -35,7 +35,7 @@ extension CertCommand {
 
         /// Nil without a leader.
         private static func list(
-            _ kind: String, _ look: ClusterLook, _ administration: Administration
+            _ kind: String, _ look: ClusterStatus, _ administration: Administration
         ) async -> [Document]? {
             guard let leader = look.leader?.endpoint else { return nil }
             return try? await administration.ask(leader, .catalogueList, ListRequest(kind: kind)).get()
@@ -43,7 +43,7 @@ extension CertCommand {
     }
 }
 
-extension ClusterLook {
+extension ClusterStatus {
     /// `kho cert status`, with the catalogue's principals and issuers.
     func expiryReport(principals: [Document], issuers: [Document]) -> Report {
         var rows = authorities.map { row("authority", $0.shortFingerprint, end: $0.end, fingerprint: $0.fingerprint) }

@@ -25,9 +25,9 @@ struct ClusterCommand: ParsableCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            var before: ClusterLook?
+            var before: ClusterStatus?
             while true {
-                let look = try await ClusterLook.take(administration)
+                let look = try await ClusterStatus.take(administration)
                 // The columns stay the same from the first table on.
                 let report = look.statusReport(since: before ?? (watch ? look : nil))
                 before = look
@@ -52,7 +52,7 @@ struct ClusterCommand: ParsableCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            let look = try await ClusterLook.take(administration).withHolders(administration)
+            let look = try await ClusterStatus.take(administration).withHolders(administration)
             output.print(look.healthReport)
             let failed = look.checks.filter { !$0.holds }
             guard failed.isEmpty else {

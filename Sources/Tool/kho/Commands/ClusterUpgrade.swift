@@ -29,7 +29,7 @@ extension ClusterCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            var look = try await ClusterLook.take(administration)
+            var look = try await ClusterStatus.take(administration)
             try look.checkOneCluster()
             let level = look.level
             guard let next = try look.nextLevel(without: without) else {

@@ -35,11 +35,11 @@ extension ClusterCommand {
         }
 
         /// A look at a cluster of which every member answers; a node that is starting gets its time.
-        private func everyNode(_ administration: Administration, until end: MonotonicTime) async throws -> ClusterLook {
-            var look = try await ClusterLook.take(administration).warningOfOtherClusters()
+        private func everyNode(_ administration: Administration, until end: MonotonicTime) async throws -> ClusterStatus {
+            var look = try await ClusterStatus.take(administration).warningOfOtherClusters()
             while look.nodes.contains(where: { $0.answer == nil }), MonotonicTime.now() < end {
                 try await Task.sleep(for: .milliseconds(200))
-                look = try await ClusterLook.take(administration)
+                look = try await ClusterStatus.take(administration)
             }
             let silent = look.nodes.filter { $0.answer == nil }
             guard silent.isEmpty else {

@@ -113,7 +113,7 @@ struct ImportCommand: AsyncParsableCommand {
     /// Where the progress is kept, and with `--resume` what it was.
     private func place(of state: inout ImportState, isRegular: Bool) throws(CommandError) -> String? {
         guard isRegular, !dryRun else { return nil }
-        let existing = ImportStatePlace.existing(for: file)
+        let existing = ImportStateLocation.existing(for: file)
         if resume {
             let given = state.options, isWhole = state.isWhole
             state = try ImportState(existing ?? file + ".kho-import", dataset: state.dataset, file: state.file)
@@ -129,7 +129,7 @@ struct ImportCommand: AsyncParsableCommand {
         if existing != nil, !mirror {
             StandardStreams.note("an earlier import of this file was interrupted; starting again from line 1 (--resume continues it)")
         }
-        let (path, obstacle) = ImportStatePlace.path(for: file)
+        let (path, obstacle) = ImportStateLocation.path(for: file)
         if let obstacle {
             StandardStreams.warn("this import cannot be resumed if it is interrupted: \(obstacle)")
         }

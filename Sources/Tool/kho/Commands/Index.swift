@@ -27,7 +27,7 @@ struct IndexCommand: ParsableCommand {
 
     /// What each query node answers. One that does not is left out with a warning, since its requests are missing.
     private static func askQueryNodes<Request, Row>(
-        _ call: AdminCall<Request, [Row]>, _ request: Request, _ look: ClusterLook, _ administration: Administration
+        _ call: AdminCall<Request, [Row]>, _ request: Request, _ look: ClusterStatus, _ administration: Administration
     ) async -> [Row] {
         let nodes = look.nodes.filter { $0.servesClients && $0.endpoint != nil }
         var rows: [Row] = []
@@ -56,7 +56,7 @@ struct IndexCommand: ParsableCommand {
         func run() async throws {
             let (administration, request) = (try cluster.administration(), IndexListRequest(dataset: dataset))
             let indexes = try await administration.call(.indexList, request, told: IndexCommand.told)
-            let look = try await ClusterLook.take(administration, isBrief: true)
+            let look = try await ClusterStatus.take(administration, isBrief: true)
             let served = await IndexCommand.askQueryNodes(.indexList, request, look, administration)
             output.print(Self.report(indexes, served: served))
             for finding in indexes.flatMap(\.findings) { StandardStreams.warn(.relayed(finding)) }
@@ -67,7 +67,7 @@ struct IndexCommand: ParsableCommand {
         }
 
         /// - Parameter served: what all query nodes say.
-        static func report(_ indexes: [IndexFigures], served: [IndexFigures]) -> Report {
+        static func report(_ indexes: [IndexStatistics], served: [IndexStatistics]) -> Report {
             let rows = indexes.map { index -> Document in
                 var index = index
                 index.uses = served.reduce(0) { $0 + ($1.number == index.number ? $1.uses ?? 0 : 0) }
@@ -106,7 +106,7 @@ struct IndexCommand: ParsableCommand {
             let administration = try cluster.administration()
             // A refusal must not look as if there were nothing to advise.
             _ = try await administration.call(.indexAdvise, NoBody(), told: IndexCommand.told)
-            let look = try await ClusterLook.take(administration, isBrief: true)
+            let look = try await ClusterStatus.take(administration, isBrief: true)
             let questions = await IndexCommand.askQueryNodes(.indexAdvise, NoBody(), look, administration)
             output.print(Self.report(questions, rowsMax: output.output == .table ? Self.tableRows : .max))
         }

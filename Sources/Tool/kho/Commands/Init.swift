@@ -41,9 +41,9 @@ struct InitCommand: AsyncParsableCommand {
             let node = try await formation.identify(endpoint)
             if !learners.contains(where: { $0.name == node.name }) { learners.append(node) }
         }
-        var running: ClusterLook?
+        var running: ClusterStatus?
         if settings.adminEndpoints != nil, voters.allSatisfy({ $0.place == nil }) {
-            running = try? await ClusterLook.take(try cluster.administration(), isBrief: true)
+            running = try? await ClusterStatus.take(try cluster.administration(), isBrief: true)
         }
         try FormationPlan.checkAlone(voters, learners, running: running, at: settings.adminEndpoints?.value ?? [])
         let (clusterID, begun) = try await formation.form(voters)

@@ -122,12 +122,12 @@ enum MemberChange {
     /// Carries out a change by which a member leaves. A leader hands over first, since an act is only in the audit
     /// file of the node that answers it.
     static func takeOut<Request>(
-        _ member: String, _ call: AdminCall<Request, MembersAnswer>, _ request: Request, _ look: ClusterLook,
+        _ member: String, _ call: AdminCall<Request, MembersAnswer>, _ request: Request, _ look: ClusterStatus,
         _ administration: Administration
     ) async throws(CommandError) -> Report {
         // Only a member can give the cluster its marks.
         var lacksMarks = false
-        if ClusterLook.logsDisclosures(at: look.level) {
+        if ClusterStatus.logsDisclosures(at: look.level) {
             let node = try look.member(member)
             lacksMarks = await !ClusterLogs.mark(node, administration, within: administration.lookLimit) && node.servesClients
         }
@@ -135,7 +135,7 @@ enum MemberChange {
             // If this fails, the leader can still take itself out.
             _ = try? await administration.call(.memberTransfer, TransferRequest(name: nil))
             // Finds the new leader, which the settings need not name.
-            _ = try await ClusterLook.take(administration)
+            _ = try await ClusterStatus.take(administration)
         }
         let report = try await carryOut(call, request, of: member, administration)
         StandardStreams.note("keep the audit files of \(member): kho audit no longer lists the acts that it answered")
@@ -149,7 +149,7 @@ enum MemberChange {
     }
 
     /// The error of a change that was not confirmed, with how the cluster is.
-    static func unconfirmed(_ what: Message, _ command: Message, _ look: ClusterLook) -> CommandError {
-        .usage("\(what) a cluster of \(Message.relayed(ClusterLook.counted(look.voters.count, "voter"))); \(Message.relayed(look.answering))", remedy: command)
+    static func unconfirmed(_ what: Message, _ command: Message, _ look: ClusterStatus) -> CommandError {
+        .usage("\(what) a cluster of \(Message.relayed(ClusterStatus.counted(look.voters.count, "voter"))); \(Message.relayed(look.answering))", remedy: command)
     }
 }

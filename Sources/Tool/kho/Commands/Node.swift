@@ -94,7 +94,7 @@ struct NodeCommand: ParsableCommand {
             let name = status.identity.name
             guard status.isSound else {
                 // It has no state to lose, and may not know the members.
-                guard let look = try? await ClusterLook.take(try cluster.administration()) else { return }
+                guard let look = try? await ClusterStatus.take(try cluster.administration()) else { return }
                 guard [nil, look.clusterID].contains(status.identity.place?.clusterID) else { return }
                 if let refusal = look.refusal(ofDirectoryOf: try look.member(name)) { throw refusal }
                 return
@@ -106,11 +106,11 @@ struct NodeCommand: ParsableCommand {
     }
 
     /// Looks at one node's own cluster: with an address, that need not be the context's.
-    static func look(at node: Administration, _ cluster: ClusterOptions) async throws -> ClusterLook {
+    static func look(at node: Administration, _ cluster: ClusterOptions) async throws -> ClusterStatus {
         let own = try await node.call(.nodeIdentify).place?.clusterID
-        let look = try? await ClusterLook.take(try cluster.administration())
+        let look = try? await ClusterStatus.take(try cluster.administration())
         if let look, look.clusterID == own || look.sightings.objection != nil { return look }
-        return try await ClusterLook.take(node)
+        return try await ClusterStatus.take(node)
     }
 
     /// The administration port of one node, by its name in the cluster or by its address.
@@ -120,7 +120,7 @@ struct NodeCommand: ParsableCommand {
             guard let endpoint = Endpoint(node, defaultPort: Reach.adminPort) else { throw CommandError.usage("\"\(node)\" is neither a member name nor HOST:PORT") }
             return administration.only(endpoint)
         }
-        guard let endpoint = try await ClusterLook.take(administration, isBrief: true).warningOfOtherClusters().member(node).endpoint else { throw CommandError.bug("\(node) has no administration address") }
+        guard let endpoint = try await ClusterStatus.take(administration, isBrief: true).warningOfOtherClusters().member(node).endpoint else { throw CommandError.bug("\(node) has no administration address") }
         return administration.only(endpoint)
     }
 }

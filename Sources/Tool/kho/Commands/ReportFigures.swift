@@ -101,7 +101,7 @@ extension ReportCommand {
                 warnings = try await ClusterLogs(administration).prepareStatistics(of: period.start..<period.end)
             }
             let request = MonthRequest(month: month, agency: selection.agency)
-            let figures = try await port.call(.sharing, request.document, as: SharingFigures.self)
+            let figures = try await port.call(.sharing, request.document, as: SharingStatistics.self)
             let body = (figures.document.members ?? []) + [.init("warnings", warnings.map(\.description).document)]
             let members = [
                 "agency", "name", "datasets", "agreements", "requests", "records", "downloads", "proposals", "approved",

@@ -27,7 +27,7 @@ extension ReportCommand {
             }
             if !datasets.isEmpty { output.selections.append("Only the chosen datasets are in this report.") }
             let codes = try await chosen(administration)
-            let look = try await ClusterLook.take(administration)
+            let look = try await ClusterStatus.take(administration)
             // Each step has the whole time limit.
             let node = administration.limited(to: selection.cluster.timeout.duration).only(
                 try Self.storageNode(of: look))
@@ -68,8 +68,8 @@ extension ReportCommand {
         }
 
         /// Best one that neither leads nor serves clients.
-        private static func storageNode(of look: ClusterLook) throws(CommandError) -> Endpoint {
-            func load(_ node: ClusterLook.Node) -> Int {
+        private static func storageNode(of look: ClusterStatus) throws(CommandError) -> Endpoint {
+            func load(_ node: ClusterStatus.Node) -> Int {
                 (node.servesClients ? 2 : 0) + (node.answer?.isLeader == true ? 1 : 0)
             }
             let fit = look.nodes.filter { $0.isVoter && $0.replica != nil && $0.answer?.damage == nil }

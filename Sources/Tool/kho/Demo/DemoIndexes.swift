@@ -60,7 +60,7 @@ extension DemoScript {
         }
     }
 
-    private func indexesOfQueryNode() async throws -> [IndexFigures] {
+    private func indexesOfQueryNode() async throws -> [IndexStatistics] {
         let addresses = cluster.local.queryNodes.compactMap { Endpoint($0.adminAddress) }
         return try await cluster.administration.only(addresses).call(.indexList, IndexListRequest())
     }

@@ -4,7 +4,7 @@ import Glibc
 
 /// Where the state of an import stands: beside its file or, where nobody can write there, in the folder that the user's
 /// programs have for such things.
-enum ImportStatePlace {
+enum ImportStateLocation {
     /// Where to keep it; nil if it can stand nowhere, with the reason.
     static func path(for file: String) -> (path: String?, obstacle: FileError?) {
         let beside = file + ".kho-import"

@@ -91,7 +91,7 @@ enum ChangesWorkload {
             "code": .string(code), "from": .string(TimestampText.write(from)),
             "until": .string(TimestampText.write(until)), "reason": "simulated",
         ]
-        return .act(Act(verb: .pauseAgreement, document: document), actor: ModelState.administrator)
+        return .act(StewardCommand(verb: .pauseAgreement, document: document), actor: ModelState.administrator)
     }
 
     private static func district(_ dice: inout Dice) -> Command {

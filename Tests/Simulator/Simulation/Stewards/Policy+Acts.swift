@@ -16,14 +16,14 @@ extension Policy {
         /// The owner's last word is a suspension, also under an administrator's.
         var isOpposedByOwner = false
         /// The verb that ended it while it was a proposal.
-        var answer: Act.Verb?
+        var answer: StewardCommand.Verb?
     }
 
     /// Nil if the act is carried out, or finds its work done.
     ///
     /// - Parameter code: the one that a store has given to a proposal. The oracle demands only that it is new.
     mutating func perform(
-        _ act: Act, by actor: PrincipalID, hasToken: Bool, at time: Int64, code: String?
+        _ act: StewardCommand, by actor: PrincipalID, hasToken: Bool, at time: Int64, code: String?
     ) -> Rejection.Reason? {
         let (ofOwner, ofPartner) = (StewardsWorkload.ownersSteward, StewardsWorkload.partnersSteward)
         if hasToken, !takesTokens || actor != ofOwner { return .unauthenticated }
@@ -75,7 +75,7 @@ extension Policy.Agreement {
     func isOver(at time: Int64) -> Bool { state == .revoked || until ?? .max <= time }
 
     /// False if the act is refused.
-    fileprivate mutating func undergo(_ act: Act, bySteward: Bool, at time: Int64) -> Bool {
+    fileprivate mutating func undergo(_ act: StewardCommand, bySteward: Bool, at time: Int64) -> Bool {
         let wasApproved = state == .approved || state == .suspended
         switch act.verb {
         case .approve:

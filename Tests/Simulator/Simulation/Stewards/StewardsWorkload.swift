@@ -90,13 +90,13 @@ enum StewardsWorkload {
         if live.isEmpty || live.count == 1 && dice.permille(150) { return proposal(now: now, &dice) }
         let agreement = dice.pick(dice.permille(900) ? live : proposed)
         var members = [Document.Member("code", .string(agreement.code)), .init("reason", "simulated")]
-        let verbs: [Act.Verb] =
+        let verbs: [StewardCommand.Verb] =
             agreement.state == .proposed
             ? [.approve, .approve, .approve, .approve, .approve, .refuse, .withdraw, .suspend]
             : [.approve, .approve, .approve, .suspend, .suspend, .pauseAgreement, .pauseDataset, .revoke]
         if agreement.state != .proposed, dice.permille(150) {
             // No steward lifts an administrator's suspension, and an older file widens nothing.
-            let suspension = Act(verb: .suspend, document: .object(members))
+            let suspension = StewardCommand(verb: .suspend, document: .object(members))
             let file: Document = [
                 "code": .string(agreement.code), "fields": fieldSets[2], "where": .null, "until": .null,
             ]
@@ -133,10 +133,10 @@ enum StewardsWorkload {
     private static func time(_ milliseconds: Int64) -> Document { .string(TimestampText.write(milliseconds)) }
 
     /// Now and then by the wrong steward, or by a system that is none.
-    private static func act(_ verb: Act.Verb, _ members: [Document.Member], _ dice: inout Dice) -> Command {
+    private static func act(_ verb: StewardCommand.Verb, _ members: [Document.Member], _ dice: inout Dice) -> Command {
         let entitled = verb == .propose || verb == .withdraw ? partnersSteward : ownersSteward
         let actor = dice.permille(880) ? entitled : dice.pick([ownersSteward, partnersSteward, ModelState.partner])
-        let act = Command.act(Act(verb: verb, document: .object(members)), actor: actor)
+        let act = Command.act(StewardCommand(verb: verb, document: .object(members)), actor: actor)
         return act.by(dice.permille(actor == ownersSteward ? 400 : 50) ? token : nil)
     }
 

@@ -28,7 +28,7 @@ extension StoreHistory {
             guard case .rejected(let rejection)? = try write([Self.claim("u\(turn)", dataset)]),
                 rejection.reason == .duplicate
             else { throw failure("a duplicate is not refused") }
-        case 8: try apply(.act(Act(verb: .review, document: ["code": "units"]), actor: PrincipalID(2)))
+        case 8: try apply(.act(StewardCommand(verb: .review, document: ["code": "units"]), actor: PrincipalID(2)))
         default: if turn % 10 == 3 { try mark(file: UInt32(turn / 10 + 1)) }
         }
         // An image must equal this state byte for byte, so its indexes and sums are audited here, once.

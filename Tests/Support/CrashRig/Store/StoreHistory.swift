@@ -36,7 +36,7 @@ final class StoreHistory {
             .dataset,
             ["code": "units", "owner": "a", "class": "open", "kind": "codeList", "fields": [["name": "name", "kind": "string", "sensitivity": "public"]]])
         if keepsChanges {
-            try apply(.level(.withdrawals, actor: PrincipalID(2)))
+            try apply(.level(.three, actor: PrincipalID(2)))
             try change(.dataset, ["code": "units", "changes": true])
         }
         var principal: PrincipalID?, dataset: DatasetID?
