@@ -3,7 +3,7 @@ import PackageDescription
 
 // The project's scripts set these variables. A package that depends on `KhoClient` sets none.
 //
-//   KHO_PINNED=1            takes exactly the library versions below (docs/dependencies.md says why)
+//   KHO_PINNED=1            takes exactly the library versions below (docs/internals/dependencies.md says why)
 //   KHO_STRICT=1            makes warnings errors
 //   KHO_PROGRAMS=kho,khod   builds only these programs,
 //   KHO_TESTS=CoreTests     only these tests, or both, with what they use

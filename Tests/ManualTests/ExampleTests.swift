@@ -10,8 +10,8 @@ import Testing
 @Suite struct ExampleTests {
     /// The pages, in the order in which they run.
     static let pages = [
-        "docs/catalogue.md", "docs/disclosures.md", "docs/clients.md", "docs/changes.md", "docs/indexes.md",
-        "docs/stewardship.md",
+        "docs/concepts/catalogue.md", "docs/sharing/disclosures.md", "docs/clients/libraries.md", "docs/data/changes.md", "docs/data/indexes.md",
+        "docs/sharing/stewardship.md",
     ]
 
     /// The blocks of other pages that start `kho-http` and make a token for it, each by a text that it contains.
@@ -38,7 +38,7 @@ import Testing
                     "\(page.path):\(shown.firstLine): the commands print\n\(output)")
             }
         }
-        let clients = try #require(manual.page("docs/clients.md"))
+        let clients = try #require(manual.page("docs/clients/libraries.md"))
         let expected = try Self.visible(#require(clients.blocks.first { $0.language == "text" }).lines.joined())
         let java = try #require(clients.blocks.first { $0.lines.contains { $0.hasPrefix("java ") } })
         #expect(try printed(by: Self.outputName(of: java, on: clients)) == expected)
@@ -47,7 +47,7 @@ import Testing
 
     /// Building a package takes minutes, so `kho-steps` contains the example.
     @Test func theSwiftExampleIsTheOneThatRuns() throws {
-        let block = try #require(manual.page("docs/clients.md")?.blocks.first { $0.language == "swift" })
+        let block = try #require(manual.page("docs/clients/libraries.md")?.blocks.first { $0.language == "swift" })
         let source = try Files.text(manual.root.path + "/Tests/ConformanceTests/kho-steps/Example.swift")
         #expect(source == block.lines.dropFirst().joined(separator: "\n") + "\n")
     }

@@ -10,8 +10,8 @@ import Testing
 
     /// Each row continues the tutorial on a cluster of its own, page after page. The rows take about equally long.
     private static let sequels = [
-        ["docs/operation.md", "docs/certificates.md"],
-        ["docs/files.md", "docs/bus.md", "docs/http.md", "docs/backup.md"],
+        ["docs/operating/operation.md", "docs/operating/certificates.md"],
+        ["docs/data/import.md", "docs/clients/bus.md", "docs/clients/http.md", "docs/operating/backup.md"],
     ]
 
     /// The page of `kho start`, which needs no tutorial.

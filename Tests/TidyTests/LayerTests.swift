@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Which module may import which, and that the map of docs/architecture.md shows it.
+/// Which module may import which, and that the map of docs/internals/architecture.md shows it.
 @Suite struct LayerTests {
     private let package = Checkout.shared
 
@@ -66,7 +66,7 @@ import Testing
 
     @Test func theMapListsTheModulesInTheOrderOfTheManifest() throws {
         let names = package.modules.filter(\.isSwift).map(\.name)
-        let rows = try package.text("docs/architecture.md").split(separator: "\n").filter { $0.hasPrefix("|") }
+        let rows = try package.text("docs/internals/architecture.md").split(separator: "\n").filter { $0.hasPrefix("|") }
         let listed = rows.compactMap { $0.firstMatch(of: /\| \[?`([\w-]+)`(?:\]\([^)]+\))? \| /).map { String($0.1) } }
         #expect(Array(listed.filter(names.contains).prefix(names.count)) == names)
     }

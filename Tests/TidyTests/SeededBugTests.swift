@@ -1,7 +1,7 @@
 import Foundation
 import Testing
 
-/// Seeded bugs (docs/verification.md) are short patches that apply to the sources, and a weapon looks for each.
+/// Seeded bugs (docs/internals/verification.md) are short patches that apply to the sources, and a weapon looks for each.
 @Suite struct SeededBugTests {
     private let package = Checkout.shared
     private static let folder = "Tests/Simulator/Patches"

@@ -232,7 +232,7 @@ struct ModelState {
 
     // MARK: Digests
 
-    /// What a store with these records says of its dataset: its number, how many records, their digest (docs/disk-format.md).
+    /// What a store with these records says of its dataset: its number, how many records, their digest (docs/reference/disk-format.md).
     var figures: String {
         guard !records.isEmpty else { return "" }
         var sum = RecordsDigest()

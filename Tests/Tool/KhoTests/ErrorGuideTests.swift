@@ -6,7 +6,7 @@ import Testing
 @testable import Localization
 @testable import kho
 
-/// `kho help KHO-2003`, and docs/errors.md, which is made of the same table.
+/// `kho help KHO-2003`, and docs/reference/errors.md, which is made of the same table.
 @Suite struct ErrorGuideTests {
     private static let root = URL(filePath: #filePath).deletingLastPathComponent().deletingLastPathComponent()
         .deletingLastPathComponent().deletingLastPathComponent()
@@ -74,13 +74,13 @@ import Testing
     }
 
     @Test func theManualsPageIsMadeOfTheTable() throws {
-        let path = Self.root.appending(path: "docs/errors.md")
+        let path = Self.root.appending(path: "docs/reference/errors.md")
         if ProcessInfo.processInfo.environment["KHO_REWRITE"] == "1" {
             try Self.page.write(to: path, atomically: true, encoding: .utf8)
         }
         #expect(
             try String(contentsOf: path, encoding: .utf8) == Self.page,
-            "docs/errors.md differs from Sources/Formats/Localization/Errors: KHO_REWRITE=1 swift test --filter ErrorGuideTests")
+            "docs/reference/errors.md differs from Sources/Formats/Localization/Errors: KHO_REWRITE=1 swift test --filter ErrorGuideTests")
     }
 
     private static var page: String {

@@ -25,7 +25,7 @@ final class ApplyLane: LaneWork {
     private static let interestNanoseconds: UInt64 = 20_000_000
 
     /// Operations of entries that are applied at once, though nobody waits for them: enough for pages and sessions that several of them change, and so few that others hardly wait for a
-    /// processor meanwhile and the entries are still in its caches (docs/performance.md).
+    /// processor meanwhile and the entries are still in its caches (docs/internals/performance.md).
     private static let portionOperations = 512
 
     /// Bytes of an entry that has many records, as an import's, and how long after the last one the lane still stands back.

@@ -1,5 +1,5 @@
 /// What each error number of Kho means, what usually causes it and what to do: for `kho`'s errors,
-/// `kho help KHO-2003`, docs/errors.md and the error pages of `kho-http`. Commands and file names are in backquotes.
+/// `kho help KHO-2003`, docs/reference/errors.md and the error pages of `kho-http`. Commands and file names are in backquotes.
 package enum ErrorGuide {
     /// One number, which never changes its meaning.
     package struct Entry: Equatable, Sendable {

@@ -98,7 +98,7 @@ extension String {
 }
 
 extension ErrorCode {
-    /// As docs/protocol.md has it, but for a condition that does not hold and a file that cannot be read as it is: HTTP has
+    /// As docs/reference/protocol.md has it, but for a condition that does not hold and a file that cannot be read as it is: HTTP has
     /// a status for each.
     var webStatus: HTTPResponseStatus {
         switch self {

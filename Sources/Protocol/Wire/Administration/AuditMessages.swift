@@ -51,7 +51,7 @@ package struct AuditPage: AdminObject {
     }
 }
 
-/// An `administration` or `stewardship` line of an audit file (docs/disk-format.md).
+/// An `administration` or `stewardship` line of an audit file (docs/reference/disk-format.md).
 package struct AuditAct: AdminObject {
     /// ISO 8601 in UTC with milliseconds, so the texts sort as the times do.
     package var time = ""

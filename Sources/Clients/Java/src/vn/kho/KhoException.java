@@ -88,7 +88,7 @@ public class KhoException extends RuntimeException {
         }
     }
 
-    /** The error's number, which never changes: 3001 of KHO-3001. All are in docs/protocol.md, section 14. */
+    /** The error's number, which never changes: 3001 of KHO-3001. All are in docs/reference/protocol.md, section 14. */
     public int number() {
         return error.number;
     }
@@ -118,7 +118,7 @@ public class KhoException extends RuntimeException {
         return error.operation;
     }
 
-    /** The rule of the schema that a value breaks: docs/protocol.md, section 14; 0 for none. */
+    /** The rule of the schema that a value breaks: docs/reference/protocol.md, section 14; 0 for none. */
     public int rule() {
         return error.rule;
     }
