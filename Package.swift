@@ -45,14 +45,15 @@ let product: [Target] = [
     program(
         "Sources/Tool/kho",
         uses: [
-            "Console", "DemoData", "OpenAPI", "Imports", "Reports", "Localization", "Tabular", "Node", "Backup",
-            "Disclosures", "KhoClient", "Wire", "Tokens", "Access", "Catalogue", "Records", "Configuration",
+            "Console", "DemoData", "OpenAPI", "Imports", "Inference", "Reports", "Localization", "Tabular", "Node",
+            "Backup", "Disclosures", "KhoClient", "Wire", "Tokens", "Access", "Catalogue", "Records", "Configuration",
             "Cryptography", "JSON", "Core", "CKhoPlatform", "Harness", arguments,
         ], settings: unoptimized),
     module(
         "Sources/Tool/Console",
         uses: [
-            "Reports", "Localization", "Tabular", "Wire", "Catalogue", "Records", "Configuration", "JSON", "Core", yams,
+            "Inference", "Reports", "Localization", "Tabular", "Wire", "Catalogue", "Records", "Configuration", "JSON",
+            "Core", yams,
         ]),
     module("Sources/Tool/DemoData", uses: ["Core", "Resources"]),
 
@@ -61,16 +62,17 @@ let product: [Target] = [
     module(
         "Sources/HTTP/HTTPGateway",
         uses: [
-            "OpenAPI", "Imports", "Reports", "Localization", "Tabular", "KhoClient", "Wire", "Transport", "Records",
-            "Configuration", "Prometheus", "JSON", "Core", http1, log, nio, tls,
+            "OpenAPI", "Imports", "Inference", "Reports", "Localization", "Tabular", "KhoClient", "Wire", "Transport",
+            "Records", "Configuration", "Prometheus", "JSON", "Core", http1, log, nio, tls,
         ]),
 
     // Formats: files, reports and languages.
     module("Sources/Formats/OpenAPI", uses: ["Tabular", "Records", "Core"]),
-    module("Sources/Formats/Imports", uses: ["Tabular", "KhoClient", "Core"]),
+    module("Sources/Formats/Imports", uses: ["Inference", "Tabular", "KhoClient", "Core"]),
+    module("Sources/Formats/Inference", uses: ["Tabular", "Catalogue", "Records", "JSON", "Core"]),
     module("Sources/Formats/Reports", uses: ["Localization", "Tabular", "Wire", "Records", "Core"]),
     module("Sources/Formats/Localization", uses: ["Core", "Resources"]),
-    module("Sources/Formats/Tabular", uses: ["Wire", "Catalogue", "Records", "JSON", "Core", "CExpat", "CZlib"]),
+    module("Sources/Formats/Tabular", uses: ["Wire", "Records", "JSON", "Core", "CExpat", "CZlib"]),
 
     // Server: a node and its services.
     program("Sources/Server/khod", uses: ["Node", "Configuration", "Core", arguments]),
@@ -206,8 +208,8 @@ let testTargets: [Target] = [
     tests(
         "Tests/ProcessTests",
         uses: [
-            "kho", "Console", "DemoData", "Imports", "Localization", "Tabular", "KhoClient", "Wire", "Transport",
-            "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport", "TestSeed",
+            "kho", "Console", "DemoData", "Imports", "Inference", "Localization", "Tabular", "KhoClient", "Wire",
+            "Transport", "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport", "TestSeed",
         ]),
     tests(
         "Tests/ManualTests",
@@ -224,22 +226,23 @@ let testTargets: [Target] = [
     tests(
         "Tests/Fuzz", named: "FuzzTests",
         uses: [
-            "HTTPGateway", "Tabular", "QueryService", "Stewardship", "Peers", "Admission", "Replica", "Raft", "Backup",
-            "SegmentLog", "Store", "LMDB", "Wire", "Tokens", "Catalogue", "Records", "Configuration", "JSON", "Core",
-            "Checks",
+            "HTTPGateway", "Inference", "Tabular", "QueryService", "Stewardship", "Peers", "Admission", "Replica",
+            "Raft", "Backup", "SegmentLog", "Store", "LMDB", "Wire", "Tokens", "Catalogue", "Records", "Configuration",
+            "JSON", "Core", "Checks",
         ], exclude: ["README.md", "run", "Driver", "Cases"]),
 
     // Tool.
     tests(
         "Tests/Tool/KhoTests",
         uses: [
-            "kho", "Console", "Imports", "Localization", "Tabular", "Node", "Disclosures", "KhoClient", "Catalogue",
+            "kho", "Console", "Imports", "Inference", "Localization", "Node", "Disclosures", "KhoClient", "Catalogue",
             "Records", "JSON", "Core", arguments,
         ]),
     tests(
         "Tests/Tool/ConsoleTests",
         uses: [
-            "Console", "Reports", "Localization", "Tabular", "Wire", "Catalogue", "Records", "JSON", "Core", "TestSeed",
+            "Console", "Inference", "Reports", "Localization", "Tabular", "Wire", "Catalogue", "Records", "JSON",
+            "Core", "TestSeed",
         ]),
     tests("Tests/Tool/DemoDataTests", uses: ["DemoData"]),
 
@@ -247,13 +250,13 @@ let testTargets: [Target] = [
     tests(
         "Tests/HTTP/HTTPGatewayTests",
         uses: [
-            "kho-http", "HTTPGateway", "OpenAPI", "Imports", "Reports", "Tabular", "KhoClient", "Wire", "Transport",
+            "kho-http", "HTTPGateway", "OpenAPI", "Imports", "Inference", "Reports", "KhoClient", "Wire", "Transport",
             "Records", "Configuration", "JSON", "Core", "Harness", "TestTLS", "TestSupport", "TestSeed", http1, nio,
             tls,
         ]),
 
     // Formats.
-    tests("Tests/Formats/ImportsTests", uses: ["Imports", "Tabular", "KhoClient", "Core"]),
+    tests("Tests/Formats/ImportsTests", uses: ["Imports", "Inference", "Tabular", "KhoClient", "Core"]),
     tests(
         "Tests/Formats/ReportsTests",
         uses: ["Reports", "Localization", "Tabular", "Wire", "Records", "Core", "TestSupport"]),
@@ -261,7 +264,8 @@ let testTargets: [Target] = [
     tests(
         "Tests/Formats/TabularTests",
         uses: [
-            "Tabular", "Wire", "Catalogue", "Records", "Configuration", "JSON", "Core", "TestSupport", "TestSeed",
+            "Inference", "Tabular", "Wire", "Catalogue", "Records", "Configuration", "JSON", "Core", "TestSupport",
+            "TestSeed",
         ], exclude: ["Samples"]),
 
     // Server.

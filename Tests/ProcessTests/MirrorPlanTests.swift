@@ -1,6 +1,6 @@
 import Imports
+import Inference
 import KhoClient
-import Tabular
 import Testing
 
 @testable import kho

@@ -1,5 +1,6 @@
 import Core
 import Harness
+import Inference
 import KhoClient
 import Tabular
 import Testing

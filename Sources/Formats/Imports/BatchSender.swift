@@ -1,6 +1,6 @@
 import Core
+import Inference
 import KhoClient
-import Tabular
 
 /// Records that are sent together, and what the lines among them gave that are no records.
 struct ImportBatch: Sendable {

@@ -1,5 +1,5 @@
+import Inference
 import KhoClient
-import Tabular
 
 extension CodeDigits {
     private static let keysMax: UInt32 = 1_000

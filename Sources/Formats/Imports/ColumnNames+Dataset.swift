@@ -1,5 +1,5 @@
+import Inference
 import KhoClient
-import Tabular
 
 extension ColumnNames {
     /// What the caller may only write stands in no export of its own, and stays where a record is there.

@@ -1,6 +1,6 @@
 import Core
+import Inference
 import KhoClient
-import Tabular
 
 /// Records of a code list that name codes of the same list, as a unit its parent unit. A node takes such a record when
 /// the code is there, so these wait until the others are written, and then follow each other by what they name.

@@ -1,3 +1,4 @@
+import Inference
 import Tabular
 
 /// What somebody says of an import, in words. The options of `kho import` and the parts of a form over HTTP have the same

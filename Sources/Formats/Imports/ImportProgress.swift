@@ -1,4 +1,5 @@
 import Core
+import Inference
 import KhoClient
 import Tabular
 

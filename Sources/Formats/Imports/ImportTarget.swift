@@ -1,7 +1,7 @@
 import Core
+import Inference
 import KhoClient
 import Synchronization
-import Tabular
 
 /// The dataset of an import while the catalogue changes. Shared by the batches in flight.
 ///

@@ -1,6 +1,6 @@
 import Core
+import Inference
 import KhoClient
-import Tabular
 
 /// The records of a dataset that a file does not have: to be removed so that the dataset holds the file's records and no
 /// others.

@@ -1,3 +1,4 @@
+import Inference
 import KhoClient
 import Tabular
 

@@ -1,6 +1,6 @@
 import Core
+import Inference
 import KhoClient
-import Tabular
 
 /// The writes that bring records of a file into a dataset. A field that the file does not name keeps its value: a record that
 /// is there is updated, and one that is not is added only as long as nobody else does.

@@ -35,23 +35,23 @@ struct ClosedFiles {
 
     /// Whether every line of the file has a mark, and all of these have expired.
     private func hasExpired(_ file: LogFile, keptFrom: LocalDay, marks: KeptMark.Source) -> Bool {
-        var place = DisclosureMark.Place(file: file.number, bytes: 0)
+        var position = DisclosureMark.Position(file: file.number, bytes: 0)
         while true {
-            guard let page = marks(file.log, place) else { return false }
+            guard let page = marks(file.log, position) else { return false }
             if page.isEmpty { break }
             for kept in page {
                 // Marks leave nothing out, so this file has all of its own. One without any goes with the next.
-                if kept.file.number > file.number { return place.bytes > 0 || kept.hasExpired(keptFrom: keptFrom) }
+                if kept.file.number > file.number { return position.bytes > 0 || kept.hasExpired(keptFrom: keptFrom) }
                 guard kept.hasExpired(keptFrom: keptFrom) else { return false }
-                place = kept.mark.place
+                position = kept.mark.position
             }
         }
-        guard place.bytes > 0 else { return false }
+        guard position.bytes > 0 else { return false }
         // The log's last mark is in this file, perhaps not at its end.
         do throws(DiskError) {
             let lines = try LogFileReader(file, in: options.folder, on: disk)
             while !isCancelled(), try lines.next({ _ in true }) != nil {}
-            return !isCancelled() && lines.offset == place.bytes
+            return !isCancelled() && lines.offset == position.bytes
         } catch { return false }
     }
 

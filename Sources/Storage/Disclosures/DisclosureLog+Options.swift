@@ -56,7 +56,7 @@ extension DisclosureLog {
     }
 
     /// For a node's status and metrics.
-    package struct Figures: Sendable {
+    package struct Metrics: Sendable {
         package var trouble: Trouble?
         /// Of the folder's disk, at most a second ago.
         package var freeBytes: Int?

@@ -25,17 +25,17 @@ extension DisclosureLog {
             submit { $0.leftLog = log }
             return []
         }
-        var place = last?.place ?? .zero
-        var (held, start) = queue.held(after: place)
+        var position = last?.position ?? .zero
+        var (held, start) = queue.held(after: position)
         var marks: [DisclosureMark] = []
         do throws(FileMarks.Failure) {
-            guard place <= queue.end else {
-                throw .misfit("the cluster has a mark in file \(place.file), after the end of the files")
+            guard position <= queue.end else {
+                throw .misfit("the cluster has a mark in file \(position.file), after the end of the files")
             }
             if queue.needsFiles(from: last, to: start) {
                 let read = try fileMarks(of: log).marks(after: last, to: start)
-                (marks, place) = (read.marks, read.marks.last?.place ?? place)
-                if read.isComplete { update { $0.noteEmpty(from: place, to: start) } } else { held = [] }
+                (marks, position) = (read.marks, read.marks.last?.position ?? position)
+                if read.isComplete { update { $0.noteEmpty(from: position, to: start) } } else { held = [] }
             }
         } catch {
             switch error {
@@ -47,7 +47,7 @@ extension DisclosureLog {
                 return []
             }
         }
-        if !held.isEmpty { held[0].previous = place }
+        if !held.isEmpty { held[0].previous = position }
         marks += held
         update { $0.note(last: last, missing: marks, known: queue.end) }
         return marks

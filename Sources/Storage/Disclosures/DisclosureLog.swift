@@ -28,7 +28,7 @@ package final class DisclosureLog: Sendable {
         var numbers: [UInt64]
         /// Files before this one are closed. Nil while this process does not hold the folder.
         var open: LogFile?
-        var figures = Figures()
+        var metrics = Metrics()
         /// The trouble that stays until the node starts again.
         var failure: Trouble?
         var brokenAt: Int64?
@@ -84,15 +84,15 @@ package final class DisclosureLog: Sendable {
     /// The logs that `chargedAtOpening` and the lines since then belong to.
     package var numbers: [UInt64] { progress.withLock { $0.numbers } }
 
-    package var figures: Figures {
+    package var metrics: Metrics {
         _ = condition
         let now = options.wallClock()
         return progress.withLock { progress in
-            var figures = progress.figures
-            figures.trouble = progress.failure ?? figures.trouble
-            figures.unmarkedSince = progress.queue.unmarkedSince
-            figures.wasBroken = progress.brokenAt.map { now - $0 < 86_400_000 } ?? false
-            return figures
+            var metrics = progress.metrics
+            metrics.trouble = progress.failure ?? metrics.trouble
+            metrics.unmarkedSince = progress.queue.unmarkedSince
+            metrics.wasBroken = progress.brokenAt.map { now - $0 < 86_400_000 } ?? false
+            return metrics
         }
     }
 

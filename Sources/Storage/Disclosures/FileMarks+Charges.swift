@@ -7,12 +7,12 @@ extension FileMarks {
         var marked: LogFileReader?
         if let last { marked = try reader(at: last)?.lines }
         var byRight: [[UInt8]: UInt64] = [:]
-        for file in files.reversed() where file.number >= last?.place.file ?? 0 {
+        for file in files.reversed() where file.number >= last?.position.file ?? 0 {
             guard let time = try? options.disk.firstTime(of: file, in: options.folder) else { continue }
             guard LocalDay(at: time) >= day else { break }
             guard LocalDay(at: time) == day else { continue }
             let lines: LogFileReader
-            if let marked, file.number == last?.place.file { lines = marked } else { lines = try open(file) }
+            if let marked, file.number == last?.position.file { lines = marked } else { lines = try open(file) }
             while try next(lines, { if let (right, charge) = Self.charge($0) { byRight[right, default: 0] += charge } })
             {}
         }

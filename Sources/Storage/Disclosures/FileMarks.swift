@@ -4,7 +4,7 @@ import Glibc
 
 /// Checks the cluster's last mark of a log against the files, and makes the marks after it from them. Blocks.
 struct FileMarks {
-    typealias Place = DisclosureMark.Place
+    typealias Position = DisclosureMark.Position
 
     enum Failure: Error {
         /// The files are not those that were marked. A sentence for the audit file.
@@ -21,15 +21,15 @@ struct FileMarks {
 
     /// A reader that stands at the mark, with the hash so far. Nil if the mark's file has expired: no older one is left.
     func reader(at mark: DisclosureMark) throws(Failure) -> (lines: LogFileReader, hash: SHA256)? {
-        let name = LogFile(log: log, number: mark.place.file)
+        let name = LogFile(log: log, number: mark.position.file)
         guard let file = files.first(where: { $0.number == name.number }) else {
             guard files.contains(where: { $0.number < name.number }) else { return nil }
             throw .misfit("\(name.name) has a mark and is missing")
         }
         let (lines, hash) = (try open(file), SHA256())
-        while lines.offset < mark.place.bytes, try next(lines, { hash.update($0) }) {}
-        guard lines.offset == mark.place.bytes, hash.digestSoFar().bytes == mark.hash else {
-            throw .misfit("the first \(mark.place.bytes) bytes of \(name.name) differ from their mark")
+        while lines.offset < mark.position.bytes, try next(lines, { hash.update($0) }) {}
+        guard lines.offset == mark.position.bytes, hash.digestSoFar().bytes == mark.hash else {
+            throw .misfit("the first \(mark.position.bytes) bytes of \(name.name) differ from their mark")
         }
         return (lines, hash)
     }
@@ -38,13 +38,13 @@ struct FileMarks {
     ///
     /// - Returns: at most `Limits.disclosureHeldMarks`, and whether they reach `end`.
     func marks(
-        after last: DisclosureMark?, to end: Place
+        after last: DisclosureMark?, to end: Position
     ) throws(Failure) -> (marks: [DisclosureMark], isComplete: Bool) {
         var begun: (lines: LogFileReader, hash: SHA256)?
         if let last { begun = try reader(at: last) }
-        var previous = last?.place ?? .zero
+        var previous = last?.position ?? .zero
         var marks: [DisclosureMark] = []
-        for file in files where file.number >= previous.file && Place(file: file.number, bytes: 0) < end {
+        for file in files where file.number >= previous.file && Position(file: file.number, bytes: 0) < end {
             if begun == nil { begun = (try open(file), SHA256()) }
             guard let (lines, hash) = begun.take() else { break }
             let stop = file.number == end.file ? end.bytes : .max
@@ -60,13 +60,14 @@ struct FileMarks {
                         if let line = DisclosureLine(parsing: [UInt8](bytes)) { sums.add(line) }
                     }
                 }
-                let place = Place(file: file.number, bytes: lines.offset)
-                guard place > previous else { continue }
+                let position = Position(file: file.number, bytes: lines.offset)
+                guard position > previous else { continue }
                 marks.append(
                     DisclosureMark(
-                        log: log, node: options.node, previous: previous, place: place, hash: hash.digestSoFar().bytes,
+                        log: log, node: options.node, previous: previous, position: position,
+                        hash: hash.digestSoFar().bytes,
                         usage: sums.usage, agreements: sums.agreements))
-                previous = place
+                previous = position
             }
             guard stop == .max || lines.offset == stop else { throw .misfit("\(file.name) was changed while open") }
         }

@@ -86,7 +86,7 @@ package struct KeptMark: Equatable, Sendable {
     package var time: Int64
 
     /// Some of a log's marks after a place, ascending; none at the end; nil if they cannot be read.
-    package typealias Source = (_ log: UInt64, _ after: DisclosureMark.Place) -> [KeptMark]?
+    package typealias Source = (_ log: UInt64, _ after: DisclosureMark.Position) -> [KeptMark]?
 
     package init(_ mark: DisclosureMark, sumsHash: [UInt8], days: ClosedRange<LocalDay>, time: Int64) {
         (self.mark, self.sumsHash, self.days, self.time) = (mark, sumsHash, days, time)
@@ -95,7 +95,7 @@ package struct KeptMark: Equatable, Sendable {
     /// A file may be removed once all its marks have expired. Its lines' times are of one clock, and do not count.
     package func hasExpired(keptFrom: LocalDay) -> Bool { LocalDay(at: time) < keptFrom }
 
-    package var file: LogFile { LogFile(log: mark.log, number: mark.place.file) }
+    package var file: LogFile { LogFile(log: mark.log, number: mark.position.file) }
 }
 
 /// Reading of a folder that is done in steps, each in bounded time and memory. Owned by one thread at a time.

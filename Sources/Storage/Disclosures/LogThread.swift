@@ -94,8 +94,8 @@ final class LogThread {
             }.get()
             bytesSinceLook += done.bytes
             log.progress.withLock { progress in
-                progress.figures.records &+= UInt64(records)
-                progress.figures.syncs.add(nanoseconds: done.nanoseconds)
+                progress.metrics.records &+= UInt64(records)
+                progress.metrics.syncs.add(nanoseconds: done.nanoseconds)
             }
         } catch { log.fail(Self.isLockedByOther(error) ? .inUse : .failed(error)) }
         return !hasFailed
@@ -133,7 +133,7 @@ final class LogThread {
             }
         }
         hasRoomForCounts = trouble == nil || free ?? 0 >= Limits.disclosureCountsRoomBytes
-        log.progress.withLock { ($0.figures.freeBytes, $0.figures.trouble) = (free, trouble) }
+        log.progress.withLock { ($0.metrics.freeBytes, $0.metrics.trouble) = (free, trouble) }
         let condition: DisclosureLog.Condition = trouble == nil ? .ready : trouble == .lowSpace ? .lowSpace : .failed
         log.lookedCondition.store(condition.rawValue, ordering: .relaxed)
     }

@@ -23,7 +23,7 @@ package final class LogVerification: LogWalk {
         var hasAllMarks = false
         var hasOpened = false
         /// Of the last mark that is done with.
-        var place = DisclosureMark.Place.zero
+        var position = DisclosureMark.Position.zero
         var open: (file: LogFile, lines: FileLines)?
         var hash = SHA256()
         var sums = MarkSums()
@@ -86,7 +86,7 @@ package final class LogVerification: LogWalk {
 
     private func loadMarks(_ course: Course) -> Bool {
         guard course.marks.isEmpty, !course.hasAllMarks else { return true }
-        guard let more = marks(course.log, course.place) else { return false }
+        guard let more = marks(course.log, course.position) else { return false }
         // A file that was made since the folder was listed is no part of this check, but one that is gone is.
         let last = folder.files.last { $0.log == course.log }?.number ?? 0
         course.marks = more.prefix { $0.file.number <= last || !folder.hasNow($0.file) }
@@ -100,7 +100,7 @@ package final class LogVerification: LogWalk {
         course.node = kept.mark.node
         if isCopy, course.open == nil, course.files.isEmpty {
             course.later += 1
-            course.place = course.marks.removeFirst().mark.place
+            course.position = course.marks.removeFirst().mark.position
         } else if let open = course.open, open.file.number == kept.file.number {
             try check(kept, open.file, open.lines, course)
         } else if let open = course.open.take() {
@@ -121,14 +121,14 @@ package final class LogVerification: LogWalk {
             } else {
                 throw Fault(missing: kept.file)
             }
-            course.place = course.marks.removeFirst().mark.place
+            course.position = course.marks.removeFirst().mark.position
         }
         return true
     }
 
     /// Reads on towards the mark, and compares when it is reached.
     private func check(_ kept: KeptMark, _ file: LogFile, _ lines: FileLines, _ course: Course) throws(Fault) {
-        let from = course.place.file == file.number ? course.place.bytes : 0, to = kept.mark.place.bytes
+        let from = course.position.file == file.number ? course.position.bytes : 0, to = kept.mark.position.bytes
         func fault(_ problem: String) -> Fault { Fault(file: file, from: from, to: to, problem: problem) }
         for _ in 0..<64 where lines.offset < to {
             guard let bytes = try next(lines, of: file, from: from, course, { [UInt8]($0) }) else {
@@ -155,7 +155,7 @@ package final class LogVerification: LogWalk {
         guard sumsHash(whole) == kept.sumsHash else { throw fault("the sums differ from the mark") }
         course.fitting += 1
         course.markedBytes += to - from
-        (course.sums, course.place) = (MarkSums(), course.marks.removeFirst().mark.place)
+        (course.sums, course.position) = (MarkSums(), course.marks.removeFirst().mark.position)
     }
 
     private func countUnmarked(_ course: Course) throws(Fault) -> Bool {

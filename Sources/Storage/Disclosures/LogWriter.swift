@@ -24,7 +24,7 @@ final class LogWriter {
     private var hash = SHA256()
 
     /// Where the last mark was cut, and the sums since.
-    private var previous = DisclosureMark.Place(file: 1, bytes: 0)
+    private var previous = DisclosureMark.Position(file: 1, bytes: 0)
     private var sums = MarkSums()
     /// Marks that were cut. The owner takes them.
     var marks: [DisclosureMark] = []
@@ -41,8 +41,8 @@ final class LogWriter {
 
     var hasFolder: Bool { folder != nil }
     /// Whether the open file has lines after the last mark.
-    var hasUncutLines: Bool { size > 0 && place > previous }
-    private var place: DisclosureMark.Place { .init(file: name.number, bytes: UInt64(size)) }
+    var hasUncutLines: Bool { size > 0 && position > previous }
+    private var position: DisclosureMark.Position { .init(file: name.number, bytes: UInt64(size)) }
     private var path: String { options.folder + "/" + name.name }
 
     // MARK: The folder
@@ -92,7 +92,7 @@ final class LogWriter {
 
     private func go(to next: LogFile) {
         (name, first, isUnused) = (next, next, false)
-        previous = place
+        previous = position
     }
 
     /// Gives up the file and the folder's lock.
@@ -167,9 +167,10 @@ final class LogWriter {
     private func cut(_ sums: MarkSums) {
         marks.append(
             DisclosureMark(
-                log: name.log, node: options.node, previous: previous, place: place, hash: hash.digestSoFar().bytes,
+                log: name.log, node: options.node, previous: previous, position: position,
+                hash: hash.digestSoFar().bytes,
                 usage: sums.usage, agreements: sums.agreements))
-        previous = place
+        previous = position
     }
 
     func closeFile(unlessOf day: LocalDay) { if let file, file.day != day { closeFile() } }

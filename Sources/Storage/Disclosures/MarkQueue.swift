@@ -2,7 +2,7 @@ import Core
 
 /// What a process knows about the marks of its log that the cluster may lack. A pure value.
 struct MarkQueue {
-    typealias Place = DisclosureMark.Place
+    typealias Position = DisclosureMark.Position
 
     /// The first file that this process writes. Marks for earlier ones can only come from the files.
     let first: LogFile
@@ -10,14 +10,14 @@ struct MarkQueue {
     /// `previous`.
     private(set) var held: [DisclosureMark] = []
     /// Where the writer has cut its last mark. Everything before is durable.
-    private(set) var end: Place
+    private(set) var end: Position
     /// Whether the cluster may lack a mark before `end`.
     private(set) var lacksMarks: Bool
     private var isAbandoned = false
     /// Places whose hash is known to fit the files.
-    private var trusted: [(place: Place, hash: [UInt8])] = []
+    private var trusted: [(position: Position, hash: [UInt8])] = []
     /// Two places with no line between them, as the files have shown.
-    private var emptyStretch: ClosedRange<Place>?
+    private var emptyStretch: ClosedRange<Position>?
 
     /// Since when lines have had no mark in the cluster, in milliseconds since 1970.
     private(set) var unmarkedSince: Int64?
@@ -26,7 +26,7 @@ struct MarkQueue {
 
     init(first: LogFile, at time: Int64) {
         self.first = first
-        end = Place(file: first.number, bytes: 0)
+        end = Position(file: first.number, bytes: 0)
         lacksMarks = first.number > 1
         unmarkedSince = lacksMarks ? time : nil
     }
@@ -36,36 +36,38 @@ struct MarkQueue {
         guard !isAbandoned else { return }
         if let last = marks.last {
             held = (held + marks).suffix(Limits.disclosureHeldMarks)
-            (end, lacksMarks, uncutSince) = (last.place, true, nil)
+            (end, lacksMarks, uncutSince) = (last.position, true, nil)
         }
         if hasUncutLines, uncutSince == nil { uncutSince = time }
         if lacksMarks || hasUncutLines, unmarkedSince == nil { unmarkedSince = time }
     }
 
     /// The marks in memory that come after a place, and where they begin.
-    func held(after place: Place) -> (marks: [DisclosureMark], start: Place) {
-        let marks = held.filter { $0.previous >= place }
+    func held(after position: Position) -> (marks: [DisclosureMark], start: Position) {
+        let marks = held.filter { $0.previous >= position }
         return (marks, marks.first?.previous ?? end)
     }
 
     /// Whether the files must be read to check the cluster's last mark, or to get from it to `start`.
-    func needsFiles(from last: DisclosureMark?, to start: Place) -> Bool {
-        let place = last?.place ?? .zero
-        let known = trusted + held.map { ($0.place, $0.hash) }
-        if let last, !known.contains(where: { $0.place == place && $0.hash == last.hash }) { return true }
-        return place < start && emptyStretch != place...start
+    func needsFiles(from last: DisclosureMark?, to start: Position) -> Bool {
+        let position = last?.position ?? .zero
+        let known = trusted + held.map { ($0.position, $0.hash) }
+        if let last, !known.contains(where: { $0.position == position && $0.hash == last.hash }) { return true }
+        return position < start && emptyStretch != position...start
     }
 
     /// The log is left, and gets no more marks.
     mutating func abandon() { (held, lacksMarks, isAbandoned) = ([], false, true) }
 
     /// Notes that the files have no line from one place to the other.
-    mutating func noteEmpty(from place: Place, to start: Place) { if place < start { emptyStretch = place...start } }
+    mutating func noteEmpty(from position: Position, to start: Position) {
+        if position < start { emptyStretch = position...start }
+    }
 
     /// Notes that the cluster has `last`, which fits, and that `missing` continue it as far as `known`.
-    mutating func note(last: DisclosureMark?, missing: [DisclosureMark], known: Place) {
-        trusted = ((last.map { [$0] } ?? []) + missing).map { ($0.place, $0.hash) }
-        held.removeAll { $0.place <= last?.place ?? .zero }
+    mutating func note(last: DisclosureMark?, missing: [DisclosureMark], known: Position) {
+        trusted = ((last.map { [$0] } ?? []) + missing).map { ($0.position, $0.hash) }
+        held.removeAll { $0.position <= last?.position ?? .zero }
         if missing.isEmpty, known == end { (lacksMarks, unmarkedSince) = (false, uncutSince) }
     }
 }

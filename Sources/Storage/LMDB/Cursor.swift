@@ -4,41 +4,41 @@ import Glibc
 
 /// A place in a database, going through its entries in the order of the keys' bytes. Does not outlive its transaction.
 @safe package struct Cursor: ~Copyable, ~Escapable {
-    private let place: Place
+    private let state: CursorState
 
     @_lifetime(immortal)
     init(transaction: OpaquePointer, database: Database) throws(LMDBError) {
-        place = try unsafe Place(transaction: transaction, database: database)
+        state = try unsafe CursorState(transaction: transaction, database: database)
     }
 
     /// The key of the entry that the cursor stands on; borrowed until the cursor moves.
     package var key: RawSpan {
-        @_lifetime(borrow self) get { unsafe _overrideLifetime(span(of: place.key), borrowing: self) }
+        @_lifetime(borrow self) get { unsafe _overrideLifetime(span(of: state.key), borrowing: self) }
     }
 
     /// The value of the entry that the cursor stands on; borrowed until the cursor moves.
     package var value: RawSpan {
-        @_lifetime(borrow self) get { unsafe _overrideLifetime(span(of: place.value), borrowing: self) }
+        @_lifetime(borrow self) get { unsafe _overrideLifetime(span(of: state.value), borrowing: self) }
     }
 
     /// Goes to the first entry whose key is not below this one. False if there is none.
-    package func seek(_ key: borrowing RawSpan) throws(LMDBError) -> Bool { try place.seek(key) }
+    package func seek(_ key: borrowing RawSpan) throws(LMDBError) -> Bool { try state.seek(key) }
 
     /// Goes to the first entry. False if there is none.
-    package func first() throws(LMDBError) -> Bool { try place.move(MDB_FIRST) }
+    package func first() throws(LMDBError) -> Bool { try state.move(MDB_FIRST) }
 
     /// Goes to the last entry. False if there is none.
-    package func last() throws(LMDBError) -> Bool { try place.move(MDB_LAST) }
+    package func last() throws(LMDBError) -> Bool { try state.move(MDB_LAST) }
 
     /// Goes to the entry after. False at the end.
-    package func next() throws(LMDBError) -> Bool { try place.move(MDB_NEXT) }
+    package func next() throws(LMDBError) -> Bool { try state.move(MDB_NEXT) }
 
     /// Goes to the entry before. False at the beginning.
-    package func previous() throws(LMDBError) -> Bool { try place.move(MDB_PREV) }
+    package func previous() throws(LMDBError) -> Bool { try state.move(MDB_PREV) }
 }
 
 /// LMDB's cursor and what it last gave.
-@safe private final class Place {
+@safe private final class CursorState {
     @unsafe private struct Entry {
         var key = unsafe MDB_val()
         var value = unsafe MDB_val()

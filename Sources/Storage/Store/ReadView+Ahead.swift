@@ -21,7 +21,7 @@ package struct RecordsAhead {
 
 /// Where a record was found that was looked for ahead. Good for the snapshot in which it was; in others it says nothing.
 package struct RecordLocation {
-    fileprivate(set) var found: Lookahead.Place
+    fileprivate(set) var found: Lookahead.Location
 
     /// Not looked for.
     package static var unknown: RecordLocation { RecordLocation(found: .none) }

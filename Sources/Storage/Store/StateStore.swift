@@ -39,7 +39,7 @@ package final class StateStore: Sendable {
     private let current: Mutex<Open>
     private let written = Atomic(0)
     private let counted = Mutex<Counted?>(nil)
-    private let digested = Mutex<[FiguresAtIndex]>([])
+    private let digested = Mutex<[StatisticsAtIndex]>([])
     /// How far the state had come that the summary on the disk speaks of; 0 if none was written by this process.
     private let summarised = Mutex(LogIndex(0))
 
@@ -268,7 +268,7 @@ package final class StateStore: Sendable {
             digested.withLock { marks in
                 guard self.open.generation === open.generation else { return }
                 marks.removeAll { $0.index >= index }
-                marks.append(FiguresAtIndex(index: index, figures: figures))
+                marks.append(StatisticsAtIndex(index: index, figures: figures))
                 if marks.count > Self.marksMax { marks.removeFirst() }
             }
             return digest
@@ -277,7 +277,7 @@ package final class StateStore: Sendable {
 
     /// The datasets' figures at the indexes at which digests were taken last, ascending: the same indexes on every replica, whatever each has applied by now. Of this state only:
     /// none after another took its place, or after a start.
-    package var figuresAtMarks: [FiguresAtIndex] { digested.withLock { $0 } }
+    package var figuresAtMarks: [StatisticsAtIndex] { digested.withLock { $0 } }
     /// How many of them are kept.
     private static let marksMax = 4
 

@@ -81,7 +81,7 @@ package struct DatasetStatistics: Equatable, Sendable {
 }
 
 /// What the datasets of a state added up to at an index, by number.
-package struct FiguresAtIndex: Sendable {
+package struct StatisticsAtIndex: Sendable {
     package let index: LogIndex
     package let figures: [(dataset: DatasetID, figures: DatasetStatistics)]
 }

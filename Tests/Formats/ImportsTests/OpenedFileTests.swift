@@ -1,4 +1,5 @@
 import Imports
+import Inference
 import KhoClient
 import Tabular
 import Testing

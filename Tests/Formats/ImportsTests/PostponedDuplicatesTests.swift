@@ -1,5 +1,5 @@
 import Core
-import Tabular
+import Inference
 import Testing
 
 @testable import Imports

@@ -1,5 +1,5 @@
+import Inference
 import KhoClient
-import Tabular
 import Testing
 
 @testable import Imports

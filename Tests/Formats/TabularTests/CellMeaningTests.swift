@@ -2,6 +2,7 @@ import Core
 import Records
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// A cell is read as its writer meant it, or not at all.

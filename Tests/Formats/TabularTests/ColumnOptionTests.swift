@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// Options for columns hold for these, and in both passes.

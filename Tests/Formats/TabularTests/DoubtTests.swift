@@ -1,6 +1,7 @@
 import Core
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// What only the values of a file show is rejected if it is certain, and otherwise said.

@@ -3,6 +3,7 @@ import Glibc
 import Records
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// Files in the form that `kho export` writes, read as they are.

@@ -2,6 +2,7 @@ import Core
 import Records
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// Where a file says that a cell means exactly its text, it does.

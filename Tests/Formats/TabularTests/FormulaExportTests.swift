@@ -2,6 +2,7 @@ import Core
 import Records
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// Text stays text in a spreadsheet.

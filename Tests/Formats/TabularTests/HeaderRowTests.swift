@@ -1,5 +1,6 @@
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// Which rows are the header, and which are records.

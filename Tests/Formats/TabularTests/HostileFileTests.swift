@@ -4,6 +4,7 @@ import Records
 import TestSeed
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// Files that are wrong, huge, or change: an error with its place, in bounded memory, and nothing is written.

@@ -1,6 +1,7 @@
 import Records
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// What is proposed for cells and names that only a workbook has.

@@ -2,6 +2,7 @@ import Core
 import Records
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// Keys that are made of several columns, and keys that are found by their title.

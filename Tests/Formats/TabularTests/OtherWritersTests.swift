@@ -3,6 +3,7 @@ import Records
 import TestSeed
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// Random records as other programs and people write them. Each file is read right, or refused as a whole; no value is ever misread.

@@ -4,6 +4,7 @@ import JSON
 import Records
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// A dataset's records to be written and read again, with what is hard to tell from something else.

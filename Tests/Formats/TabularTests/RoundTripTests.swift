@@ -4,6 +4,7 @@ import Records
 import TestSeed
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// What an export writes, an import reads as it was: every value of every kind of field, in each format. Small files have

@@ -2,6 +2,7 @@ import Core
 import Records
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// The quick look at a row hides no reject of the mapping.

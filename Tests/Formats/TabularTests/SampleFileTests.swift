@@ -3,6 +3,7 @@ import Core
 import Records
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// Files as Excel, databases and people save them. `Samples` has one of each kind; most hold the same three records.

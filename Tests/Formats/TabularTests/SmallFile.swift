@@ -1,6 +1,7 @@
 import Core
 import Records
 
+@testable import Inference
 @testable import Tabular
 
 /// Files of a few records, written down in a test.

@@ -1,6 +1,7 @@
 import Core
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// No sheet, table or end of a list is dropped without a word, and what a form has besides its records is no record.

@@ -103,7 +103,7 @@ private func makeWorld() throws -> StateStore {
             ["code": "g", "dataset": "d", "consumerAgency": "b", "actions": ["get"], "fields": "*", "purpose": "p"]),
         .mark(
             DisclosureMark(
-                log: 7, node: "q1", previous: .zero, place: .init(file: 1, bytes: 9),
+                log: 7, node: "q1", previous: .zero, position: .init(file: 1, bytes: 9),
                 hash: [UInt8](repeating: 5, count: DisclosureMark.hashBytes), usage: usage)),
     ]
     // The store is only read from now on, so it needs no folder.

@@ -1,5 +1,6 @@
 import Configuration
 import Core
+import Inference
 import JSON
 import Records
 import Tabular

@@ -1,6 +1,6 @@
 import Imports
+import Inference
 import OpenAPI
-import Tabular
 import Testing
 
 @testable import HTTPGateway

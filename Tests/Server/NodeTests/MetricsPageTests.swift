@@ -47,7 +47,7 @@ import Wire
         requests.failed(.get, .unavailable)
         requests.endGets(5, since: MonotonicTime(nanoseconds: 1_000_000))
         requests.look(MonotonicTime(nanoseconds: 3_000_000))
-        var log = DisclosureLog.Figures()
+        var log = DisclosureLog.Metrics()
         (log.records, log.freeBytes, log.syncs) = (15, 16, syncs)
         var index = IndexStatistics()
         (index.entries, index.duplicates) = (10, 11)
@@ -143,7 +143,8 @@ import Wire
     /// What the rules and the dashboard ask for is something that nodes have.
     @Test(arguments: ["rules.yml", "dashboard.json", "README.md"])
     func namesAreThoseOfNodes(_ file: String) throws {
-        let folder = "\(#filePath)".replacing("Tests/Server/NodeTests/MetricsPageTests.swift", with: "Cluster/Monitoring/")
+        let folder = "\(#filePath)".replacing(
+            "Tests/Server/NodeTests/MetricsPageTests.swift", with: "Cluster/Monitoring/")
         let text = try FileAccess.text(folder + file)
         let known = Set(
             try MetricsReader(Self.page().text).families.flatMap { name, family in

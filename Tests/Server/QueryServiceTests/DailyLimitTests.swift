@@ -138,7 +138,7 @@ import Wire
         #expect(try await drain(world, at: "q2") == 50)
         #expect(try await drain(world, at: "q2") == 0)
         let mark = DisclosureMark(
-            log: 7, node: "q9", previous: .zero, place: .init(file: 1, bytes: 1),
+            log: 7, node: "q9", previous: .zero, position: .init(file: 1, bytes: 1),
             hash: [UInt8](repeating: 0, count: 32),
             agreements: [.init(day: LocalDay(at: WallClock.now()), agreement: "near-own", records: 45)])
         try await world.apply(.mark(mark))

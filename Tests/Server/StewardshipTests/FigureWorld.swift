@@ -13,7 +13,7 @@ final class FigureWorld {
     private let store: StateStore
     private var index = LogIndex(0)
     private var time = LogTime.zero
-    private var places: [UInt64: DisclosureMark.Place] = [:]
+    private var positions: [UInt64: DisclosureMark.Position] = [:]
     private static let administrator = PrincipalID(2)
 
     init(on day: String = "2026-11-02") throws {
@@ -121,13 +121,13 @@ final class FigureWorld {
     /// Takes the next mark of a log now, in its last file or `files` later.
     @discardableResult
     func mark(_ usage: [DisclosureMark.Usage], log: UInt64 = 7, files: UInt32 = 0) throws -> DisclosureMark {
-        let last = places[log] ?? .zero
+        let last = positions[log] ?? .zero
         let mark = DisclosureMark(
             log: log, node: "q\(log)", previous: last,
-            place: .init(file: max(1, last.file + files), bytes: last.bytes + 9),
+            position: .init(file: max(1, last.file + files), bytes: last.bytes + 9),
             hash: [UInt8](repeating: UInt8(truncatingIfNeeded: index.rawValue), count: DisclosureMark.hashBytes),
             usage: usage, agreements: [])
-        places[log] = mark.place
+        positions[log] = mark.position
         #expect(try run(.mark(mark)) == .catalogueChanged(["taken": true]))
         return mark
     }

@@ -33,10 +33,10 @@ import Wire
             let log = 1 + number % 2
             let mark = try world.mark([sums[step]], log: log, files: step % 7 == 3 ? 2 : 0)
             guard day.dateText.hasPrefix("2026-11") else { continue }
-            let file = "000000000000000\(log)-\(String(1_000_000 + mark.place.file).dropFirst()).jsonl"
+            let file = "000000000000000\(log)-\(String(1_000_000 + mark.position.file).dropFirst()).jsonl"
             lines[log, default: ""] +=
                 TimestampText.write(day.start + time, alwaysInMilliseconds: true)
-                + ",q\(log),\(file),\(mark.place.bytes),\(Hex.encode(mark.hash))\r\n"
+                + ",q\(log),\(file),\(mark.position.bytes),\(Hex.encode(mark.hash))\r\n"
         }
         for log: UInt64 in [1, 2] { csv += lines[log] ?? "" }
         func count(_ month: String = "2026-11", _ holds: (UsageKey) -> Bool) -> [Int64] {

@@ -34,7 +34,7 @@ import Testing
         let rig = LogRig(disk)
         try disk.with { $0.capacityBytes = 100 }
         let log = rig.open { $0.freeBytesMin = 3 << 20 }
-        #expect(log.condition == .lowSpace && log.figures.trouble == .lowSpace && log.figures.freeBytes == 100)
+        #expect(log.condition == .lowSpace && log.metrics.trouble == .lowSpace && log.metrics.freeBytes == 100)
         log.count(LogRig.reads(7))
         #expect(try !log.cuts() && rig.files.isEmpty)
         try disk.with { $0.capacityBytes = 4 << 20 }
@@ -55,7 +55,7 @@ import Testing
         #expect(try !log.shows("2") && log.condition == .failed)
         try disk.with { $0.capacityBytes = .max }
         #expect(try !log.shows("3") && !log.cuts() && log.condition == .failed)
-        #expect(log.figures.trouble == .failed(DiskError("write", rig.folder + "/" + rig.files[0].name, ENOSPC)))
+        #expect(log.metrics.trouble == .failed(DiskError("write", rig.folder + "/" + rig.files[0].name, ENOSPC)))
         log.stop()
         let next = rig.open()
         #expect(try next.shows("4") && rig.keys() == ["1", "4"])
@@ -70,7 +70,7 @@ import Testing
         rig.nanoseconds.store(10_000_000_000, ordering: .sequentiallyConsistent)
         #expect(log.condition == .ready)
         rig.nanoseconds.add(1, ordering: .sequentiallyConsistent)
-        #expect(log.condition == .failed && log.figures.trouble == .hangs)
+        #expect(log.condition == .failed && log.metrics.trouble == .hangs)
         log.stop()
         #expect(answers.withLock { $0.isEmpty })
         disk.holdsSyncs.store(false, ordering: .sequentiallyConsistent)
@@ -84,7 +84,7 @@ import Testing
         let early = startsEarly ? rig.open() : nil
         #expect(try first.shows("1"))
         let second = early ?? rig.open()
-        #expect(try !second.shows("2") && second.figures.trouble == .inUse)
+        #expect(try !second.shows("2") && second.metrics.trouble == .inUse)
         #expect(try first.shows("3") && rig.keys() == ["1", "3"])
         for log in [first, second] { log.stop() }
     }
@@ -94,7 +94,7 @@ import Testing
         try FileAccess.create(temporary.path + "/file", [], mode: 0o600)
         let rig = LogRig(SystemDisk.shared, folder: temporary.path + "/file/disclosures"), log = rig.open()
         #expect(
-            log.condition == .failed && log.figures.trouble == .unwritable(DiskError("examine", rig.folder, ENOTDIR)))
+            log.condition == .failed && log.metrics.trouble == .unwritable(DiskError("examine", rig.folder, ENOTDIR)))
         FileAccess.removeTree(temporary.path + "/file")
         #expect(try log.cuts() && log.condition == .ready && log.shows("1"))
         log.stop()
@@ -109,8 +109,8 @@ import Testing
         try disk.removeFolder(rig.folder)
         #expect(try log.cuts() && log.shows("2") && log.cuts() && rig.keys() == ["2"])
         try rig.propose(from: log)
-        #expect(rig.breaks.withLock { $0 } == ["\(name) was removed while open"] && log.figures.wasBroken)
-        #expect(rig.marks.withLock { $0.map(\.place.file) } == [1, 2])
+        #expect(rig.breaks.withLock { $0 } == ["\(name) was removed while open"] && log.metrics.wasBroken)
+        #expect(rig.marks.withLock { $0.map(\.position.file) } == [1, 2])
         log.stop()
     }
 }

@@ -30,7 +30,7 @@ import Testing
 
     @Test func aRunningLogMarksFromMemoryAndAMarkThatIsLostOrSentTwiceCountsOnce() throws {
         let rig = LogRig(disk), log = rig.open(), number = log.numbers[0]
-        #expect(try log.shows("1") && log.cuts() && log.figures.unmarkedSince != nil)
+        #expect(try log.shows("1") && log.cuts() && log.metrics.unmarkedSince != nil)
         let lost = try log.missingMarks(ofLog: number, after: nil)
         #expect(try lost.count == 1 && log.missingMarks(ofLog: number, after: nil) == lost)
         #expect(rig.take(lost[0]) && !rig.take(lost[0]))
@@ -41,7 +41,7 @@ import Testing
         log.count(LogRig.reads(10))
         #expect(try log.shows("2") && log.cuts())
         try rig.propose(from: log)
-        #expect(requests(rig) == 10 && log.figures.unmarkedSince == nil && rig.breaks.withLock { $0.isEmpty })
+        #expect(requests(rig) == 10 && log.metrics.unmarkedSince == nil && rig.breaks.withLock { $0.isEmpty })
         log.stop()
         try rig.replace(rig.files[0], by: bytes + rig.bytes(of: rig.files[0])[bytes.count...])
         try rig.expectMarksEqualLines()
@@ -53,7 +53,7 @@ import Testing
             #expect(try log.shows("first") && log.shows("second") && log.shows("third"))
             try rig.propose(from: log)
             let last = try #require(rig.marks.withLock { $0.last })
-            #expect(last.place.file == UInt32(day) && last.agreements.map(\.records) == [1])
+            #expect(last.position.file == UInt32(day) && last.agreements.map(\.records) == [1])
             rig.pass(days: 1)
         }
         log.stop()
@@ -77,7 +77,7 @@ import Testing
         #expect(rig.marks(of: old).count == (isMember ? 9 : 10) && rig.marks.withLock { $0.count } == 10)
         #expect(log.numbers.contains(old) == !isMember, "another member's charges count as those of others")
         let next = open(knowing: true)
-        #expect(next.numbers == log.numbers && !next.figures.wasBroken && rig.breaks.withLock { $0.isEmpty })
+        #expect(next.numbers == log.numbers && !next.metrics.wasBroken && rig.breaks.withLock { $0.isEmpty })
         next.stop()
     }
 
@@ -138,7 +138,7 @@ import Testing
         let log = rig.open { if !isStateCurrent { $0.marked = { _, _ in .init() } } }
         #expect(rig.breaks.withLock { $0.count } == (isStateCurrent ? 1 : 0))
         try rig.propose(from: log)
-        #expect(try log.shows("after") && log.cuts() && log.condition == .ready && log.figures.wasBroken)
+        #expect(try log.shows("after") && log.cuts() && log.condition == .ready && log.metrics.wasBroken)
         try rig.propose(from: log)
         log.stop()
         let new = try #require(rig.files.last)
@@ -147,9 +147,9 @@ import Testing
 
         // The alarm lasts for a day, also over a restart.
         let next = rig.open()
-        #expect(next.numbers == [new.log] && next.figures.wasBroken && rig.breaks.withLock { $0.count } == 1)
+        #expect(next.numbers == [new.log] && next.metrics.wasBroken && rig.breaks.withLock { $0.count } == 1)
         rig.pass(days: 1)
-        #expect(!next.figures.wasBroken)
+        #expect(!next.metrics.wasBroken)
         next.stop()
     }
 }

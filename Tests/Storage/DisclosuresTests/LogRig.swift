@@ -54,8 +54,8 @@ final class LogRig: Sendable {
     /// As the state does.
     @discardableResult
     func take(_ mark: DisclosureMark) -> Bool {
-        let last = marks(of: mark.log).last?.place ?? .zero
-        guard mark.previous == last, mark.place > last else { return false }
+        let last = marks(of: mark.log).last?.position ?? .zero
+        guard mark.previous == last, mark.position > last else { return false }
         marks.withLock { $0.append(mark) }
         markTimes.withLock { $0[mark.hash] = time.load(ordering: .sequentiallyConsistent) }
         return true
@@ -70,8 +70,8 @@ final class LogRig: Sendable {
 
     /// As a node does.
     func tidy(_ log: DisclosureLog) throws(DiskError) {
-        try log.tidy(on: today) { number, place in
-            marks(of: number).filter { $0.place > place }.prefix(2).map { mark in
+        try log.tidy(on: today) { number, position in
+            marks(of: number).filter { $0.position > position }.prefix(2).map { mark in
                 KeptMark(mark, sumsHash: [], days: today...today, time: markTimes.withLock { $0[mark.hash] ?? .max })
             }
         }
@@ -101,8 +101,8 @@ final class LogRig: Sendable {
         for file in files where isMeant(file) {
             let bytes = try bytes(of: file)
             var start = 0
-            for mark in marks(of: file.log) where mark.place.file == file.number {
-                let end = Int(mark.place.bytes)
+            for mark in marks(of: file.log) where mark.position.file == file.number {
+                let end = Int(mark.position.bytes)
                 try #require(end <= bytes.count, note)
                 var sums = MarkSums()
                 for line in lines(bytes[start..<end]) { sums.add(line) }

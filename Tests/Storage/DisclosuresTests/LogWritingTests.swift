@@ -32,7 +32,7 @@ import Testing
         #expect(answered.withLock { $0 } == Array(0...500))
         #expect(try disk.with { $0.syncs } == before + 2)
         #expect(try rig.keys() == (0...500).map(String.init) && rig.lines().allSatisfy { $0.node == "q1" })
-        #expect(log.figures.records == 501 && log.figures.syncs.cumulative.last == 2)
+        #expect(log.metrics.records == 501 && log.metrics.syncs.cumulative.last == 2)
     }
 
     /// As `sed -i` and editors do.
@@ -43,7 +43,7 @@ import Testing
         let copy = temporary.path + "/copy"
         try SystemDisk.shared.open(copy, .replace).write(try rig.bytes(of: rig.files[0]), at: 0)
         try SystemDisk.shared.rename(copy, to: rig.folder + "/" + rig.files[0].name)
-        #expect(try log.shows("2") && rig.keys() == ["1", "2"] && log.figures.wasBroken)
+        #expect(try log.shows("2") && rig.keys() == ["1", "2"] && log.metrics.wasBroken)
         log.stop()
     }
 
@@ -99,7 +99,7 @@ import Testing
         rig.marks.withLock { $0.removeLast(4) }
         let next = rig.open { $0.keepDays = 2 }
         try rig.propose(from: next)
-        #expect(rig.marks.withLock { $0.map(\.place.file) } == [1, 3, 4, 5] && rig.breaks.withLock { $0.isEmpty })
+        #expect(rig.marks.withLock { $0.map(\.position.file) } == [1, 3, 4, 5] && rig.breaks.withLock { $0.isEmpty })
         rig.pass(days: 2)
         try rig.tidy(next)
         #expect(rig.files.count == 3, "their marks were made again, and are young")

@@ -37,7 +37,7 @@ final class WrittenLog {
         contents[file] = bytes
         try write(bytes, file)
         let mark = DisclosureMark(
-            log: 7, node: "q1", previous: .zero, place: .init(file: file, bytes: UInt64(bytes.count)),
+            log: 7, node: "q1", previous: .zero, position: .init(file: file, bytes: UInt64(bytes.count)),
             hash: SHA256.digest(of: bytes).bytes, usage: sums.usage, agreements: sums.agreements)
         if isMarked { marks.append(KeptMark(mark, sumsHash: Self.sumsHash(mark), days: day...day, time: day.start)) }
     }
@@ -67,7 +67,7 @@ final class WrittenLog {
     ) throws -> WalkStep {
         var query = LogQuery()
         ask(&query)
-        let marked = knowsMarks ? Dictionary(marks.map { ($0.file, $0.mark.place.bytes) }) { $1 } : nil
+        let marked = knowsMarks ? Dictionary(marks.map { ($0.file, $0.mark.position.bytes) }) { $1 } : nil
         return finish(LogSearch(query, in: try LogFolder(path), showsAll: showsAll, marked: marked, keptFrom: keptFrom))
     }
 
@@ -76,7 +76,8 @@ final class WrittenLog {
     ) throws -> Document {
         let verification = LogVerification(
             try LogFolder(path), keptFrom: keptFrom, isCopy: isCopy, expiredLogs: [7],
-            marks: { [marks] _, place in Array(marks.filter { $0.mark.place > place }.prefix(2)) }, sumsHash: sumsHash)
+            marks: { [marks] _, position in Array(marks.filter { $0.mark.position > position }.prefix(2)) },
+            sumsHash: sumsHash)
         return try #require(finish(verification).rows.first)
     }
 }

@@ -21,7 +21,7 @@ extension Fixture {
     static func mark(_ number: UInt32, log: UInt64 = 7, day: LocalDay = today) -> DisclosureMark {
         DisclosureMark(
             log: log, node: "q1", previous: number == 1 ? .zero : .init(file: number - 1, bytes: 100),
-            place: .init(file: number, bytes: 100), hash: [UInt8](repeating: 5, count: DisclosureMark.hashBytes),
+            position: .init(file: number, bytes: 100), hash: [UInt8](repeating: 5, count: DisclosureMark.hashBytes),
             usage: [
                 .init(day: day, key: reader, counts: ReadCounts(requests: 1, records: 2, notFound: 3, downloads: 4))
             ],

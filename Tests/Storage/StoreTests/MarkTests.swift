@@ -15,7 +15,7 @@ import Testing
         #expect(
             try [1, 1, 3, 2, 1, 2].map { try world.take(Fixture.mark($0)) } == [true, false, false, true, false, false])
         var standing = Fixture.mark(3)
-        standing.place = standing.previous
+        standing.position = standing.previous
         #expect(try !world.take(standing))
         #expect(try world.usage().map(\.counts) == [ReadCounts(requests: 2, records: 4, notFound: 6, downloads: 8)])
         #expect(try world.charges() == [[7, 4]])
@@ -24,7 +24,7 @@ import Testing
     @Test func aLogWhoseOldestFilesAreGoneGoesOn() throws {
         let world = try Fixture.world()
         var first = Fixture.mark(40), later = Fixture.mark(90)
-        (first.previous, later.previous) = (.zero, first.place)
+        (first.previous, later.previous) = (.zero, first.position)
         #expect(try world.take(first) && world.take(later))
     }
 
@@ -42,7 +42,7 @@ import Testing
         let read = try world.store.withReadView { view throws(StoreError) in
             [
                 try view.lastMarks(), try view.marks(ofLog: 7, after: .zero, max: 2),
-                try view.marks(ofLog: 7, after: marks[2].place, max: 9),
+                try view.marks(ofLog: 7, after: marks[2].position, max: 9),
                 [try view.lastMark(ofLog: 7), try view.lastMark(ofLog: 8)].compactMap { $0 },
             ]
         }

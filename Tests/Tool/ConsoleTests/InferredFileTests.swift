@@ -6,6 +6,7 @@ import Records
 import TestSeed
 import Testing
 
+@testable import Inference
 @testable import Tabular
 
 /// A file after `infer`, `apply` and `import`: the records are read with the dataset that a catalogue made of the YAML.

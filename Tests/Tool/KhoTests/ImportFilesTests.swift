@@ -1,7 +1,7 @@
 import Console
 import Core
 import Imports
-import Tabular
+import Inference
 import Testing
 
 @testable import kho

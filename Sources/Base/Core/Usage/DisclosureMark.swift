@@ -6,7 +6,7 @@
 ///     count u32, (day i32 | agreement string16 | records u64)…
 package struct DisclosureMark: Equatable, Sendable {
     /// A place between two lines of a log.
-    package struct Place: Hashable, Comparable, Sendable {
+    package struct Position: Hashable, Comparable, Sendable {
         /// Files are numbered from 1.
         package var file: UInt32
         /// Of the file as it was written, before any compression.
@@ -15,9 +15,9 @@ package struct DisclosureMark: Equatable, Sendable {
         package init(file: UInt32, bytes: UInt64) { (self.file, self.bytes) = (file, bytes) }
 
         /// Before the first file.
-        package static let zero = Place(file: 0, bytes: 0)
+        package static let zero = Position(file: 0, bytes: 0)
 
-        package static func < (a: Place, b: Place) -> Bool { (a.file, a.bytes) < (b.file, b.bytes) }
+        package static func < (a: Position, b: Position) -> Bool { (a.file, a.bytes) < (b.file, b.bytes) }
     }
 
     /// The sum of the `counts` lines of one day and key.
@@ -46,10 +46,10 @@ package struct DisclosureMark: Equatable, Sendable {
     package var log: UInt64
     /// The name of the node that wrote the mark.
     package var node: String
-    /// The place of the log's mark before this one, or `Place.zero`.
-    package var previous: Place
-    package var place: Place
-    /// SHA-256 of the first `place.bytes` bytes of the file.
+    /// The place of the log's mark before this one, or `Position.zero`.
+    package var previous: Position
+    package var position: Position
+    /// SHA-256 of the first `position.bytes` bytes of the file.
     package var hash: [UInt8]
     /// Ascending by day and key.
     package var usage: [Usage]
@@ -59,20 +59,20 @@ package struct DisclosureMark: Equatable, Sendable {
     package static let hashBytes = 32
 
     package init(
-        log: UInt64, node: String, previous: Place, place: Place, hash: [UInt8], usage: [Usage] = [],
+        log: UInt64, node: String, previous: Position, position: Position, hash: [UInt8], usage: [Usage] = [],
         agreements: [AgreementUsage] = []
     ) {
         invariant(hash.count == Self.hashBytes, "a hash of \(hash.count) bytes")
-        (self.log, self.node, self.previous, self.place) = (log, node, previous, place)
+        (self.log, self.node, self.previous, self.position) = (log, node, previous, position)
         (self.hash, self.usage, self.agreements) = (hash, usage, agreements)
     }
 
     package func encode(into out: inout ByteWriter) {
         out.write(log)
         out.write16(node)
-        for place in [previous, place] {
-            out.write(place.file)
-            out.write(place.bytes)
+        for position in [previous, position] {
+            out.write(position.file)
+            out.write(position.bytes)
         }
         out.write(raw: hash)
         out.write(UInt32(usage.count))
@@ -93,8 +93,8 @@ package struct DisclosureMark: Equatable, Sendable {
     package init(from reader: inout ByteReader) throws(DecodingError) {
         log = try reader.readUInt64()
         node = try reader.readString16()
-        previous = Place(file: try reader.readUInt32(), bytes: try reader.readUInt64())
-        place = Place(file: try reader.readUInt32(), bytes: try reader.readUInt64())
+        previous = Position(file: try reader.readUInt32(), bytes: try reader.readUInt64())
+        position = Position(file: try reader.readUInt32(), bytes: try reader.readUInt64())
         hash = try reader.copiedBytes(Self.hashBytes)
         (usage, agreements) = ([], [])
         for _ in 0..<(try reader.readCount32(minimumSize: 42)) {

@@ -13,7 +13,7 @@ final class LogLane: LaneWork {
     }
 
     /// What is known of the disk.
-    struct Figures: Sendable {
+    struct Metrics: Sendable {
         var bytes = 0
         var isLowOnSpace = false
         /// Nanoseconds of the last syncs, the oldest overwritten first.
@@ -42,7 +42,7 @@ final class LogLane: LaneWork {
     }
 
     private let lane: Lane<Item>
-    private let figures = Mutex(Figures())
+    private let metrics = Mutex(Metrics())
     private let log: any DurableLog
     private let context: ReplicaContext
 
@@ -51,13 +51,13 @@ final class LogLane: LaneWork {
         self.context = context
         lane = Lane(.log, host: context.host)
         let (bytes, low) = (log.bytes, log.isLowOnSpace)
-        figures.withLock { figures in
-            figures.bytes = bytes
-            figures.isLowOnSpace = low
+        metrics.withLock { metrics in
+            metrics.bytes = bytes
+            metrics.isLowOnSpace = low
         }
     }
 
-    var figuresNow: Figures { figures.withLock { $0 } }
+    var currentMetrics: Metrics { metrics.withLock { $0 } }
 
     func start() { lane.start(self) }
     func post(_ item: Item) { lane.post(item) }
@@ -98,9 +98,9 @@ final class LogLane: LaneWork {
         }
         try release(&waiting)
         let (bytes, low) = (log.bytes, log.isLowOnSpace)
-        figures.withLock { figures in
-            figures.bytes = bytes
-            figures.isLowOnSpace = low
+        metrics.withLock { metrics in
+            metrics.bytes = bytes
+            metrics.isLowOnSpace = low
         }
     }
 
@@ -111,7 +111,7 @@ final class LogLane: LaneWork {
             let begin = context.host.now()
             try log.sync()
             let end = context.host.now()
-            figures.withLock { $0.add(sync: end.nanoseconds(since: begin), at: end) }
+            metrics.withLock { $0.add(sync: end.nanoseconds(since: begin), at: end) }
         }
         for append in waiting {
             for message in append.messages { context.send(.raft(message), to: message.to) }

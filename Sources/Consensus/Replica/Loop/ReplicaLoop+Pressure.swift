@@ -20,7 +20,7 @@ extension ReplicaLoop {
     /// opened for it. Where next to nothing is left, no session, and the rest not before a checkpoint has let go what was removed before.
     func isRefusedForSpace(_ payload: [UInt8]) -> Bool {
         let fullness = machine.fullness
-        if fullness == .roomy, !logLane.figuresNow.isLowOnSpace { return false }
+        if fullness == .roomy, !logLane.currentMetrics.isLowOnSpace { return false }
         switch Command.need(payload) {
         case .urgent: return fullness == .full && machine.checkpointed != machine.applied.position
         case let .session(principal): return fullness == .full || !scarceSessions.take(principal, since: machine.checkpointed)
@@ -32,7 +32,7 @@ extension ReplicaLoop {
     func compact(behind checkpoint: LogIndex) {
         receivers = Compaction.remaining(receivers, core: core, retainedBytes: options.retainedLogBytes)
         // Where the disk has little room left the log gets none for those who have not even the state.
-        let kept = logLane.figuresNow.isLowOnSpace ? [] : receivers
+        let kept = logLane.currentMetrics.isLowOnSpace ? [] : receivers
         guard let through = Compaction.index(checkpoint: checkpoint, core: core, retainedBytes: options.retainedLogBytes, receivers: kept) else { return }
         logLane.post(.compact(through: through))
     }

@@ -199,7 +199,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     }
 
     private var status: ReplicaStatus {
-        let disk = logLane.figuresNow
+        let disk = logLane.currentMetrics
         let readers = reads.values.reduce(0) { $0 + $1.completions.count }
         return ReplicaStatus(
             raft: core.status, membership: core.membership, followers: core.followers, logBase: core.base,

@@ -1,6 +1,7 @@
 import Core
 import JSON
 import Records
+import Tabular
 
 /// Makes a value of a cell, as the reading of its file says.
 struct CellReader {

@@ -3,6 +3,7 @@
 
 import Core
 import Records
+import Tabular
 
 /// Finds what a column is for by what a file calls it: the name or title of the key or a field, however it is written.
 package struct ColumnNames: Sendable {
@@ -78,6 +79,12 @@ package struct ColumnNames: Sendable {
         let letters = Self.letters(name)
         let hasAccents = letters.contains { !$0.isASCII }
         return hasAccents && accents[folded].map { $0 != letters } ?? false ? .unknown : target
+    }
+
+    /// What the name of a JSON member means in this dataset.
+    func role(of name: String) -> JSONRows.MemberRole {
+        let target: Reading.Target = target(of: name)
+        return target == .key ? .key : target.isNamed ? .field : .unknown
     }
 
     /// Whether two fields are called so.

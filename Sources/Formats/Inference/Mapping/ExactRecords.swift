@@ -1,5 +1,6 @@
 import Catalogue
 import Records
+import Tabular
 
 extension FileRecords {
     /// The records of a file in the form that `kho export` writes: commas and the fields' names, or an object a line. It is read

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// Makes a record's key of several cells: `79~2026`.
 ///

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// The columns that a key is made of, while the first pass looks for them.
 ///

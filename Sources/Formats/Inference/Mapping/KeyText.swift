@@ -1,6 +1,7 @@
 import Core
 import JSON
 import Records
+import Tabular
 
 /// Makes a record's key of a text that somebody wrote.
 package struct KeyText: Sendable {

@@ -1,6 +1,7 @@
 import Catalogue
 import Core
 import Records
+import Tabular
 
 /// A record made from a row of a file.
 package struct MappedRecord: Sendable, Equatable {

@@ -1,4 +1,5 @@
 import Core
+import Tabular
 
 /// The CSV of the lines that were not taken: line, column, rule, message. No values, so that the file can be handed on.
 package enum RejectsFile {

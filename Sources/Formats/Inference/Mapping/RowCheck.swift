@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// Tells that a row of the right width is a record without making the record, which takes several times as long.
 ///

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// Values that somebody types one at a time. As Kho prints a value it is taken as it is; otherwise it is read like the cell of a
 /// file with one row, and refused if that can be read in two ways.

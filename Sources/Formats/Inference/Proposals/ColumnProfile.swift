@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// What the cells of a column could be, in a state whose size does not depend on their number.
 struct ColumnProfile {

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// What a column's title says of it, and the names that are made of titles.
 struct ColumnTitle {

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// Makes the key, the fields and the remarks of a proposal from the profile.
 extension DatasetInference {

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// Proposes a dataset from the profile of a table, has the importer read the file with it, and corrects the proposal
 /// until the importer has no objection that a correction would answer.

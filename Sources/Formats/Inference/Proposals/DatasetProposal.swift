@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// A dataset that fits a file, and how an import reads the file into it. The importer has read the whole file so.
 package struct DatasetProposal {

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// The table of a file whose dataset is not known yet: its sheet, separator and header, or its list in JSON.
 struct FoundTable {

@@ -1,4 +1,5 @@
 import Records
+import Tabular
 
 /// The kind of field for a column, and the options with which an import reads it. Any doubt makes it a text, which
 /// keeps every value as it is written.

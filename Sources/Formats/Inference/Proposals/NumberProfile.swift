@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// The cells of a column that are amounts, and the lengths of those that are only digits.
 struct NumberProfile {

@@ -1,3 +1,5 @@
+import Tabular
+
 /// Chooses the key: one column, or several that are unique together.
 extension TableProfile {
     /// How well a column would serve as the key, best first.

@@ -1,4 +1,5 @@
 import Core
+import Tabular
 
 /// One pass over a table: what each column could be, and which ones could be the key.
 ///

@@ -1,3 +1,5 @@
+import Tabular
+
 /// Finds the header among the first rows of a table when no names are known: the first row that has a title for each
 /// column of the records, alone or with the rows that continue it.
 struct TitleSearch {

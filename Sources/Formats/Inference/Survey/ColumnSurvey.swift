@@ -1,4 +1,5 @@
 import Records
+import Tabular
 
 /// What all cells of a column say.
 struct ColumnSurvey {

@@ -1,4 +1,5 @@
 import Records
+import Tabular
 
 /// Decides the decimal sign of each column of numbers. Real lists mix signs by column, so another column only confirms a
 /// reading that is plausible for the column itself.

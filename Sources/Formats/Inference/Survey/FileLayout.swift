@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// Where a file has its records, and what its columns are called.
 package struct FileLayout {
@@ -34,7 +35,7 @@ package struct FileLayout {
         let reader: any RowReader
         switch rows {
         case let .csv(form, separator): reader = CSVRows(TextBlocks(file, form), separator: separator)
-        case let .json(form, layout, names): reader = JSONRows(TextBlocks(file, form), layout, dataset: names)
+        case let .json(form, layout, names): reader = JSONRows(TextBlocks(file, form), layout, role: names.role)
         case let .sheet(workbook, sheet): reader = try workbook.rows(of: sheet)
         }
         var row = FileRow()
@@ -270,4 +271,19 @@ struct LayoutSearch {
                 "\(option: "columns", example) gives the columns' names in their order, an empty one for a column to be left out; \(option: "header", "1") as well, if line 1 has other names"
         )
     }
+}
+
+extension FileLayout {
+    /// Whether it may be the CSV that an export writes for programs, whose texts are written as they are.
+    func mayBePlainExport(_ names: ColumnNames) -> Bool {
+        guard case let .csv(form, separator) = rows else { return false }
+        return separator == UInt8(ascii: ",") && form.start == 0 && hasExactNames(names)
+    }
+
+    func hasExactNames(_ names: ColumnNames) -> Bool {
+        columns.allSatisfy { names.exactTarget(of: $0.name) != .unknown }
+    }
+
+    /// Whether an `Apostrophe` is no part of its text. In JSON and in a workbook it is.
+    func dropsApostrophes(_ names: ColumnNames) -> Bool { separator != nil && !mayBePlainExport(names) }
 }

@@ -1,3 +1,5 @@
+import Tabular
+
 /// A cell beside the key that is not empty, as far as it tells a record from a total or a signature.
 struct FilledCell {
     enum Kind {

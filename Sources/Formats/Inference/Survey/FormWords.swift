@@ -1,4 +1,5 @@
 import Records
+import Tabular
 
 /// What Vietnamese forms have below their records. The tests called `mayBe…` are cheap enough for every row.
 enum FormWords {

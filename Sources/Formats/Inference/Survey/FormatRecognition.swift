@@ -1,3 +1,5 @@
+import Tabular
+
 /// What a file is, by its first bytes: names lie.
 enum FormatRecognition {
     /// Throws for what is not read, with the way out.

@@ -1,4 +1,5 @@
 import Records
+import Tabular
 
 /// Finds the header of a table: the row that names the key and the most fields. Above it may stand titles, below it the
 /// columns' numbers and their names once more.

@@ -1,3 +1,5 @@
+import Tabular
+
 /// Finds where the objects of a JSON file stand, by the names of their members.
 struct JSONRecognition {
     private let names: ColumnNames
@@ -125,50 +127,5 @@ struct JSONRecognition {
 
     private func namesKey(_ members: [(name: String, value: TextCursor)]) -> Bool {
         members.contains { names.target(of: $0.name) == .key }
-    }
-}
-
-extension TextCursor {
-    /// The first element of the list that begins here, if that is an object.
-    var firstObject: TextCursor? {
-        var cursor = self
-        guard cursor.take(UInt8(ascii: "[")) else { return nil }
-        cursor.skipSpace()
-        return cursor.next == UInt8(ascii: "{") ? cursor : nil
-    }
-
-    /// The members of the object that begins here, as far as the text goes and is JSON, each with where its value begins.
-    func members() -> [(name: String, value: TextCursor)] {
-        var cursor = self
-        var members: [(name: String, value: TextCursor)] = []
-        guard cursor.take(UInt8(ascii: "{")) else { return [] }
-        repeat {
-            guard let name = cursor.memberName() else { break }
-            members.append((name, cursor))
-            guard cursor.skipValue() else { break }
-            cursor.skipSpace()
-        } while cursor.take(UInt8(ascii: ",")) && members.count < InputLimits.cells
-        return members
-    }
-
-    /// Takes a name and its colon, with the white space around them.
-    mutating func memberName() -> String? {
-        skipSpace()
-        guard let name = jsonString() else { return nil }
-        skipSpace()
-        guard take(UInt8(ascii: ":")) else { return nil }
-        skipSpace()
-        let plain = name.hasEscapes ? JSONObjectCells.unescaped(name.inner) : nil
-        return String(decoding: plain ?? Array(name.inner), as: UTF8.self)
-    }
-
-    private mutating func skipValue() -> Bool {
-        switch next {
-        case 0x22: return jsonString() != nil
-        case UInt8(ascii: "["), UInt8(ascii: "{"): return skipNested()
-        default:
-            while !isAtEnd, next != UInt8(ascii: ","), next != UInt8(ascii: "}") { position += 1 }
-            return true
-        }
     }
 }

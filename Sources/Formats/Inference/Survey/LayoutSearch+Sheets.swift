@@ -1,3 +1,5 @@
+import Tabular
+
 /// Chooses the sheet of a workbook that has the records. Every other sheet that has anything in it is named.
 extension LayoutSearch {
     /// A sheet, by its first rows.

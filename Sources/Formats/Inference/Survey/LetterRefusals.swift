@@ -1,3 +1,5 @@
+import Tabular
+
 /// Files whose letters have to be read in another way.
 extension FileRefusal {
     /// - Parameter encoding: what the letters look like.

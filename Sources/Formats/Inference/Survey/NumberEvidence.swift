@@ -1,4 +1,5 @@
 import Records
+import Tabular
 
 /// What a column's cells say of how its numbers are written.
 struct NumberEvidence {

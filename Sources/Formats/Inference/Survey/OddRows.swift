@@ -1,3 +1,5 @@
+import Tabular
+
 /// Finds totals and headings by their values, whatever they are called. Such a row has words as its key where the
 /// records have codes, or no number where the records are numbered. Besides, it has no name, or sums up other rows.
 struct OddRows {

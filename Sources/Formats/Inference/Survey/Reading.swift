@@ -1,4 +1,5 @@
 import Records
+import Tabular
 
 /// How a file is read: what its columns are, and how their values are written.
 package struct Reading: Equatable, Sendable {

@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// Decides from a survey how a file is read. What the file proves is applied, a few customs are assumed and said, and
 /// anything else that could be read in two ways is refused.

@@ -1,4 +1,5 @@
 import Core
+import Tabular
 
 extension ReadingHints {
     /// As an interrupted import keeps them, so that it goes on in the same way. Only what was said is in it.

@@ -1,3 +1,5 @@
+import Tabular
+
 /// Compares a row that reads like a total or a signature with the records above it. In a file that has the form of an
 /// export such a row may be a record, or somebody may have added it to the export.
 struct RowComparison {

@@ -1,3 +1,5 @@
+import Tabular
+
 /// Tells the records of a table from the other rows that a form has below its header: totals, signatures, notes, and the
 /// header of a further page. Such a row says nothing of how values are written, and is rejected, never just left out:
 /// it may be a record after all.

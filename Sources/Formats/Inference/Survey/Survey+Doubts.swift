@@ -1,3 +1,5 @@
+import Tabular
+
 /// What is read as it stands, though its writer may have meant something else. A refusal would hit files that are right,
 /// so each doubt is said, with its first line.
 extension Survey {

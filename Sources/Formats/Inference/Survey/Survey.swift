@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// The first pass over a file: looks at each cell of each row, so that no rule comes from a sample. `reading` then says how
 /// the second pass makes records of them, or why that would be guesswork.

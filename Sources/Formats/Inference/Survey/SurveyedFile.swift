@@ -1,5 +1,6 @@
 import Core
 import Records
+import Tabular
 
 /// A file after the first pass: how it is read, and what was taken for granted.
 package struct SurveyedFile {

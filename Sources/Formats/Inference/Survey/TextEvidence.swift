@@ -1,3 +1,5 @@
+import Tabular
+
 /// What a column's texts say of what happened to them before they were saved.
 struct TextEvidence {
     private(set) var texts = 0

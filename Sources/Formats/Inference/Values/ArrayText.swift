@@ -1,3 +1,5 @@
+import Tabular
+
 /// An array of one dimension as PostgreSQL writes it: `{mộc,"ăn uống"}`.
 enum ArrayText {
     static func looksLikeOne(_ text: UnsafeRawBufferPointer) -> Bool {

@@ -1,4 +1,5 @@
 import Records
+import Tabular
 
 /// In which order a date has its parts.
 package enum DateOrder: String, Sendable, CaseIterable {

@@ -6,14 +6,14 @@ package struct TextForm: Equatable, Sendable {
     /// Of the letters. Those of an old font may stand in a file of UTF-8 or UTF-16 as other letters.
     package var encoding = TextEncoding.utf8
     /// Of the file, if its first bytes say it.
-    var certain: TextEncoding?
+    package var certain: TextEncoding?
     /// Bytes of the mark before the text.
-    var start = 0
+    package var start = 0
 
     package init() {}
 
     /// - Parameter given: what somebody says of the letters.
-    init(_ bytes: [UInt8], given: TextEncoding?) {
+    package init(_ bytes: [UInt8], given: TextEncoding?) {
         let found = TextEncoding.certain(bytes)
         certain = found?.encoding
         start = found?.markBytes ?? 0

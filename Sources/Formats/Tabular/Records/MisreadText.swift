@@ -1,7 +1,8 @@
 /// Texts that an import would take for something else, or refuse: `NULL`, `#N/A`, `1.2E+11`, damaged letters. In CSV
 /// quotation marks around them, for which nothing else asks, say that they mean themselves.
-enum MisreadText {
-    static func matches(_ text: UnsafeRawBufferPointer) -> Bool { isWord(text) || LetterDamage.of(text) != nil }
+package enum MisreadText {
+    /// Whether the text is one of these.
+    package static func matches(_ text: UnsafeRawBufferPointer) -> Bool { isWord(text) || LetterDamage.of(text) != nil }
 
     /// Whether it is one whatever its letters look like. For nearly all texts two bytes and the length say that it is not.
     @inline(__always)

@@ -11,12 +11,12 @@ package final class CSVRows: RowReader {
     private var buffer: [UInt8] = []
     private var position = 0
     /// The line after the last row.
-    private(set) var line = 1
+    package private(set) var line = 1
     private var isEnded = false
     private var isBegun = false
-    private(set) var hasByteOrderMark = false
+    package private(set) var hasByteOrderMark = false
     /// The last row ended with the file, and not with its line.
-    private(set) var endsWithoutLineEnd = false
+    package private(set) var endsWithoutLineEnd = false
 
     package init(_ source: consuming TextBlocks, separator: UInt8 = UInt8(ascii: ","), isStrict: Bool = false) {
         self.source = source

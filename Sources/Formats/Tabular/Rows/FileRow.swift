@@ -1,6 +1,6 @@
 /// What a file says in one place: text, in UTF-8, and what is certain of it.
-package struct FileCell: Equatable, Sendable {
-    package enum Kind: UInt8, Sendable {
+@usableFromInline package struct FileCell: Equatable, Sendable {
+    @usableFromInline package enum Kind: UInt8, Sendable {
         /// The file does not speak of this column here, as an object of JSON without the member.
         case missing
         /// Expressly no value: JSON's null, an empty cell.
@@ -29,10 +29,13 @@ package struct FileCell: Equatable, Sendable {
         case other
     }
 
-    package var kind: Kind
+    @usableFromInline package var kind: Kind
     /// Where its text stands among the row's bytes.
-    package var start: Int
-    package var end: Int
+    @usableFromInline package var start: Int
+    @usableFromInline package var end: Int
+
+    /// A cell whose text is `start..<end` of its row's bytes.
+    @inlinable package init(kind: Kind, start: Int, end: Int) { (self.kind, self.start, self.end) = (kind, start, end) }
 }
 
 /// A row of a file, whatever the format: one cell a column, in the file's order. One row is used again for all of them.

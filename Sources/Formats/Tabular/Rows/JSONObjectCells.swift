@@ -2,13 +2,16 @@ import Core
 import JSON
 
 /// Makes cells of an object of JSON (RFC 8259): a column for each name that any object has had.
-struct JSONObjectCells {
+package struct JSONObjectCells {
     /// The columns in the order in which they were met.
-    private(set) var names: [String] = []
+    package private(set) var names: [String] = []
     private var places: [[UInt8]: Int] = [:]
 
+    /// Starts without columns.
+    package init() {}
+
     /// Fills the row with the object's members. Gives what is wrong with the text, and then leaves the row without cells.
-    mutating func read(_ text: UnsafeRawBufferPointer, into row: inout FileRow) -> String? {
+    package mutating func read(_ text: UnsafeRawBufferPointer, into row: inout FileRow) -> String? {
         for _ in names { row.cells.append(FileCell(kind: .missing, start: 0, end: 0)) }
         var cursor = TextCursor(text)
         if members(&cursor, &row) { return nil }
@@ -94,63 +97,5 @@ struct JSONObjectCells {
     static func unescaped(_ text: UnsafeRawBufferPointer) -> [UInt8]? {
         let quoted = [0x22] + Array(text) + [0x22]
         return (try? JSONReader.document(quoted, file: ""))?.string.map { Array($0.utf8) }
-    }
-}
-
-extension TextCursor {
-    mutating func skipSpace() {
-        while position < text.count, text[position] <= 0x20, [0x20, 0x0A, 0x0D, 0x09].contains(text[position]) {
-            position += 1
-        }
-    }
-
-    /// Takes a string with its quotation marks; nil if it has no end, or a control character in it.
-    mutating func jsonString() -> (inner: UnsafeRawBufferPointer, hasEscapes: Bool)? {
-        guard take(0x22) else { return nil }
-        let start = position
-        var hasEscapes = false
-        while position < text.count {
-            let byte = text[position]
-            if byte == 0x22 {
-                position += 1
-                return (UnsafeRawBufferPointer(rebasing: text[start..<(position - 1)]), hasEscapes)
-            }
-            guard byte >= 0x20 else { return nil }
-            if byte == UInt8(ascii: "\\") {
-                hasEscapes = true
-                position += 1
-            }
-            position += 1
-        }
-        return nil
-    }
-
-    /// Takes a list or an object with all that is in it. What is inside is looked at by whoever wants it.
-    mutating func skipNested() -> Bool {
-        var depth = 0
-        while position < text.count {
-            switch text[position] {
-            case 0x22:
-                guard jsonString() != nil else { return false }
-                continue
-            case UInt8(ascii: "["), UInt8(ascii: "{"): depth += 1
-            case UInt8(ascii: "]"), UInt8(ascii: "}"): depth -= 1
-            default: break
-            }
-            position += 1
-            if depth == 0 { return true }
-        }
-        return false
-    }
-
-    mutating func skipJSONNumber() -> Bool {
-        _ = take(UInt8(ascii: "-"))
-        let first = next
-        let whole = digits().count
-        guard whole == 1 || whole > 1 && first != UInt8(ascii: "0") else { return false }
-        if take(UInt8(ascii: ".")), digits().count == 0 { return false }
-        guard take(UInt8(ascii: "e")) || take(UInt8(ascii: "E")) else { return true }
-        if !take(UInt8(ascii: "+")) { _ = take(UInt8(ascii: "-")) }
-        return digits().count > 0
     }
 }

@@ -18,13 +18,21 @@ package final class JSONRows: RowReader {
         /// Objects around it.
         var depth: Int
         /// It is an object, which has each record under a name.
-        var isKeyed = false
+        package var isKeyed: Bool
         /// The member of each object that is the record; nil if the object is.
-        var member: String?
+        package var member: String?
+
+        /// A list whose objects are the records, until `member` is set.
+        package init(start: Int, depth: Int, isKeyed: Bool = false) {
+            (self.start, self.depth, self.isKeyed) = (start, depth, isKeyed)
+        }
     }
 
+    /// What a member's name means in the dataset that is imported.
+    package enum MemberRole { case key, field, unknown }
+
     private let layout: Layout
-    private let dataset: ColumnNames?
+    private let role: ((String) -> MemberRole)?
     private var source: TextBlocks
     private var buffer: [UInt8] = []
     private var position = 0
@@ -38,13 +46,13 @@ package final class JSONRows: RowReader {
     /// The text before the list.
     private var head: [UInt8] = []
     /// After the last object: the member around the list that speaks of further pages.
-    private(set) var pageMember: String?
+    package private(set) var pageMember: String?
 
     package var names: [String] { cells.names }
 
-    /// - Parameter dataset: tells further records behind a list from other objects, such as links.
-    package init(_ source: consuming TextBlocks, _ layout: Layout, dataset: ColumnNames? = nil) {
-        self.dataset = dataset
+    /// - Parameter role: tells further records after a list from other objects, such as links.
+    package init(_ source: consuming TextBlocks, _ layout: Layout, role: ((String) -> MemberRole)? = nil) {
+        self.role = role
         self.source = source
         self.layout = layout
     }
@@ -220,9 +228,9 @@ package final class JSONRows: RowReader {
 
     /// Whether a member behind the list shows further records: in another list, or under their names as the first ones.
     private func isOfARecord(_ name: String, isListed: Bool) -> Bool {
-        guard let target = dataset?.target(of: name) else { return isListed }
-        if case let .list(list) = layout, list.isKeyed, target == .key { return true }
-        return isListed && target.isNamed
+        guard let role = role?(name) else { return isListed }
+        if case let .list(list) = layout, list.isKeyed, role == .key { return true }
+        return isListed && role != .unknown
     }
 
     private func skip(_ start: Int) throws(FileRefusal) {

@@ -1,37 +1,42 @@
 /// Which sign stands before a number's fraction. The other one may group its digits.
-package enum DecimalSign: String, Sendable, CaseIterable {
+@usableFromInline package enum DecimalSign: String, Sendable, CaseIterable {
     case point, comma
 
-    var byte: UInt8 { self == .point ? UInt8(ascii: ".") : UInt8(ascii: ",") }
-    var text: String { self == .point ? "." : "," }
-    var other: DecimalSign { self == .point ? .comma : .point }
+    /// The separator in UTF-8.
+    @inlinable package var byte: UInt8 { self == .point ? UInt8(ascii: ".") : UInt8(ascii: ",") }
+    /// The separator as a string.
+    package var text: String { self == .point ? "." : "," }
+    /// The character that may group digits when this one is the separator.
+    @inlinable package var other: DecimalSign { self == .point ? .comma : .point }
 }
 
 /// How a text can be read as a number: `1,250.5`, `1.250,5` and `1 250,5` in one way, `1.250` in two.
-struct NumberText {
+@usableFromInline package struct NumberText {
     /// Whether it is a number if the point is the decimal sign.
-    private(set) var fitsPoint = false
+    @usableFromInline package private(set) var fitsPoint = false
     /// Whether it is one if the comma is.
-    private(set) var fitsComma = false
+    @usableFromInline package private(set) var fitsComma = false
     /// Whether a point or a comma is in it, so that two readings give two numbers.
-    private(set) var hasSign = false
+    @usableFromInline package private(set) var hasSign = false
     /// The last sign, if it is a point or a comma.
-    private(set) var lastSign: DecimalSign?
+    package private(set) var lastSign: DecimalSign?
     /// Digits before the first sign, or all of them.
-    private(set) var leadingDigits = 0
+    package private(set) var leadingDigits = 0
     /// Digits behind the last sign.
-    private(set) var places = 0
+    package private(set) var places = 0
     /// `1.2E+11`, as spreadsheets show numbers for which a cell is too narrow.
-    private(set) var hasExponent = false
+    package private(set) var hasExponent = false
 
-    var isNumber: Bool { fitsPoint || fitsComma }
+    /// Whether either reading fits.
+    @inlinable package var isNumber: Bool { fitsPoint || fitsComma }
     /// Whether the two readings give two numbers.
-    var isAmbiguous: Bool { fitsPoint && fitsComma && hasSign }
+    @inlinable package var isAmbiguous: Bool { fitsPoint && fitsComma && hasSign }
 
-    func fits(_ sign: DecimalSign) -> Bool { sign == .point ? fitsPoint : fitsComma }
+    /// Whether the text is a number with this decimal separator.
+    @inlinable package func fits(_ sign: DecimalSign) -> Bool { sign == .point ? fitsPoint : fitsComma }
 
     /// Neither reading fits if the text is no number.
-    init(_ text: UnsafeRawBufferPointer) {
+    package init(_ text: UnsafeRawBufferPointer) {
         var cursor = TextCursor(text)
         _ = Self.sign(&cursor)
         let startsWithZero = cursor.next == UInt8(ascii: "0")
@@ -62,7 +67,7 @@ struct NumberText {
     }
 
     /// The number as JSON writes it: no groups, a point, no plus sign. Only for a text that fits.
-    static func plain(_ text: UnsafeRawBufferPointer, _ decimal: DecimalSign) -> String {
+    package static func plain(_ text: UnsafeRawBufferPointer, _ decimal: DecimalSign) -> String {
         var out: [UInt8] = []
         out.reserveCapacity(text.count + 1)
         var cursor = TextCursor(text)

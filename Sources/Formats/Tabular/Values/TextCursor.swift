@@ -1,23 +1,28 @@
 /// Looks at a text's bytes one after the other.
-struct TextCursor {
-    let text: UnsafeRawBufferPointer
-    var position = 0
+@usableFromInline package struct TextCursor {
+    /// The borrowed bytes.
+    @usableFromInline package let text: UnsafeRawBufferPointer
+    /// The offset of the next byte.
+    @usableFromInline package var position: Int
 
-    init(_ text: UnsafeRawBufferPointer) { self.text = text }
+    /// Starts at the first byte.
+    @inlinable package init(_ text: UnsafeRawBufferPointer) { (self.text, position) = (text, 0) }
 
-    var isAtEnd: Bool { position >= text.count }
+    /// Whether every byte was taken.
+    @inlinable package var isAtEnd: Bool { position >= text.count }
     /// The next byte; 0 at the end.
-    var next: UInt8 { position < text.count ? text[position] : 0 }
+    @inlinable package var next: UInt8 { position < text.count ? text[position] : 0 }
 
     /// Takes the byte if it is the next.
-    @inline(__always)
-    mutating func take(_ byte: UInt8) -> Bool {
+    @inlinable @inline(__always)
+    package mutating func take(_ byte: UInt8) -> Bool {
         guard position < text.count, text[position] == byte else { return false }
         position += 1
         return true
     }
 
-    mutating func take(_ sequence: StaticString) -> Bool {
+    /// Takes the bytes if they come next.
+    @inlinable package mutating func take(_ sequence: StaticString) -> Bool {
         let count = sequence.utf8CodeUnitCount
         guard position + count <= text.count else { return false }
         for i in 0..<count where text[position + i] != sequence.utf8Start[i] { return false }
@@ -26,8 +31,8 @@ struct TextCursor {
     }
 
     /// Takes decimal digits and gives their number and, of up to 18, what they write.
-    @inline(__always)
-    mutating func digits() -> (count: Int, value: Int) {
+    @inlinable @inline(__always)
+    package mutating func digits() -> (count: Int, value: Int) {
         let start = position
         var value = 0
         while position < text.count {
@@ -40,12 +45,14 @@ struct TextCursor {
     }
 
     /// Takes blanks, no-break ones included.
-    mutating func skipBlanks() { while take(0x20) || take("\u{A0}") || take("\u{202F}") || take(0x09) {} }
+    @inlinable package mutating func skipBlanks() {
+        while take(0x20) || take("\u{A0}") || take("\u{202F}") || take(0x09) {}
+    }
 }
 
 extension UnsafeRawBufferPointer {
     /// Without white space at both ends: blanks of every width, line ends, and marks that nobody sees.
-    var trimmed: UnsafeRawBufferPointer {
+    @inlinable package var trimmed: UnsafeRawBufferPointer {
         var (start, end) = (0, count)
         while start < end {
             let width = spaceWidth(at: start, end)
@@ -70,7 +77,7 @@ extension UnsafeRawBufferPointer {
     }
 
     /// Bytes of the white space that begins there; 0 if something else does.
-    private func spaceWidth(at place: Int, _ end: Int) -> Int {
+    @inlinable func spaceWidth(at place: Int, _ end: Int) -> Int {
         let first = self[place]
         if first <= 0x20 { return 1 }
         if first < 0x80 || place + 1 >= end { return 0 }

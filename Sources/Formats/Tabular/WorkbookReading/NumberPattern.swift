@@ -28,16 +28,20 @@ struct NumberPattern: Equatable, Sendable {
 }
 
 /// The text of a cell of the kind `formattedNumber`: the number, a unit separator, and what the cell shows.
-struct FormattedNumber {
-    static let separator: UInt8 = 0x1F
-    static let notText =
+package struct FormattedNumber {
+    /// The ASCII unit separator.
+    package static let separator: UInt8 = 0x1F
+    /// The message for such a cell in a text field.
+    package static let notText =
         "expected text, not a number in a format such as 15% or 1/2: format the cell as text and type it again"
 
-    let number: UnsafeRawBufferPointer
+    /// The number as the workbook stores it.
+    package let number: UnsafeRawBufferPointer
     /// Nil if it is not known, or depends on the settings of the spreadsheet.
-    let shown: UnsafeRawBufferPointer?
+    package let shown: UnsafeRawBufferPointer?
 
-    init(_ text: UnsafeRawBufferPointer) {
+    /// Splits the cell's text, which it borrows.
+    package init(_ text: UnsafeRawBufferPointer) {
         let end = text.firstIndex(of: Self.separator)
         number = UnsafeRawBufferPointer(rebasing: text[..<(end ?? text.count)])
         shown = end.map { UnsafeRawBufferPointer(rebasing: text[($0 + 1)...]).trimmed }

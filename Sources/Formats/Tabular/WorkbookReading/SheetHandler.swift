@@ -9,8 +9,8 @@ final class SheetHandler: XMLHandler {
     private(set) var hiddenRows = 0
     private(set) var mergedCells: [MergedCells] = []
 
-    private enum Place { case outside, sheet, rows, row, cell, value, formula, inline, merged }
-    private var place = Place.outside
+    private enum Element { case outside, sheet, rows, row, cell, value, formula, inline, merged }
+    private var element = Element.outside
     /// Elements that are open and of no interest.
     private var ignored = 0
     private var line = 0
@@ -54,21 +54,21 @@ final class SheetHandler: XMLHandler {
             ignored += 1
             return
         }
-        switch (place, name) {
+        switch (element, name) {
         case (.row, "c"): beginCell(attributes)
         case (.cell, "v"): beginValue(.value)
         case (.cell, "f"):
             cell.hasFormula = true
-            place = .formula
+            element = .formula
         case (.cell, "is"): beginValue(.inline)
         case (.inline, _): text.begin(name, attributes, at: row.bytes.count)
         case (.rows, "row"): beginRow(attributes)
-        case (.sheet, "sheetData"): place = .rows
-        case (.sheet, "mergeCells"): place = .merged
+        case (.sheet, "sheetData"): element = .rows
+        case (.sheet, "mergeCells"): element = .merged
         case (.merged, "mergeCell"):
             merge(attributes)
             ignored = 1
-        case (.outside, "worksheet"): place = .sheet
+        case (.outside, "worksheet"): element = .sheet
         default: ignored = 1
         }
     }
@@ -78,24 +78,24 @@ final class SheetHandler: XMLHandler {
             ignored -= 1
             return
         }
-        switch place {
-        case .value, .formula: place = .cell
+        switch element {
+        case .value, .formula: element = .cell
         case .cell:
             endCell()
-            place = .row
-        case .inline: if text.end(&row.bytes) { place = .cell }
+            element = .row
+        case .inline: if text.end(&row.bytes) { element = .cell }
         case .row:
-            place = .rows
+            element = .rows
             guard !row.cells.isEmpty else { return }
             if isHidden { hiddenRows += 1 }
             pause()
-        case .rows, .merged: place = .sheet
-        case .sheet, .outside: place = .outside
+        case .rows, .merged: element = .sheet
+        case .sheet, .outside: element = .outside
         }
     }
 
     override func text(_ bytes: UnsafeRawBufferPointer) {
-        guard place == .value || place == .inline && text.isOpen else { return }
+        guard element == .value || element == .inline && text.isOpen else { return }
         if cell.kind == .shared { return cell.add(digits: bytes) }
         row.bytes.append(contentsOf: bytes)
         if row.bytes.count - cell.start > InputLimits.cellBytes { refuse("a cell has more than 1 MiB") }
@@ -119,7 +119,7 @@ final class SheetHandler: XMLHandler {
         }
         line = number
         row.reset(line: number)
-        place = .row
+        element = .row
     }
 
     private func merge(_ attributes: XMLAttributes) {
@@ -135,18 +135,18 @@ final class SheetHandler: XMLHandler {
 
     private func beginCell(_ attributes: XMLAttributes) {
         var next = Cell(column: cell.column + 1, start: row.bytes.count)
-        var isInPlace = true
+        var isExpected = true
         attributes.forEach { name, value in
             // Other attributes have longer names.
             guard name[1] == 0 else { return }
             switch UInt8(bitPattern: name[0]) {
             case UInt8(ascii: "r"):
                 var text = value
-                guard let place = CellReference(&text), place.row == line, place.column > cell.column else {
-                    isInPlace = false
+                guard let element = CellReference(&text), element.row == line, element.column > cell.column else {
+                    isExpected = false
                     return
                 }
-                next.column = place.column
+                next.column = element.column
             case UInt8(ascii: "s"):
                 var digits = value
                 while let digit = UInt8(bitPattern: digits.pointee).decimalDigit, next.style < 1 << 20 {
@@ -157,16 +157,16 @@ final class SheetHandler: XMLHandler {
             default: break
             }
         }
-        guard isInPlace else { return refuse("the cell behind it is out of order or there twice", .saveAgain) }
+        guard isExpected else { return refuse("the cell behind it is out of order or there twice", .saveAgain) }
         cell = next
-        place = .cell
+        element = .cell
     }
 
-    private func beginValue(_ place: Place) {
+    private func beginValue(_ element: Element) {
         guard !cell.hasValue else { return refuse("a cell has two values", .saveAgain) }
         cell.hasValue = true
-        if place == .inline { cell.kind = .inline }
-        self.place = place
+        if element == .inline { cell.kind = .inline }
+        self.element = element
     }
 
     private func endCell() {

@@ -151,7 +151,8 @@ struct SheetNumber: Equatable {
 }
 
 extension UInt8 {
-    var decimalDigit: UInt8? {
+    /// The value of an ASCII digit; nil for any other byte.
+    @inlinable package var decimalDigit: UInt8? {
         let digit = self &- UInt8(ascii: "0")
         return digit < 10 ? digit : nil
     }

@@ -1,6 +1,7 @@
 import Configuration
 import Core
 import Imports
+import Inference
 import KhoClient
 import Tabular
 

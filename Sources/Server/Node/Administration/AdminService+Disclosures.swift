@@ -65,14 +65,14 @@ extension AdminService {
         }
         let from = (request.from ?? "0/0/0").split(separator: "/").compactMap { UInt64($0) }
         guard from.count == 3 else { throw Failure(.invalidRequest, path: "from", "expected `next` of a page") }
-        let after = DisclosureMark.Place(file: UInt32(clamping: from[1]), bytes: from[2])
-        guard let log = newest.map(\.mark).first(where: { ($0.log, $0.place) > (from[0], after) })?.log else {
+        let after = DisclosureMark.Position(file: UInt32(clamping: from[1]), bytes: from[2])
+        guard let log = newest.map(\.mark).first(where: { ($0.log, $0.position) > (from[0], after) })?.log else {
             return page
         }
         let marks = try storedMarks(of: log, after: log == from[0] ? after : .zero, stack)
         page.marks = marks.map { MarksPage.Mark($0) }
             .filter { $0.time >= request.since ?? .min && $0.time < request.until ?? .max }
-        page.next = marks.last.map { "\(log)/\($0.mark.place.file)/\($0.mark.place.bytes)" }
+        page.next = marks.last.map { "\(log)/\($0.mark.position.file)/\($0.mark.position.bytes)" }
         return page
     }
 
@@ -138,7 +138,7 @@ extension AdminService {
     }
 
     private func storedMarks(
-        of log: UInt64, after place: DisclosureMark.Place, _ stack: ReplicaStack
+        of log: UInt64, after place: DisclosureMark.Position, _ stack: ReplicaStack
     ) throws(Failure) -> [StoredMark] {
         try view(stack) { view throws(StoreError) in try view.marks(ofLog: log, after: place, max: 1_000) }
     }
@@ -176,12 +176,12 @@ extension AdminService {
             while let last = page.last?.mark {
                 for kept in page.map({ KeptMark($0) }) where kept.days.overlaps(days) {
                     if !kept.hasExpired(keptFrom: keptFrom) {
-                        (marked[kept.file], nodes[last.log]) = (kept.mark.place.bytes, newest.mark.node)
+                        (marked[kept.file], nodes[last.log]) = (kept.mark.position.bytes, newest.mark.node)
                     } else if days.lowerBound < keptFrom {
                         old[last.log, default: (newest.mark.node, [])].files.insert(kept.file)
                     }
                 }
-                page = try storedMarks(of: last.log, after: last.place, stack)
+                page = try storedMarks(of: last.log, after: last.position, stack)
             }
         }
         let folder: LogFolder

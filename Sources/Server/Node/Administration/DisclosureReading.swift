@@ -63,9 +63,9 @@ extension KeptMark {
         guard let file = LogFile(name: sent.file), let hash = Hex.decode(sent.sha256), sent.bytes >= 0,
             hash.count == DisclosureMark.hashBytes, let sumsHash = Hex.decode(sent.sumsHash)
         else { return nil }
-        let place = DisclosureMark.Place(file: file.number, bytes: UInt64(sent.bytes))
+        let place = DisclosureMark.Position(file: file.number, bytes: UInt64(sent.bytes))
         let day = LocalDay(rawValue: Int32(clamping: sent.day))
-        let mark = DisclosureMark(log: file.log, node: sent.node, previous: .zero, place: place, hash: hash)
+        let mark = DisclosureMark(log: file.log, node: sent.node, previous: .zero, position: place, hash: hash)
         self.init(mark, sumsHash: sumsHash, days: day...day, time: sent.time)
     }
 }
@@ -76,13 +76,13 @@ extension MarksPage.Mark {
 
     private static let hashOfNoSums: String = {
         let hash = [UInt8](repeating: 0, count: DisclosureMark.hashBytes)
-        return Hex.encode(DisclosureMark(log: 0, node: "", previous: .zero, place: .zero, hash: hash).sumsHash)
+        return Hex.encode(DisclosureMark(log: 0, node: "", previous: .zero, position: .zero, hash: hash).sumsHash)
     }()
 
     init(_ stored: StoredMark) {
         let kept = KeptMark(stored)
         self.init()
-        (file, bytes, node) = (kept.file.name, Int64(clamping: kept.mark.place.bytes), kept.mark.node)
+        (file, bytes, node) = (kept.file.name, Int64(clamping: kept.mark.position.bytes), kept.mark.node)
         (sha256, sumsHash) = (Hex.encode(kept.mark.hash), Hex.encode(kept.sumsHash))
         (time, day) = (stored.time.milliseconds, Int64(kept.days.lowerBound.rawValue))
     }

@@ -4,7 +4,7 @@ import Store
 
 /// What Prometheus reads about a node's disclosure log.
 struct DisclosureMetrics {
-    var figures: DisclosureLog.Figures
+    var figures: DisclosureLog.Metrics
     /// When the cluster took the log's last mark, in seconds since 1970.
     var markSeconds: Int64?
 
@@ -13,7 +13,7 @@ struct DisclosureMetrics {
             try? stack.store.withReadView { view throws(StoreError) in try view.lastMark(ofLog: log) }
         }
         return DisclosureMetrics(
-            figures: stack.disclosures.figures, markSeconds: last.map { $0.time.milliseconds / 1_000 })
+            figures: stack.disclosures.metrics, markSeconds: last.map { $0.time.milliseconds / 1_000 })
     }
 
     func add(to page: inout MetricsText) {

@@ -51,7 +51,7 @@ final class DisclosureUpkeep: Sendable {
         var told: DisclosureLog.Trouble?
         repeat {
             rounds.continuation.yield()
-            let trouble = store.level.logsDisclosures ? log.figures.trouble : nil
+            let trouble = store.level.logsDisclosures ? log.metrics.trouble : nil
             guard trouble != told else { continue }
             told = trouble
             if let trouble {
@@ -73,7 +73,7 @@ final class DisclosureUpkeep: Sendable {
             // A mark below the level would stop every node.
             while !Task.isCancelled, store.level.logsDisclosures, let number = log.logThatLacksMarks {
                 guard await isUpToDate(), case .success(let last) = lastMark(of: number) else { break }
-                waiting = Array(waiting.drop { $0.log != number || $0.previous != last?.place ?? .zero })
+                waiting = Array(waiting.drop { $0.log != number || $0.previous != last?.position ?? .zero })
                 if waiting.isEmpty { waiting = await missingMarks(of: number, after: last) }
                 guard let next = waiting.first else { continue }
                 guard await isTaken(next) else { break }
@@ -127,9 +127,9 @@ final class DisclosureUpkeep: Sendable {
         } while (try? await Task.sleep(for: .seconds(2))) != nil
     }
 
-    private func marks(of log: UInt64, after place: DisclosureMark.Place) -> [KeptMark]? {
+    private func marks(of log: UInt64, after position: DisclosureMark.Position) -> [KeptMark]? {
         let stored = try? store.withReadView { view throws(StoreError) in
-            try view.marks(ofLog: log, after: place, max: 200)
+            try view.marks(ofLog: log, after: position, max: 200)
         }
         return stored?.map { KeptMark($0) }
     }

@@ -62,12 +62,12 @@ extension ReplicaStack {
 
     /// Whether the node raises the alarm `DISCLOSURES`.
     var hasDisclosureAlarm: Bool {
-        let figures = disclosures.figures
+        let figures = disclosures.metrics
         return store.level.logsDisclosures && (figures.trouble != nil || figures.wasBroken)
     }
 
     func disclosureStatus(_ configuration: NodeConfiguration) -> NodeStatus.Disclosures {
-        let figures = disclosures.figures
+        let figures = disclosures.metrics
         var status = NodeStatus.Disclosures()
         status.folder = configuration.disclosures.folder
         status.trouble = figures.trouble.map(configuration.sentence)

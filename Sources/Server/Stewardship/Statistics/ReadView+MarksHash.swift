@@ -11,25 +11,27 @@ extension ReadView {
         hash.update(Array("time,node,file,bytes,sha256\r\n".utf8))
         for newest in try lastMarks() where newest.time >= times.lowerBound {
             let log = newest.mark.log
-            var after: DisclosureMark.Place? = try place(before: times.lowerBound, upTo: newest.mark)
+            var after: DisclosureMark.Position? = try position(before: times.lowerBound, upTo: newest.mark)
             while let start = after {
                 let page = try marks(ofLog: log, after: start, max: 1_000)
                 for mark in page where times.contains(mark.time) { hash.update(Array(mark.csvLine.utf8)) }
-                after = page.last.flatMap { $0.time < times.upperBound ? $0.mark.place : nil }
+                after = page.last.flatMap { $0.time < times.upperBound ? $0.mark.position : nil }
             }
         }
         return hash.finish().description
     }
 
     /// A place up to which all marks of a log are older than `time`, by bisecting its files: times ascend with places.
-    private func place(before time: LogTime, upTo newest: DisclosureMark) throws(StoreError) -> DisclosureMark.Place {
-        var (low, high) = (UInt32(0), newest.place.file)
+    private func position(before time: LogTime, upTo newest: DisclosureMark) throws(StoreError)
+        -> DisclosureMark.Position
+    {
+        var (low, high) = (UInt32(0), newest.position.file)
         while low < high {
             let middle = high - (high - low) / 2
             let first = try marks(ofLog: newest.log, after: .init(file: middle, bytes: 0), max: 1).first
             if let first, first.time < time { low = middle } else { high = middle - 1 }
         }
-        return DisclosureMark.Place(file: low, bytes: 0)
+        return DisclosureMark.Position(file: low, bytes: 0)
     }
 }
 
@@ -39,7 +41,7 @@ extension StoredMark {
         let node = mark.node == "null" ? "\"null\"" : mark.node
         let cells = [
             TimestampText.write(time.milliseconds, alwaysInMilliseconds: true), node,
-            LogFile(log: mark.log, number: mark.place.file).name, "\(mark.place.bytes)", Hex.encode(mark.hash),
+            LogFile(log: mark.log, number: mark.position.file).name, "\(mark.position.bytes)", Hex.encode(mark.hash),
         ]
         return cells.joined(separator: ",") + "\r\n"
     }

@@ -6,7 +6,7 @@ import Core
 /// A lookup goes down a tree of pages, in each by halves, and nearly every step waits for memory: some hundred nanoseconds where the page is in no cache. `fetch` goes down for all keys
 /// together, a step of each in turns, and asks for what the next step reads before it goes on with another key, so that memory is waited for once and not key by key.
 ///
-/// Where a value lies in the page that a key led to, its `Place` is what a lookup in the same snapshot gets (`ReadTransaction.get`). Everything else LMDB looks up as before, in the
+/// Where a value lies in the page that a key led to, its `Location` is what a lookup in the same snapshot gets (`ReadTransaction.get`). Everything else LMDB looks up as before, in the
 /// processor's caches by then: a key that was not found here, a value in pages of its own. So who goes astray here misses something that LMDB then finds. A record's checksum, which is over its
 /// key too, stands against the rest.
 ///
@@ -32,7 +32,7 @@ import Core
     }
 
     /// Where a `fetch` has found a key's value: in a page of one snapshot. Not to be kept for longer than that is looked at.
-    @safe package struct Place {
+    @safe package struct Location {
         fileprivate let value: UnsafeRawPointer?
         fileprivate let bytes: Int
         // Whose snapshot, and which.
@@ -40,7 +40,7 @@ import Core
         fileprivate let snapshot: UInt64
 
         /// Nothing was looked for.
-        package static var none: Place { unsafe Place(value: nil, bytes: 0, transaction: nil, snapshot: 0) }
+        package static var none: Location { unsafe Location(value: nil, bytes: 0, transaction: nil, snapshot: 0) }
         var isKnown: Bool { unsafe value != nil }
     }
 
@@ -64,9 +64,9 @@ import Core
     var found: Int { unsafe walks.count { $0.page >= 0 } }
 
     /// Where the value of the key that was appended as this one lies.
-    package subscript(number: Int) -> Place {
+    package subscript(number: Int) -> Location {
         guard let way = unsafe way, unsafe walks[number].value >= 0 else { return .none }
-        return unsafe Place(value: way.tree.address(walks[number].value), bytes: walks[number].valueBytes, transaction: way.transaction, snapshot: way.snapshot)
+        return unsafe Location(value: way.tree.address(walks[number].value), bytes: walks[number].valueBytes, transaction: way.transaction, snapshot: way.snapshot)
     }
 
     /// Keeps its room.
@@ -125,7 +125,7 @@ extension ReadTransaction {
     ///
     /// - Parameter place: of the same key in the same database, by a `fetch` since the snapshot was taken. Of another reader's, or of one with another number, it is not looked at.
     @_lifetime(borrow self)
-    package borrowing func get(_ database: Database, _ prefix: UInt32, _ key: borrowing RawSpan, at place: Lookahead.Place) throws(LMDBError) -> RawSpan? {
+    package borrowing func get(_ database: Database, _ prefix: UInt32, _ key: borrowing RawSpan, at place: Lookahead.Location) throws(LMDBError) -> RawSpan? {
         guard let value = unsafe place.value, unsafe place.transaction == pointer, place.snapshot == id else { return try get(database, prefix, key) }
         return unsafe _overrideLifetime(RawSpan(_unsafeStart: value, byteCount: place.bytes), borrowing: self)
     }

@@ -59,11 +59,11 @@ extension Applier {
     {
         if let oldestChange, oldestChange.isKept(at: time) { return }
         var figures = try figures(of: .changes, transaction)
-        let places = try oldChanges(at: time, rowsMax: rowsMax, &figures, transaction)
-        guard !places.isEmpty else { return }
+        let positions = try oldChanges(at: time, rowsMax: rowsMax, &figures, transaction)
+        guard !positions.isEmpty else { return }
         var key = ByteWriter(capacity: 10)
-        for place in places {
-            place.write(over: &key)
+        for position in positions {
+            position.write(over: &key)
             let wasThere: Bool
             do throws(LMDBError) { wasThere = try transaction.delete(databases[.changes], key.bytes) } catch {
                 throw .environment(error)
@@ -76,24 +76,24 @@ extension Applier {
     /// The first rows that are no longer kept. Takes them out of the figures.
     private func oldChanges(
         at time: LogTime, rowsMax: Int, _ figures: inout DatasetStatistics, _ transaction: borrowing WriteTransaction
-    ) throws(StoreError) -> [ChangeRow.Place] {
-        var places: [ChangeRow.Place] = []
+    ) throws(StoreError) -> [ChangeRow.Position] {
+        var positions: [ChangeRow.Position] = []
         oldestChange = time
         do {
             let cursor = try transaction.cursor(databases[.changes])
             var more = try cursor.first()
             while more {
                 let row = try ChangeRow(key: cursor.key, value: cursor.value)
-                guard places.count < rowsMax, !row.time.isKept(at: time) else {
+                guard positions.count < rowsMax, !row.time.isKept(at: time) else {
                     oldestChange = row.time
                     break
                 }
-                places.append(row.place)
+                positions.append(row.position)
                 figures.remove(key: cursor.key, value: cursor.value)
                 more = try cursor.next()
             }
         } catch let error as LMDBError { throw .environment(error) } catch { throw ChangeRow.damage }
-        return places
+        return positions
     }
 
     /// Writes `since` of the objects whose rights the entry breaks, and deletes that of those which it deletes.

@@ -9,12 +9,16 @@ import LMDB
 /// The checksum is of the key and the value, its own four bytes taken as zeros.
 struct ChangeRow {
     /// A row's key. An entry has no more rows than operations, so no part is `.max`.
-    struct Place: Comparable {
+    struct Position: Comparable {
         var index: UInt64
         var part: UInt16
 
-        var next: Place { part == .max ? Place(index: index + 1, part: 0) : Place(index: index, part: part + 1) }
-        var previous: Place { part == 0 ? Place(index: index - 1, part: .max) : Place(index: index, part: part - 1) }
+        var next: Position {
+            part == .max ? Position(index: index + 1, part: 0) : Position(index: index, part: part + 1)
+        }
+        var previous: Position {
+            part == 0 ? Position(index: index - 1, part: .max) : Position(index: index, part: part - 1)
+        }
 
         var bytes: [UInt8] {
             var out = ByteWriter(capacity: 10)
@@ -28,7 +32,7 @@ struct ChangeRow {
             out.write(part)
         }
 
-        static func < (a: Place, b: Place) -> Bool { (a.index, a.part) < (b.index, b.part) }
+        static func < (a: Position, b: Position) -> Bool { (a.index, a.part) < (b.index, b.part) }
     }
 
     static let headBytes = 16
@@ -36,7 +40,7 @@ struct ChangeRow {
     static let bytesMax = 480
     static let damage = StoreError.corrupt(path: "changes", what: "a row is not the one that was written")
 
-    let place: Place
+    let position: Position
     let time: LogTime
     let dataset: DatasetID
 
@@ -46,7 +50,7 @@ struct ChangeRow {
         guard key.byteCount == 10, value.byteCount > Self.headBytes,
             value.number(at: 0) == CRC32C.of(value, after: key, around: 0)
         else { throw Self.damage }
-        place = Place(index: key.number(at: 0), part: key.number(at: 8))
+        position = Position(index: key.number(at: 0), part: key.number(at: 8))
         time = LogTime(milliseconds: value.number(at: 4))
         dataset = DatasetID(rawValue: value.number(at: 12))
     }
@@ -72,20 +76,20 @@ struct ChangeRow {
     /// - Returns: whether `body` took all rows.
     @inline(__always)
     static func forEach(
-        from first: Place, _ transaction: borrowing ReadTransaction, _ database: Database,
+        from first: Position, _ transaction: borrowing ReadTransaction, _ database: Database,
         _ body: (ChangeRow, _ value: RawSpan) throws(StoreError) -> Bool
     ) throws(StoreError) -> Bool {
-        var before = try place(before: first, transaction, database)
-        let start = (before ?? Place(index: 0, part: 0)).bytes
+        var before = try position(before: first, transaction, database)
+        let start = (before ?? Position(index: 0, part: 0)).bytes
         var least = first
         func take(_ key: RawSpan, _ value: RawSpan) throws(StoreError) -> Bool {
             let row = try ChangeRow(key: key, value: value)
             if let expected = before.take() {
-                guard row.place == expected, expected < first else { throw damage }
+                guard row.position == expected, expected < first else { throw damage }
                 return true
             }
-            guard row.place >= least else { throw damage }
-            least = row.place.next
+            guard row.position >= least else { throw damage }
+            least = row.position.next
             return try body(row, value)
         }
         do {
@@ -109,15 +113,15 @@ struct ChangeRow {
         return true
     }
 
-    private static func place(
-        before place: Place, _ transaction: borrowing ReadTransaction, _ database: Database
-    ) throws(StoreError) -> Place? {
-        let key = place.bytes
+    private static func position(
+        before position: Position, _ transaction: borrowing ReadTransaction, _ database: Database
+    ) throws(StoreError) -> Position? {
+        let key = position.bytes
         do {
             let cursor = try transaction.cursor(database)
             let hasLater = try cursor.seek(key.span.bytes)
             guard try hasLater ? cursor.previous() : cursor.last() else { return nil }
-            return try ChangeRow(key: cursor.key, value: cursor.value).place
+            return try ChangeRow(key: cursor.key, value: cursor.value).position
         } catch let error as LMDBError { throw .environment(error) } catch { throw damage }
     }
 }

@@ -61,7 +61,8 @@ struct PendingChanges {
     ///
     /// - Returns: the number of rows.
     mutating func store(
-        at time: LogTime, in database: Database, _ figures: inout DatasetStatistics, _ transaction: inout WriteTransaction
+        at time: LogTime, in database: Database, _ figures: inout DatasetStatistics,
+        _ transaction: inout WriteTransaction
     ) throws(LMDBError) -> Int {
         var (start, part) = (0, UInt16(0))
         for place in ends.indices {
@@ -71,7 +72,7 @@ struct PendingChanges {
             {
                 continue
             }
-            ChangeRow.Place(index: index.rawValue, part: part).write(over: &key)
+            ChangeRow.Position(index: index.rawValue, part: part).write(over: &key)
             let (key, bytes) = (key.bytes, bytes)
             ChangeRow.write(bytes.span.bytes.extracting(start..<end), key: key.span.bytes, time, dataset, over: &value)
             let value = value.bytes

@@ -20,7 +20,7 @@ extension ReadView {
     ) throws(StoreError) -> Bool {
         Self.check(plan, state.policyIndex)
         let (filter, dataset, start) = (ChangeFilter(plan, fields: fields), plan.dataset, cursor)
-        let begun = ChangeRow.Place(index: start.index.rawValue, part: start.part)
+        let begun = ChangeRow.Position(index: start.index.rawValue, part: start.part)
         var (left, scratch) = (max(1, examinedMax), [UInt8]())
         let isWhole = try ChangeRow.forEach(
             from: start.change == .max ? begun.next : begun, reader.transaction, databases[.changes]
@@ -28,7 +28,7 @@ extension ReadView {
             guard row.dataset == dataset else {
                 guard left > 0 else { return false }
                 left -= 1
-                cursor = ChangeCursor(row.place, change: .max, row.time)
+                cursor = ChangeCursor(row.position, change: .max, row.time)
                 return true
             }
             var changes = ByteReader(value)
@@ -39,7 +39,7 @@ extension ReadView {
                 let change: StoredChange
                 do throws(DecodingError) { change = try StoredChange(from: &changes) } catch { throw ChangeRow.damage }
                 count += 1
-                if row.place == begun, number <= start.change { continue }
+                if row.position == begun, number <= start.change { continue }
                 guard left > 0 else { return false }
                 left -= 1
                 let key = value.extracting(change.key)
@@ -49,13 +49,14 @@ extension ReadView {
                         throw ChangeRow.damage
                     }
                 }
-                if isTold { intake = try body(key, LogIndex(row.place.index)) }
+                if isTold { intake = try body(key, LogIndex(row.position.index)) }
                 guard intake != .refused else {
                     // With this row's time: that of a hidden change would show in when the cursor is too old.
-                    cursor = ChangeCursor(number == 0 ? row.place.previous : row.place, change: number &- 1, row.time)
+                    cursor = ChangeCursor(
+                        number == 0 ? row.position.previous : row.position, change: number &- 1, row.time)
                     return false
                 }
-                cursor = ChangeCursor(row.place, change: number, row.time)
+                cursor = ChangeCursor(row.position, change: number, row.time)
                 if intake == .last { return false }
             }
             return true
@@ -80,7 +81,7 @@ extension ReadView {
     /// The datasets that have changes of later entries, ascending. Nil if that takes more than `rowsMax` rows to find out.
     package func changedDatasets(after index: LogIndex, rowsMax: Int) throws(StoreError) -> [DatasetID]? {
         var (datasets, left) = ([DatasetID](), rowsMax)
-        let first = ChangeRow.Place(index: index.rawValue + 1, part: 0)
+        let first = ChangeRow.Position(index: index.rawValue + 1, part: 0)
         let isWhole = try ChangeRow.forEach(from: first, reader.transaction, databases[.changes]) {
             row, _ throws(StoreError) in
             if !datasets.contains(row.dataset) { datasets.append(row.dataset) }
@@ -99,7 +100,7 @@ extension ReadView {
 }
 
 extension ChangeCursor {
-    fileprivate init(_ place: ChangeRow.Place, change: UInt16, _ time: LogTime) {
-        self.init(index: LogIndex(place.index), part: place.part, change: change, time: time)
+    fileprivate init(_ position: ChangeRow.Position, change: UInt16, _ time: LogTime) {
+        self.init(index: LogIndex(position.index), part: position.part, change: change, time: time)
     }
 }

@@ -90,7 +90,7 @@ struct KeyRange {
 }
 
 /// A binary heap of places in something else. The caller says which of two comes first.
-struct PlaceHeap {
+struct RangeHeap {
     private var places: [Int]
 
     init(_ places: [Int], by precedes: (Int, Int) -> Bool) {

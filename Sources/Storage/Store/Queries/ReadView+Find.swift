@@ -144,7 +144,7 @@ extension ReadView {
         var places: [Int] = []
         for place in ranges.indices where try advance(place) { places.append(place) }
         search.effort.entries += ranges.count
-        var heap = PlaceHeap(places, by: precedes)
+        var heap = RangeHeap(places, by: precedes)
         while let place = heap.first {
             let head = heads[place]
             guard try take(head.span.bytes, sharedBytes: ranges[place].sharedBytes) else { break }

@@ -96,14 +96,15 @@ extension ReadView {
     }
 
     /// Reads the records of the smallest keys, ascending.
-    func read(_ found: FoundKeys, _ search: inout QueryPlan, examinedMax: Int, _ body: Found) throws(StoreError) -> ScanEnd
+    func read(_ found: FoundKeys, _ search: inout QueryPlan, examinedMax: Int, _ body: Found) throws(StoreError)
+        -> ScanEnd
     {
         search.effort.index = found.index
         let (bytes, places) = (found.bytes, found.places)
         func precedes(_ a: Int, _ b: Int) -> Bool {
             bytes.span.bytes.extracting(places[a]).order(bytes.span.bytes.extracting(places[b])) < 0
         }
-        var heap = PlaceHeap(Array(places.indices), by: precedes)
+        var heap = RangeHeap(Array(places.indices), by: precedes)
         let costMax = search.effort.cost + examinedMax
         while let place = heap.first {
             guard try visit(bytes.span.bytes.extracting(places[place]), &search, body), search.effort.cost < costMax

@@ -6,24 +6,24 @@ extension Applier {
     /// Takes a mark if it continues its log's last one, so that a mark which is sent twice counts once.
     ///
     /// It may pass over files: a node whose oldest files are gone goes on from the last mark of a restored state, or
-    /// from `Place.zero`, with the first file that it has.
+    /// from `Position.zero`, with the first file that it has.
     func take(
         _ mark: DisclosureMark, at entry: LogEntry, _ transaction: inout WriteTransaction
     ) throws(StoreError) -> CommandOutcome {
         // Releases of the earlier levels stop at such an entry.
         guard catalogue.level.logsDisclosures else { throw .unknownCommand(entry.index) }
-        let lastKey = UsageRows.lastPlaceKey(log: mark.log)
-        var last = DisclosureMark.Place.zero
+        let lastKey = UsageRows.lastPositionKey(log: mark.log)
+        var last = DisclosureMark.Position.zero
         if let value = try UsageRows.value(of: lastKey, transaction, databases) {
-            last = try UsageRows.place(decoding: value)
+            last = try UsageRows.position(decoding: value)
         }
-        guard mark.previous == last, mark.place > last else { return .catalogueChanged(["taken": false]) }
+        guard mark.previous == last, mark.position > last else { return .catalogueChanged(["taken": false]) }
 
-        var place = ByteWriter(capacity: 12)
-        place.write(mark.place)
-        try set(lastKey, to: place.bytes, in: .usage, &transaction)
+        var position = ByteWriter(capacity: 12)
+        position.write(mark.position)
+        try set(lastKey, to: position.bytes, in: .usage, &transaction)
         let stored = StoredMark(mark, time: entry.time)
-        try set(UsageRows.markKey(log: mark.log, mark.place), to: stored.encoded(), in: .usage, &transaction)
+        try set(UsageRows.markKey(log: mark.log, mark.position), to: stored.encoded(), in: .usage, &transaction)
         for sum in mark.usage { try add(sum, &transaction) }
         for sum in mark.agreements { try add(sum, ofLog: mark.log, &transaction) }
         if let newest = mark.agreements.map(\.day).max() {

@@ -4,26 +4,26 @@ import Core
 extension ReadView {
     /// The mark that the log's next one must continue; nil if it has none.
     package func lastMark(ofLog log: UInt64) throws(StoreError) -> StoredMark? {
-        guard let place = try UsageRows.value(of: UsageRows.lastPlaceKey(log: log), reader.transaction, databases)
+        guard let position = try UsageRows.value(of: UsageRows.lastPositionKey(log: log), reader.transaction, databases)
         else { return nil }
-        return try mark(ofLog: log, at: try UsageRows.place(decoding: place))
+        return try mark(ofLog: log, at: try UsageRows.position(decoding: position))
     }
 
     /// The last mark of each log, ascending by log.
     package func lastMarks() throws(StoreError) -> [StoredMark] {
         var marks: [StoredMark] = []
-        for row in try UsageRows.rows(UsageRows.key(.lastPlace), reader.transaction, databases) {
-            let place = try UsageRows.place(decoding: row.value)
-            marks.append(try mark(ofLog: UsageRows.log(endingKey: row.key), at: place))
+        for row in try UsageRows.rows(UsageRows.key(.lastPosition), reader.transaction, databases) {
+            let position = try UsageRows.position(decoding: row.value)
+            marks.append(try mark(ofLog: UsageRows.log(endingKey: row.key), at: position))
         }
         return marks
     }
 
-    /// The first `max` marks of the log after a place, ascending. All marks are after `Place.zero`.
+    /// The first `max` marks of the log after a place, ascending. All marks are after `Position.zero`.
     package func marks(
-        ofLog log: UInt64, after place: DisclosureMark.Place, max: Int
+        ofLog log: UInt64, after position: DisclosureMark.Position, max: Int
     ) throws(StoreError) -> [StoredMark] {
-        let start = UsageRows.markKey(log: log, place) + [0]
+        let start = UsageRows.markKey(log: log, position) + [0]
         let rows = try UsageRows.rows(UsageRows.markKey(log: log), from: start, max: max, reader.transaction, databases)
         return try rows.map { row throws(StoreError) in try UsageRows.mark(decoding: row) }
     }
@@ -53,8 +53,8 @@ extension ReadView {
         }
     }
 
-    private func mark(ofLog log: UInt64, at place: DisclosureMark.Place) throws(StoreError) -> StoredMark {
-        let key = UsageRows.markKey(log: log, place)
+    private func mark(ofLog log: UInt64, at position: DisclosureMark.Position) throws(StoreError) -> StoredMark {
+        let key = UsageRows.markKey(log: log, position)
         guard let value = try UsageRows.value(of: key, reader.transaction, databases) else {
             throw .corrupt(path: SummedDatabase.usage.name, what: "the last mark of a log is missing")
         }

@@ -37,10 +37,10 @@ package struct StoredMark: Equatable, Sendable {
         return out.bytes
     }
 
-    init(log: UInt64, place: DisclosureMark.Place, from reader: inout ByteReader) throws(DecodingError) {
+    init(log: UInt64, position: DisclosureMark.Position, from reader: inout ByteReader) throws(DecodingError) {
         time = LogTime(milliseconds: try reader.readInt64())
         mark = DisclosureMark(
-            log: log, node: try reader.readString16(), previous: try reader.readPlace(), place: place,
+            log: log, node: try reader.readString16(), previous: try reader.readPosition(), position: position,
             hash: try reader.copiedBytes(DisclosureMark.hashBytes))
         sumsHash = try reader.copiedBytes(DisclosureMark.hashBytes)
         guard !reader.isAtEnd else { return }
@@ -62,14 +62,14 @@ extension DisclosureMark {
 }
 
 extension ByteWriter {
-    mutating func write(_ place: DisclosureMark.Place) {
-        write(place.file)
-        write(place.bytes)
+    mutating func write(_ position: DisclosureMark.Position) {
+        write(position.file)
+        write(position.bytes)
     }
 }
 
 extension ByteReader {
-    mutating func readPlace() throws(DecodingError) -> DisclosureMark.Place {
-        DisclosureMark.Place(file: try readUInt32(), bytes: try readUInt64())
+    mutating func readPosition() throws(DecodingError) -> DisclosureMark.Position {
+        DisclosureMark.Position(file: try readUInt32(), bytes: try readUInt64())
     }
 }

@@ -13,7 +13,7 @@ import LMDB
 enum UsageRows {
     typealias Row = (key: [UInt8], value: [UInt8])
 
-    enum Kind: UInt8 { case lastPlace, mark, month, charge }
+    enum Kind: UInt8 { case lastPosition, mark, month, charge }
 
     // MARK: Keys
 
@@ -24,13 +24,13 @@ enum UsageRows {
         return out.bytes
     }
 
-    static func lastPlaceKey(log: UInt64) -> [UInt8] { key(.lastPlace) { $0.write(log) } }
+    static func lastPositionKey(log: UInt64) -> [UInt8] { key(.lastPosition) { $0.write(log) } }
 
     /// Without a place, what the keys of all the log's marks begin with.
-    static func markKey(log: UInt64, _ place: DisclosureMark.Place? = nil) -> [UInt8] {
+    static func markKey(log: UInt64, _ position: DisclosureMark.Position? = nil) -> [UInt8] {
         key(.mark) { out in
             out.write(log)
-            if let place { out.write(place) }
+            if let position { out.write(position) }
         }
     }
 
@@ -96,8 +96,8 @@ enum UsageRows {
         }
     }
 
-    static func place(decoding value: [UInt8]) throws(StoreError) -> DisclosureMark.Place {
-        try decode(value) { reader throws(DecodingError) in try reader.readPlace() }
+    static func position(decoding value: [UInt8]) throws(StoreError) -> DisclosureMark.Position {
+        try decode(value) { reader throws(DecodingError) in try reader.readPosition() }
     }
 
     /// The log with which the key of a last place or of a charge ends.
@@ -106,8 +106,8 @@ enum UsageRows {
     static func mark(decoding row: Row) throws(StoreError) -> StoredMark {
         try decode(row.key + row.value) { reader throws(DecodingError) in
             _ = try reader.readUInt8()
-            let log = try reader.readUInt64(), place = try reader.readPlace()
-            return try StoredMark(log: log, place: place, from: &reader)
+            let log = try reader.readUInt64(), position = try reader.readPosition()
+            return try StoredMark(log: log, position: position, from: &reader)
         }
     }
 

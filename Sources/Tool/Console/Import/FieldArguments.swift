@@ -1,4 +1,5 @@
 import Core
+import Inference
 import Localization
 import Records
 import Tabular

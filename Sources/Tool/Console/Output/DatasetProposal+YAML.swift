@@ -1,7 +1,7 @@
 import Core
+import Inference
 import Localization
 import Records
-import Tabular
 
 extension DatasetProposal {
     /// The dataset's file for `kho apply`, with a field a line. Comments say what a person should check.

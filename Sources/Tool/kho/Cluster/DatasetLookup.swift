@@ -1,5 +1,6 @@
 import Console
 import Core
+import Inference
 import KhoClient
 import Localization
 import Synchronization

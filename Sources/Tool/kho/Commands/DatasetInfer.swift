@@ -2,6 +2,7 @@ import ArgumentParser
 import Console
 import Core
 import Glibc
+import Inference
 import Localization
 import Tabular
 

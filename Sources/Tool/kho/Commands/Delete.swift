@@ -1,8 +1,8 @@
 import ArgumentParser
 import Console
+import Inference
 import KhoClient
 import Localization
-import Tabular
 
 /// `kho delete`
 struct DeleteCommand: AsyncParsableCommand {

@@ -4,6 +4,7 @@ import Core
 import DemoData
 import Harness
 import Imports
+import Inference
 import KhoClient
 import Localization
 import Tabular

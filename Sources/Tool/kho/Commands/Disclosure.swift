@@ -227,7 +227,7 @@ struct DisclosureCommand: ParsableCommand {
             }
             let keptFrom = LocalDay(rawValue: Int32(clamping: page.keptFrom))
             return .of(copy, keptFrom: keptFrom, isCopy: true) { log, place in
-                Array(byLog[log, default: []].drop { $0.mark.place <= place })
+                Array(byLog[log, default: []].drop { $0.mark.position <= place })
             }
         }
 

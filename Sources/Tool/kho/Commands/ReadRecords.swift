@@ -1,7 +1,7 @@
 import ArgumentParser
 import Console
+import Inference
 import KhoClient
-import Tabular
 
 /// What every command about records takes beside the cluster.
 struct DisclosureOptions: ParsableArguments {

@@ -1,6 +1,7 @@
 import Console
 import Core
 import Glibc
+import Inference
 import KhoClient
 import Localization
 import Tabular

@@ -2,7 +2,7 @@ import Console
 import Core
 import Glibc
 import Imports
-import Tabular
+import Inference
 
 /// The files that an import writes beside its own: the rejects, and how far it is. The rejects first: what the state
 /// calls settled must be in their file.

@@ -1,8 +1,8 @@
 import Console
 import Core
+import Inference
 import KhoClient
 import Records
-import Tabular
 
 /// The first records of a dry run, with the values that an import would store.
 struct ImportSample {

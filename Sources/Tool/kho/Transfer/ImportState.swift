@@ -2,9 +2,9 @@ import Console
 import Core
 import Glibc
 import Imports
+import Inference
 import JSON
 import Localization
-import Tabular
 
 /// How far an import has come, durably, and how it reads its file: in `FILE.kho-import`, or in the user's folder for such states.
 ///

@@ -2,6 +2,7 @@ import Console
 import Core
 import Glibc
 import Imports
+import Inference
 import KhoClient
 import Localization
 import Tabular

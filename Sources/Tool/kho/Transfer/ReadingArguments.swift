@@ -1,5 +1,6 @@
 import ArgumentParser
 import Imports
+import Inference
 import Tabular
 
 /// What somebody says of a file that is read. Each is asked for by name where the file leaves it open, so `--help-hidden`

@@ -144,14 +144,14 @@ enum StewardsWorkload {
 
     /// Two clients often continue the same mark, and only one may count.
     private static func mark(_ usage: ModelUsage, _ dice: inout Dice) -> Command {
-        let log = dice.below(usage.places.count)
-        let previous = dice.permille(900) ? usage.places[log] : .zero
-        let place = DisclosureMark.Place(
+        let log = dice.below(usage.positions.count)
+        let previous = dice.permille(900) ? usage.positions[log] : .zero
+        let position = DisclosureMark.Position(
             file: max(1, previous.file + UInt32(dice.below(2))), bytes: previous.bytes + dice.within(1...100))
         let reader = UsageKey(owner: "a", dataset: "things", principal: "consumer/b/sys")
         return .mark(
             DisclosureMark(
-                log: UInt64(log), node: "q\(log)", previous: previous, place: place,
+                log: UInt64(log), node: "q\(log)", previous: previous, position: position,
                 hash: [UInt8](repeating: 5, count: DisclosureMark.hashBytes),
                 usage: [.init(day: day, key: reader, counts: ReadCounts(requests: dice.within(1...1_000)))],
                 agreements: [.init(day: day, agreement: "g0", records: dice.within(1...1_000))]))

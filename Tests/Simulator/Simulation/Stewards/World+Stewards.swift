@@ -17,8 +17,8 @@ extension World {
     func audit(_ view: borrowing ReadView, of node: NodeID) throws(StoreError) {
         let index = view.state.position.index
         var usage = ModelUsage()
-        for log in usage.places.indices {
-            usage.places[log] = try view.lastMark(ofLog: UInt64(log))?.mark.place ?? .zero
+        for log in usage.positions.indices {
+            usage.positions[log] = try view.lastMark(ofLog: UInt64(log))?.mark.position ?? .zero
         }
         for sum in try view.usage(year: StewardsWorkload.year, months: 1...12) { usage.requests += sum.counts.requests }
         for sum in try view.charges(toAgreement: "g0", on: StewardsWorkload.day) { usage.charged += sum.records }

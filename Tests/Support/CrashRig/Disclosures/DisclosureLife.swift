@@ -74,9 +74,9 @@ final class DisclosureLife: Sendable {
     private func propose(from log: DisclosureLog) throws(DiskError) {
         while let number = log.logThatLacksMarks {
             for mark in try log.missingMarks(ofLog: number, after: marks(of: number).last) {
-                let last = marks(of: number).last?.place ?? .zero
-                guard mark.previous == last, mark.place > last else {
-                    return complaints.withLock { $0.append("the mark at \(mark.place) does not continue \(last)") }
+                let last = marks(of: number).last?.position ?? .zero
+                guard mark.previous == last, mark.position > last else {
+                    return complaints.withLock { $0.append("the mark at \(mark.position) does not continue \(last)") }
                 }
                 marks.withLock { $0.append(mark) }
             }
@@ -86,8 +86,8 @@ final class DisclosureLife: Sendable {
     private func tidy(_ log: DisclosureLog) throws(DiskError) {
         let now = time.load(ordering: .sequentiallyConsistent)
         let today = LocalDay(at: now)
-        try log.tidy(on: today) { number, place in
-            marks(of: number).filter { $0.place > place }.prefix(2).map {
+        try log.tidy(on: today) { number, position in
+            marks(of: number).filter { $0.position > position }.prefix(2).map {
                 KeptMark($0, sumsHash: [], days: today...today, time: now)
             }
         }

@@ -74,7 +74,7 @@ package struct DisclosureRig: Sendable {
             while try reader.next({ bytes += $0 }) != nil {}
             if reader.restBytes > 0 { objections.append("\(file.name) has a torn line") }
             keys += Self.lines(bytes[...]).flatMap(\.keys.texts).compactMap(\.self)
-            if !Self.cover(life.marks(of: file.log).filter { $0.place.file == file.number }, bytes) {
+            if !Self.cover(life.marks(of: file.log).filter { $0.position.file == file.number }, bytes) {
                 objections.append("the marks of \(file.name) do not equal its lines")
             }
         }
@@ -86,7 +86,7 @@ package struct DisclosureRig: Sendable {
     private static func cover(_ marks: [DisclosureMark], _ bytes: [UInt8]) -> Bool {
         var start = 0
         for mark in marks {
-            let end = Int(mark.place.bytes)
+            let end = Int(mark.position.bytes)
             guard end <= bytes.count, mark.hash == SHA256.digest(of: Array(bytes[..<end])).bytes else { return false }
             var sums = MarkSums()
             for line in lines(bytes[start..<end]) { sums.add(line) }

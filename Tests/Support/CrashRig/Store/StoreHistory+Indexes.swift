@@ -47,7 +47,7 @@ extension StoreHistory {
         let reader = UsageKey(owner: "a", dataset: "units", principal: "consumer/a/sys")
         let mark = DisclosureMark(
             log: 7, node: "q1", previous: file == 1 ? .zero : .init(file: file - 1, bytes: 100),
-            place: .init(file: file, bytes: 100), hash: [UInt8](repeating: 5, count: DisclosureMark.hashBytes),
+            position: .init(file: file, bytes: 100), hash: [UInt8](repeating: 5, count: DisclosureMark.hashBytes),
             usage: [.init(day: day, key: reader, counts: ReadCounts(requests: 1))],
             agreements: [.init(day: day, agreement: "g", records: 2)])
         guard try apply(.mark(mark)) == .catalogueChanged(["taken": true]) else { throw failure("a mark is not taken") }
