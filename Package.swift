@@ -46,8 +46,8 @@ let product: [Target] = [
         "Sources/Tool/kho",
         uses: [
             "Console", "DemoData", "OpenAPI", "Imports", "Inference", "Reports", "Localization", "Tabular", "Node",
-            "Backup", "Disclosures", "KhoClient", "Wire", "Tokens", "Access", "Catalogue", "Records", "Configuration",
-            "Cryptography", "JSON", "Core", "CKhoPlatform", "Harness", arguments,
+            "Backup", "Disclosures", "AdminClient", "AdminWire", "KhoClient", "Wire", "Tokens", "Access", "Catalogue",
+            "Records", "Configuration", "Cryptography", "JSON", "Core", "CKhoPlatform", "Harness", arguments,
         ], settings: unoptimized),
     module(
         "Sources/Tool/Console",
@@ -62,15 +62,16 @@ let product: [Target] = [
     module(
         "Sources/HTTP/HTTPGateway",
         uses: [
-            "OpenAPI", "Imports", "Inference", "Reports", "Localization", "Tabular", "KhoClient", "Wire", "Transport",
-            "Records", "Configuration", "Prometheus", "JSON", "Core", http1, log, nio, tls,
+            "OpenAPI", "Imports", "Inference", "Reports", "Localization", "Tabular", "AdminWire", "KhoClient", "Wire",
+            "ServerSockets", "Transport", "Records", "Configuration", "Prometheus", "JSON", "Core", http1, log, nio,
+            tls,
         ]),
 
     // Formats: files, reports and languages.
     module("Sources/Formats/OpenAPI", uses: ["Tabular", "Records", "Core"]),
     module("Sources/Formats/Imports", uses: ["Inference", "Tabular", "KhoClient", "Core"]),
     module("Sources/Formats/Inference", uses: ["Tabular", "Catalogue", "Records", "JSON", "Core"]),
-    module("Sources/Formats/Reports", uses: ["Localization", "Tabular", "Wire", "Records", "Core"]),
+    module("Sources/Formats/Reports", uses: ["Localization", "Tabular", "AdminWire", "Records", "Core"]),
     module("Sources/Formats/Localization", uses: ["Core", "Resources"]),
     module("Sources/Formats/Tabular", uses: ["Wire", "Records", "JSON", "Core", "CExpat", "CZlib"]),
 
@@ -80,18 +81,22 @@ let product: [Target] = [
         "Sources/Server/Node",
         uses: [
             "QueryService", "Stewardship", "Reads", "Peers", "Admission", "Replica", "Raft", "Backup", "Disclosures",
-            "SegmentLog", "Store", "Wire", "Transport", "Tokens", "Access", "Catalogue", "Records", "Configuration",
-            "Cryptography", "Prometheus", "JSON", "Core", "CKhoPlatform", "CZlib", http1, log, nio, tls,
+            "SegmentLog", "Store", "AdminWire", "Wire", "ServerSockets", "Transport", "Tokens", "Access", "Catalogue",
+            "Records", "Configuration", "Cryptography", "Prometheus", "JSON", "Core", "CKhoPlatform", "CZlib", http1,
+            log, nio, tls,
         ]),
     module(
         "Sources/Server/QueryService",
         uses: [
-            "Stewardship", "Reads", "Replica", "Disclosures", "Store", "Wire", "TLSServer", "Transport", "Tokens",
-            "Access", "Catalogue", "Records", "Cryptography", "Core", nio,
+            "Stewardship", "Reads", "Replica", "Disclosures", "Store", "Wire", "TLSServer", "ServerSockets",
+            "Transport", "Tokens", "Access", "Catalogue", "Records", "Cryptography", "Core", nio,
         ]),
     module(
         "Sources/Server/Stewardship",
-        uses: ["Replica", "Disclosures", "Store", "Wire", "Access", "Catalogue", "Records", "Cryptography", "Core"]),
+        uses: [
+            "Replica", "Disclosures", "Store", "AdminWire", "Wire", "Access", "Catalogue", "Records", "Cryptography",
+            "Core",
+        ]),
     module("Sources/Server/Reads", uses: ["Store", "Wire", "Access", "Records", "Core"]),
 
     // Consensus: replication.
@@ -110,11 +115,14 @@ let product: [Target] = [
         uses: ["Core", "CKhoPlatform", "CLMDB"], exclude: ["Pages/README.md"], settings: strict),
 
     // Protocol: KHO/1 and its client.
+    module("Sources/Protocol/AdminClient", uses: ["AdminWire", "KhoClient", "Wire", "Core"]),
+    module("Sources/Protocol/AdminWire", uses: ["Wire", "Core"], settings: strict),
     module("Sources/Protocol/KhoClient", uses: ["Wire", "Transport", "Records", "Core", nio, tls]),
     module("Sources/Protocol/Wire", uses: ["Records", "Core"], settings: strict),
     module("Sources/Protocol/TLSServer", uses: ["CTLSServer", "Transport", "Core", nio]),
     cModule("Sources/Protocol/CTLSServer", uses: [tls]),
-    module("Sources/Protocol/Transport", uses: ["Core", "CKhoPlatform", "CEpoll", nio, tls]),
+    module("Sources/Protocol/ServerSockets", uses: ["Core", "CKhoPlatform", "CEpoll", nio, tls]),
+    module("Sources/Protocol/Transport", uses: ["Core", nio, tls]),
 
     // Model: records, the catalogue and rights.
     module("Sources/Model/Tokens", uses: ["Catalogue", "Records", "Cryptography", "Core"]),
@@ -153,8 +161,8 @@ let tools: [Target] = [
     module(
         "Bench/Targets", named: "BenchTargets",
         uses: [
-            "LMDB", "KhoClient", "Wire", "TLSServer", "Transport", "Records", "Core", "BenchLoad", "BenchMeasure",
-            "Harness", nio,
+            "LMDB", "AdminClient", "AdminWire", "KhoClient", "Wire", "TLSServer", "Transport", "Records", "Core",
+            "BenchLoad", "BenchMeasure", "Harness", nio,
         ]),
     module(
         "Bench/Load", named: "BenchLoad",
@@ -173,7 +181,8 @@ let tools: [Target] = [
     module(
         "Cluster/Scenarios",
         uses: [
-            "Console", "KhoClient", "Records", "Configuration", "JSON", "Core", "Faults", "Harness",
+            "Console", "AdminClient", "AdminWire", "KhoClient", "Records", "Configuration", "JSON", "Core", "Faults",
+            "Harness",
         ], exclude: ["Files"]),
     module("Cluster/Faults", uses: ["Core", "Harness"]),
     module("Cluster/Checks", uses: ["JSON", "Core"]),
@@ -208,15 +217,18 @@ let testTargets: [Target] = [
     tests(
         "Tests/ProcessTests",
         uses: [
-            "kho", "Console", "DemoData", "Imports", "Inference", "Localization", "Tabular", "KhoClient", "Wire",
-            "Transport", "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport", "TestSeed",
+            "kho", "Console", "DemoData", "Imports", "Inference", "Localization", "Tabular", "AdminClient", "AdminWire",
+            "KhoClient", "Wire", "Transport", "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport",
+            "TestSeed",
         ]),
     tests(
         "Tests/ManualTests",
         uses: ["kho", "kho-http", "khod", "Core", "Harness", "kho-steps"], exclude: ["apart", "session", "systemctl"]),
     tests(
         "Tests/ConformanceTests",
-        uses: ["kho", "DemoData", "khod", "KhoClient", "JSON", "Core", "Harness", "kho-steps"], exclude: ["kho-steps"]),
+        uses: [
+            "kho", "DemoData", "khod", "AdminClient", "AdminWire", "KhoClient", "JSON", "Core", "Harness", "kho-steps",
+        ], exclude: ["kho-steps"]),
     tests(
         "Tests/ReleasedTests",
         uses: ["kho", "Console", "kho-http", "Tabular", "khod", "JSON", "Core", "Harness"], exclude: ["Clients"]),
@@ -227,16 +239,16 @@ let testTargets: [Target] = [
         "Tests/Fuzz", named: "FuzzTests",
         uses: [
             "HTTPGateway", "Inference", "Tabular", "QueryService", "Stewardship", "Peers", "Admission", "Replica",
-            "Raft", "Backup", "SegmentLog", "Store", "LMDB", "Wire", "Tokens", "Catalogue", "Records", "Configuration",
-            "JSON", "Core", "Checks",
+            "Raft", "Backup", "SegmentLog", "Store", "LMDB", "AdminWire", "Wire", "Tokens", "Catalogue", "Records",
+            "Configuration", "JSON", "Core", "Checks",
         ], exclude: ["README.md", "run", "Driver", "Cases"]),
 
     // Tool.
     tests(
         "Tests/Tool/KhoTests",
         uses: [
-            "kho", "Console", "Imports", "Inference", "Localization", "Node", "Disclosures", "KhoClient", "Catalogue",
-            "Records", "JSON", "Core", arguments,
+            "kho", "Console", "Imports", "Inference", "Localization", "Node", "Disclosures", "AdminClient", "AdminWire",
+            "KhoClient", "Catalogue", "Records", "JSON", "Core", arguments,
         ]),
     tests(
         "Tests/Tool/ConsoleTests",
@@ -250,16 +262,16 @@ let testTargets: [Target] = [
     tests(
         "Tests/HTTP/HTTPGatewayTests",
         uses: [
-            "kho-http", "HTTPGateway", "OpenAPI", "Imports", "Inference", "Reports", "KhoClient", "Wire", "Transport",
-            "Records", "Configuration", "JSON", "Core", "Harness", "TestTLS", "TestSupport", "TestSeed", http1, nio,
-            tls,
+            "kho-http", "HTTPGateway", "OpenAPI", "Imports", "Inference", "Reports", "AdminWire", "KhoClient", "Wire",
+            "Transport", "Records", "Configuration", "JSON", "Core", "Harness", "TestTLS", "TestSupport", "TestSeed",
+            http1, nio, tls,
         ]),
 
     // Formats.
     tests("Tests/Formats/ImportsTests", uses: ["Imports", "Inference", "Tabular", "KhoClient", "Core"]),
     tests(
         "Tests/Formats/ReportsTests",
-        uses: ["Reports", "Localization", "Tabular", "Wire", "Records", "Core", "TestSupport"]),
+        uses: ["Reports", "Localization", "Tabular", "AdminWire", "Records", "Core", "TestSupport"]),
     tests("Tests/Formats/LocalizationTests", uses: ["Localization", "Tabular", "Records", "Core"]),
     tests(
         "Tests/Formats/TabularTests",
@@ -272,25 +284,27 @@ let testTargets: [Target] = [
     tests(
         "Tests/Server/NodeTests",
         uses: [
-            "Node", "QueryService", "Reads", "Replica", "Raft", "Backup", "Disclosures", "SegmentLog", "Store", "Wire",
-            "Transport", "Tokens", "Catalogue", "Records", "Configuration", "Cryptography", "Core", "Harness",
-            "TestTLS", "TestSupport", log, nio, nioEmbedded,
+            "Node", "QueryService", "Reads", "Replica", "Raft", "Backup", "Disclosures", "SegmentLog", "Store",
+            "AdminWire", "Wire", "Transport", "Tokens", "Catalogue", "Records", "Configuration", "Cryptography", "Core",
+            "Harness", "TestTLS", "TestSupport", log, nio, nioEmbedded,
         ]),
     tests(
         "Tests/Server/QueryServiceTests",
         uses: [
-            "QueryService", "Reads", "Replica", "Disclosures", "SegmentLog", "Store", "KhoClient", "Wire", "TLSServer",
-            "Transport", "Tokens", "Catalogue", "Records", "Cryptography", "Core", "TestTLS", "TestSupport", nio,
+            "QueryService", "Reads", "Replica", "Disclosures", "SegmentLog", "Store", "AdminWire", "KhoClient", "Wire",
+            "TLSServer", "Transport", "Tokens", "Catalogue", "Records", "Cryptography", "Core", "TestTLS",
+            "TestSupport", nio,
         ]),
     tests(
         "Tests/Server/StewardshipTests",
-        uses: ["Stewardship", "Store", "Wire", "Catalogue", "Records", "Cryptography", "Core"]),
+        uses: ["Stewardship", "Store", "AdminWire", "Wire", "Catalogue", "Records", "Cryptography", "Core"]),
 
     // Consensus.
     tests(
         "Tests/Consensus/PeersTests",
         uses: [
-            "Peers", "Admission", "Transport", "Core", "Harness", "TestTLS", "TestSupport", "TestSeed", log, nio, tls,
+            "Peers", "Admission", "ServerSockets", "Transport", "Core", "Harness", "TestTLS", "TestSupport", "TestSeed",
+            log, nio, tls,
         ]),
     tests("Tests/Consensus/AdmissionTests", uses: ["Admission", "Core"]),
     tests(
@@ -318,8 +332,11 @@ let testTargets: [Target] = [
     // Protocol.
     tests(
         "Tests/Protocol/KhoClientTests",
-        uses: ["KhoClient", "Wire", "Transport", "Records", "Core", "TestTLS", "TestSupport", "TestSeed", nio, tls]),
-    tests("Tests/Protocol/WireTests", uses: ["Wire", "Records", "Core", "TestSeed"]),
+        uses: [
+            "AdminClient", "AdminWire", "KhoClient", "Wire", "Transport", "Records", "Core", "TestTLS", "TestSupport",
+            "TestSeed", nio, tls,
+        ]),
+    tests("Tests/Protocol/WireTests", uses: ["AdminWire", "Wire", "Records", "Core", "TestSeed"]),
 
     // Model.
     tests("Tests/Model/TokensTests", uses: ["Tokens", "Catalogue", "Cryptography", "Core", "TestTLS", "TestSupport"]),
@@ -349,7 +366,7 @@ let testTargets: [Target] = [
         ]),
     tests(
         "Tests/Cluster/FaultTests",
-        uses: ["KhoClient", "Configuration", "Core", "Scenarios", "Faults", "Checks", "Harness"]),
+        uses: ["AdminWire", "KhoClient", "Configuration", "Core", "Scenarios", "Faults", "Checks", "Harness"]),
     tests("Tests/Cluster/ChecksTests", uses: ["Core", "Checks"]),
     tests("Tests/Simulator/SimulatorTests", uses: ["Core", "kho-sim", "Simulation", "TestSeed"]),
     tests("Tests/Simulator/SearchTests", uses: ["Search"]),

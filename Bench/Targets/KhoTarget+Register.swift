@@ -1,3 +1,4 @@
+import AdminWire
 import BenchLoad
 import Core
 import Harness

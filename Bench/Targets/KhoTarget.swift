@@ -1,3 +1,5 @@
+import AdminClient
+import AdminWire
 import BenchLoad
 import BenchMeasure
 import Core

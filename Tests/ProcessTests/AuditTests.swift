@@ -1,3 +1,4 @@
+import AdminClient
 import Console
 import Core
 import DemoData

@@ -1,3 +1,4 @@
+import AdminClient
 import Core
 import DemoData
 import Glibc

@@ -44,17 +44,17 @@ import Testing
         "Foundation": [],
         "FoundationEssentials": [],
         "CLMDB": ["LMDB"],
-        "CEpoll": ["Transport"],
+        "CEpoll": ["ServerSockets"],
         "COpenSSL": ["Cryptography"],
         "Resources": ["DemoData", "Localization"],
         "Yams": ["Console"],
         "ArgumentParser": ["kho", "khod", "kho-http"],
         "NIOHTTP1": ["HTTPGateway", "Node"],
         "CTLSServer": ["TLSServer"],
-        "NIOCore": ["KhoClient", "QueryService", "TLSServer", "Peers", "Transport", "Node", "HTTPGateway"],
+        "NIOCore": ["KhoClient", "QueryService", "TLSServer", "ServerSockets", "Peers", "Transport", "Node", "HTTPGateway"],
         "NIOPosix": ["KhoClient", "QueryService", "Peers", "Transport", "Node", "HTTPGateway"],
-        "NIOSSL": ["KhoClient", "Peers", "Transport", "Node", "HTTPGateway"],
-        "NIOTLS": ["KhoClient", "Peers", "Transport", "Node", "HTTPGateway"],
+        "NIOSSL": ["KhoClient", "ServerSockets", "Peers", "Transport", "Node", "HTTPGateway"],
+        "NIOTLS": ["KhoClient", "ServerSockets", "Peers", "Transport", "Node", "HTTPGateway"],
     ]
 
     @Test func librariesStayInTheirModules() throws {

@@ -1,3 +1,4 @@
+import AdminWire
 import KhoClient
 
 /// The dataset that consumers copy, and a second one for the writers' receipts. Both keep their changes.

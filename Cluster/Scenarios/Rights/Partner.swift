@@ -1,3 +1,5 @@
+import AdminClient
+import AdminWire
 import Core
 import KhoClient
 

@@ -1,3 +1,4 @@
+import AdminWire
 import KhoClient
 
 /// What a scenario's partner may see of the register: no more than one agreement, which an administrator changes while the run goes on.

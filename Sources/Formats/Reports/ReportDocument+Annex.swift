@@ -1,5 +1,5 @@
+import AdminWire
 import Localization
-import Wire
 
 extension ReportDocument {
     /// The listed datasets by owner, numbered, and their fields by how they are shared. Unlisted ones are no part

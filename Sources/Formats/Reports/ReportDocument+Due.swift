@@ -1,6 +1,6 @@
+import AdminWire
 import Localization
 import Records
-import Wire
 
 extension ReportDocument {
     /// A row for each duty, by agency.

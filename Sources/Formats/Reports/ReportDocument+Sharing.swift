@@ -1,5 +1,5 @@
+import AdminWire
 import Localization
-import Wire
 
 extension ReportDocument {
     /// The statistics of a month.

@@ -1,11 +1,11 @@
+import AdminWire
 import Core
+import KhoClient
 import Wire
 
 /// Asks the administration port of a cluster's nodes, one after the other until one can answer.
 package final class AdminClient: Sendable {
-    let settings: KhoSettings
-    let connector: Connector
-    private let requester: Requester
+    private let requester: AdminRequester
 
     /// An answer, with the form in which it came.
     package struct Reply<Answer: AdminValue>: Sendable {
@@ -25,9 +25,7 @@ package final class AdminClient: Sendable {
 
     /// `endpoints`: administration ports as `host:port`, tried in turn. Connects with the first call.
     package init(endpoints: [String], tls: KhoTLS, settings: KhoSettings = KhoSettings()) throws(KhoError) {
-        self.settings = settings
-        connector = try Connector(endpoints: endpoints, port: .administration, tls: tls, settings: settings)
-        requester = Requester(connector: connector)
+        requester = try AdminRequester(endpoints: endpoints, tls: tls, settings: settings)
     }
 
     /// Calls a method. A node that says UNAVAILABLE, for instance since it is not the leader, passes the call on to the
@@ -51,20 +49,24 @@ package final class AdminClient: Sendable {
         return try Reply(try await send(message, isRepeatable: isRepeatable, deadline: deadline), to: call)
     }
 
+    /// Calls a steward method as an administrator, for every agency.
+    package func steward(
+        _ method: StewardMethod, _ body: Document = .null, deadline: Duration? = nil
+    ) async throws(KhoError) -> Document {
+        try await call(.stewardship, StewardshipRequest(method: method, body: body), deadline: deadline)
+    }
+
     /// Sends a request as it is, and checks neither it nor the answer.
     package func send(_ request: AdminRequest, isRepeatable: Bool, deadline: Duration? = nil) async throws(KhoError) -> AdminReply {
-        guard request.method.utf8.count <= Limits.nameBytes else { throw .invalid("a method's name has at most \(Limits.nameBytes) bytes") }
-        var attempt = Attempt(deadline: .after(deadline ?? settings.deadline), isRepeatable ? .always : .never)
-        let body = request.encodedBody
-        let answer = try await requester.call(.adminRequest, &attempt) { _ in body }
-        return try answer.decoded(as: AdminReply.self, .adminReply)
+        try await requester.send(request, isRepeatable: isRepeatable, deadline: deadline)
     }
 
     /// The node that the client is connected to; connects if need be.
-    package func node() async throws(KhoError) -> String {
-        try await connector.connection(by: .after(settings.deadline)).welcome.node
-    }
+    package func node() async throws(KhoError) -> String { try await requester.welcome().node }
+
+    /// The node's clock when it greeted this client, in milliseconds since 1970; connects if need be.
+    package func nodeTime() async throws(KhoError) -> Int64 { try await requester.welcome().time }
 
     /// Ends the connection; calls under way fail.
-    package func close() { connector.close() }
+    package func close() { requester.close() }
 }

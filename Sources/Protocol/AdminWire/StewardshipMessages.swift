@@ -1,4 +1,5 @@
 import Core
+import Wire
 
 /// The request of `stewardship`: what STEWARD asks on the client port.
 package struct StewardshipRequest: AdminRequestBody {

@@ -25,12 +25,3 @@ extension KhoClient {
         return try answer.decoded(as: StewardReply.self, .stewardReply).body
     }
 }
-
-extension AdminClient {
-    /// Calls a steward method as an administrator, for every agency.
-    package func steward(
-        _ method: StewardMethod, _ body: Document = .null, deadline: Duration? = nil
-    ) async throws(KhoError) -> Document {
-        try await call(.stewardship, StewardshipRequest(method: method, body: body), deadline: deadline)
-    }
-}

@@ -7,10 +7,3 @@ extension KhoClient {
         try await connector.connection(by: .after(settings.deadline)).welcome.time
     }
 }
-
-extension AdminClient {
-    /// The node's clock when it greeted this client, in milliseconds since 1970; connects if need be.
-    package func nodeTime() async throws(KhoError) -> Int64 {
-        try await connector.connection(by: .after(settings.deadline)).welcome.time
-    }
-}

@@ -7,8 +7,8 @@ extension CertificateName {
     /// it only of a certificate that the TLS handshake has verified.
     package init?(certificate: NIOSSLCertificate) {
         var found: CertificateName?
-        for entry in certificate._subjectAlternativeNames() where entry.nameType == .uri {
-            let uri = entry.contents.withUnsafeBufferPointer { String(decoding: $0, as: UTF8.self) }
+        for entry in CertificateFields(certificate).alternativeNames where entry.kind == .uri {
+            let uri = String(decoding: entry.bytes, as: UTF8.self)
             guard uri.utf8.starts(with: "kho:".utf8) else { continue }
             guard found == nil, let name = CertificateName(uri: uri) else { return nil }
             found = name
@@ -48,12 +48,11 @@ package struct TLSPeer: Equatable, Sendable {
     /// The host names and IP addresses that the other end's certificate is for. Known before it is believed.
     package static func hosts(pipeline: ChannelPipeline.SynchronousOperations) -> [String] {
         guard let certificate = try? pipeline.nioSSL_peerCertificate() else { return [] }
-        return certificate._subjectAlternativeNames().compactMap { entry in
-            let bytes = entry.contents.withUnsafeBufferPointer { Array($0) }
-            return switch entry.nameType {
+        return CertificateFields(certificate).alternativeNames.compactMap { kind, bytes in
+            switch kind {
             case .dnsName: String(decoding: bytes, as: UTF8.self)
             case .ipAddress: try? SocketAddress(packedIPAddress: ByteBuffer(bytes: bytes), port: 0).ipAddress
-            default: nil
+            case .uri: nil
             }
         }
     }

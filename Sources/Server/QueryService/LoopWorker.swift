@@ -6,11 +6,11 @@ import Disclosures
 import NIOCore
 import Reads
 import Replica
+import ServerSockets
 import Stewardship
 import Store
 import TLSServer
 import Tokens
-import Transport
 import Wire
 
 /// What the connections of one event loop share: the requests that wait for a barrier, the access plans, one snapshot for all that are

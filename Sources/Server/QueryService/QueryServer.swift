@@ -6,6 +6,7 @@ import NIOCore
 import NIOPosix
 import Reads
 import Replica
+import ServerSockets
 import Stewardship
 import Store
 import Synchronization

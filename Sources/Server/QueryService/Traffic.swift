@@ -1,4 +1,4 @@
-import Transport
+import ServerSockets
 
 /// Tells when a connection has fallen idle, and reports what it frees. A value that is asked once a second.
 struct Traffic {

@@ -1,8 +1,8 @@
+import AdminWire
 import Catalogue
 import Core
 import Glibc
 import Records
-import Wire
 
 /// The method `catalogue`: what every registered system may know of listed datasets.
 struct ListedDatasets {

@@ -1,6 +1,6 @@
+import AdminWire
 import Catalogue
 import Core
-import Wire
 
 /// The method `agreements`: agreements as their two parties and administrators see them.
 struct SeenAgreements {

@@ -4,7 +4,7 @@ import NIOCore
 import NIOPosix
 import Testing
 
-@testable import Transport
+@testable import ServerSockets
 
 /// An event loop that looks at its sockets before it sleeps.
 @Suite(.timeLimit(.minutes(1))) struct BusyPollingTests {

@@ -4,7 +4,7 @@ import NIOPosix
 import TestSupport
 import Testing
 
-@testable import Transport
+@testable import ServerSockets
 
 /// A server accepts as many connections as it may have, and goes on when the system has no descriptor for a while.
 @Suite struct ConnectionLimitTests {

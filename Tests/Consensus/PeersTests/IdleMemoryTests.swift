@@ -7,7 +7,7 @@ import TestSupport
 import TestTLS
 import Testing
 
-@testable import Transport
+@testable import ServerSockets
 
 /// A connection goes on as before after its buffers were freed.
 @Suite struct IdleMemoryTests {

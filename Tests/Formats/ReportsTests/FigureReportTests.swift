@@ -1,9 +1,9 @@
+import AdminWire
 import Core
 import Localization
 import Records
 import TestSupport
 import Testing
-import Wire
 
 @testable import Reports
 
@@ -26,7 +26,9 @@ import Wire
             entry.fields = [Annex.Field(name: "f", title: text, reach: entry.reach)]
             annex.datasets.append(entry)
         }
-        var (named, everybody, open) = (SharingStatistics.Party(), SharingStatistics.Party(), SharingStatistics.OpenDataset())
+        var (named, everybody, open) = (
+            SharingStatistics.Party(), SharingStatistics.Party(), SharingStatistics.OpenDataset()
+        )
         (named.agency, named.name, named.datasets, named.reads.requests) = ("a", text, 2, 1_200)
         (everybody.isPublic, everybody.reads.requests, open.name) = (true, 34, text)
         (sharing.owners, sharing.consumers) = ([named], [named, SharingStatistics.Party(), everybody])

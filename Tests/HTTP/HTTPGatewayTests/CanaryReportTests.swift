@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import Glibc
 import Harness
@@ -6,7 +7,6 @@ import NIOCore
 import NIOHTTP1
 import TestSupport
 import Testing
-import Wire
 
 @testable import HTTPGateway
 

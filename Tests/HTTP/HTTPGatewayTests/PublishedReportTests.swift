@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import Harness
 import JSON
@@ -8,7 +9,6 @@ import Records
 import Synchronization
 import TestSupport
 import Testing
-import Wire
 
 @testable import HTTPGateway
 

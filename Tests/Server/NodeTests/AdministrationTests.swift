@@ -1,3 +1,4 @@
+import AdminWire
 import Backup
 import Configuration
 import Core

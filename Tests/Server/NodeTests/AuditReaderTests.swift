@@ -1,9 +1,9 @@
+import AdminWire
 import Core
 import Glibc
 import Harness
 import Records
 import Testing
-import Wire
 
 @testable import Node
 

@@ -1,3 +1,4 @@
+import AdminWire
 import Configuration
 import Core
 import Disclosures

@@ -1,3 +1,4 @@
+import AdminWire
 import Configuration
 import Core
 import Disclosures
@@ -5,7 +6,6 @@ import Raft
 import Reads
 import TestSupport
 import Testing
-import Wire
 
 @testable import Node
 @testable import Replica

@@ -1,6 +1,6 @@
+import AdminWire
 import Core
 import Testing
-import Wire
 
 @testable import Node
 

@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import Testing
 import Wire

@@ -1,3 +1,4 @@
+import AdminWire
 import Console
 import KhoClient
 import Testing

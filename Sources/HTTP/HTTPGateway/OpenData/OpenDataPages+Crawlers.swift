@@ -1,7 +1,7 @@
+import AdminWire
 import Core
 import Records
 import Reports
-import Wire
 
 /// What search engines read.
 extension OpenDataPages {

@@ -1,7 +1,7 @@
+import AdminWire
 import Core
 import Records
 import Reports
-import Wire
 
 /// The pages of open data: HTML without scripts, in two languages.
 package struct OpenDataPages: Sendable {

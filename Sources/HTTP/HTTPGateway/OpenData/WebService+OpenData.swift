@@ -1,10 +1,10 @@
+import AdminWire
 import Core
 import KhoClient
 import NIOCore
 import NIOHTTP1
 import Records
 import Reports
-import Wire
 
 extension WebService {
     /// What everybody may read beside `/v1`: the pages for people, and the catalogue for harvesters.

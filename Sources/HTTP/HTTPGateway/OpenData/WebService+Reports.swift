@@ -1,3 +1,4 @@
+import AdminWire
 import Core
 import Localization
 import NIOCore
@@ -5,7 +6,6 @@ import NIOHTTP1
 import Records
 import Reports
 import Tabular
-import Wire
 
 /// The public catalogue and statistics. The node decides what they have.
 extension WebService {

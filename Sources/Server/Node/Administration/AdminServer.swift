@@ -2,6 +2,7 @@ import Core
 import NIOCore
 import NIOPosix
 import QueryService
+import ServerSockets
 import Synchronization
 import Transport
 import Wire

@@ -1,4 +1,5 @@
 import Access
+import AdminWire
 import Core
 import Records
 import Wire

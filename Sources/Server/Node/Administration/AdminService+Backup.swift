@@ -1,9 +1,9 @@
+import AdminWire
 import Backup
 import Core
 import Cryptography
 import Replica
 import Store
-import Wire
 
 extension AdminService {
     /// Begins a backup of the node's state, sealed with the key that the node's configuration names: the number to ask for its pieces with, and what it is of. Works

@@ -1,8 +1,8 @@
+import AdminWire
 import Catalogue
 import Core
 import Disclosures
 import Store
-import Wire
 
 extension AdminService {
     /// Every object of a kind.

@@ -1,9 +1,9 @@
+import AdminWire
 import Catalogue
 import Core
 import QueryService
 import Records
 import Store
-import Wire
 
 /// What a node says of its own certificates and of those of its clients and administrators.
 extension AdminService {

@@ -1,8 +1,8 @@
 import Access
+import AdminWire
 import Catalogue
 import Core
 import Store
-import Wire
 
 /// Changes of the catalogue. A node first makes them on a copy: so it can say what they do, and what they ask of the records
 /// that are there, before anything is decided.

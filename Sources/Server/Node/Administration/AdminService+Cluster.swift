@@ -1,7 +1,7 @@
+import AdminWire
 import Core
 import Replica
 import Store
-import Wire
 
 extension AdminService {
     // MARK: Forming a cluster

@@ -1,5 +1,5 @@
+import AdminWire
 import Core
-import Wire
 
 extension AdminService {
     /// Changes what all nodes go by, in the log. Answers when the entry is

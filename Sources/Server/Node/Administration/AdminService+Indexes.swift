@@ -1,9 +1,9 @@
 import Access
+import AdminWire
 import Catalogue
 import Core
 import QueryService
 import Store
-import Wire
 
 /// What administrators are told of indexes: definitions, numbers and shapes of questions, but no key and no value.
 extension AdminService {

@@ -1,6 +1,6 @@
+import AdminWire
 import Core
 import Replica
-import Wire
 
 extension AdminService {
     // MARK: Changing who votes

@@ -1,7 +1,7 @@
+import AdminWire
 import Core
 import Replica
 import Store
-import Wire
 
 extension AdminService {
     /// Tells an administrator, or another node's `kho node recover` or `kho node restore`, whether this node's cluster

@@ -1,8 +1,8 @@
+import AdminWire
 import Catalogue
 import Core
 import Records
 import Store
-import Wire
 
 extension AdminService {
     /// Begins or continues the count over one dataset. The caller's right is checked before and after each step.

@@ -1,6 +1,6 @@
+import AdminWire
 import Core
 import Glibc
-import Wire
 
 extension AdminService {
     /// Ends this node in order, so that its service manager starts it again. Refused where nobody would, or where

@@ -1,10 +1,10 @@
+import AdminWire
 import Core
 import QueryService
 import Raft
 import Reads
 import Replica
 import Store
-import Wire
 
 /// What a node says of itself. It needs no quorum for that.
 extension AdminService {

@@ -1,9 +1,9 @@
+import AdminWire
 import Catalogue
 import Core
 import Records
 import Store
 import Tokens
-import Wire
 
 extension AdminService {
     /// What each rule makes of a token. The token goes into no log and no answer.

@@ -1,7 +1,7 @@
+import AdminWire
 import Core
 import Replica
 import Store
-import Wire
 
 extension AdminService {
     /// Raises the level of the cluster, which nothing lowers again. Without a level to the

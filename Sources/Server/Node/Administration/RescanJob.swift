@@ -1,8 +1,8 @@
+import AdminWire
 import Core
 import Replica
 import Store
 import Synchronization
-import Wire
 
 /// The rescan of a node's stored records: one at a time, begun by an administrator's call and looked at by later ones, since it may take
 /// minutes. It reads an image, and is given up when that stands in the way of the state (`SnapshotSource.obstacle`).

@@ -1,6 +1,6 @@
+import AdminWire
 import Core
 import Synchronization
-import Wire
 
 /// Who is about to restart this node. It keeps two commands from stopping two voters at the same time.
 ///

@@ -1,3 +1,4 @@
+import AdminWire
 import CZlib
 import Core
 import Glibc

@@ -1,7 +1,7 @@
+import AdminWire
 import Core
 import Cryptography
 import Transport
-import Wire
 
 /// The authorities of the files that a node uses, each once, without those that have expired.
 struct TrustedAuthorities {

@@ -1,9 +1,9 @@
+import AdminWire
 import Catalogue
 import Core
 import Prometheus
 import QueryService
 import Store
-import Wire
 
 /// What expires besides the node's own certificate, without the name of any agency, system or issuer.
 struct Expiries {

@@ -1,5 +1,5 @@
+import AdminWire
 import Prometheus
-import Wire
 
 /// What Prometheus reads about indexes: sums, since the page names no dataset.
 struct IndexMetrics {

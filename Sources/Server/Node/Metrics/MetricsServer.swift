@@ -3,8 +3,8 @@ import Core
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import ServerSockets
 import Synchronization
-import Transport
 
 /// The port for metrics and probes: plain HTTP, for whoever reaches it. It has a thread of its own, so it also answers
 /// while other threads of the node hang.

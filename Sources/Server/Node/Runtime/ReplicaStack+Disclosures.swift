@@ -1,8 +1,8 @@
+import AdminWire
 import Core
 import Disclosures
 import Logging
 import Store
-import Wire
 
 /// A node's disclosure log.
 extension ReplicaStack {

@@ -1,7 +1,7 @@
+import AdminWire
 import Catalogue
 import Core
 import Records
-import Wire
 
 extension Annex {
     /// The page of the scope's listed datasets whose codes follow `after`.

@@ -1,6 +1,6 @@
+import AdminWire
 import Catalogue
 import Core
-import Wire
 
 extension DueList {
     /// The duties for the scope's datasets at a log time. Without rules there are none.

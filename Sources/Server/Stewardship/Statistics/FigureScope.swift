@@ -1,7 +1,7 @@
 import Access
+import AdminWire
 import Catalogue
 import Core
-import Wire
 
 /// The datasets that a report is about, and whether it is for the public. Every figure is taken through it.
 struct FigureScope {

@@ -1,6 +1,6 @@
+import AdminWire
 import Catalogue
 import Core
-import Wire
 
 /// The sums of the marks in one month.
 typealias MonthlyUsage = [(key: UsageKey, counts: ReadCounts)]

@@ -1,3 +1,5 @@
+import AdminClient
+import AdminWire
 import Catalogue
 import Console
 import KhoClient

@@ -1,3 +1,4 @@
+import AdminWire
 import Catalogue
 import Console
 import KhoClient

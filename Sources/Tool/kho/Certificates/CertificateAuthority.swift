@@ -1,8 +1,8 @@
+import AdminWire
 import Console
 import Core
 import Cryptography
 import Glibc
-import Wire
 
 /// A certificate and its key as they are written to files.
 package struct IssuedCertificate: Sendable {

@@ -1,7 +1,7 @@
+import AdminWire
 import Console
 import Core
 import Cryptography
-import Wire
 
 /// What a certificate says.
 package struct CertificateInfo {

@@ -1,3 +1,5 @@
+import AdminClient
+import AdminWire
 import Configuration
 import Console
 import Core

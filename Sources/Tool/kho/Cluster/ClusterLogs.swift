@@ -1,3 +1,5 @@
+import AdminClient
+import AdminWire
 import Configuration
 import Console
 import Core
@@ -78,7 +80,8 @@ struct ClusterLogs {
     }
 
     /// Has one node mark what it has logged and counted. False if something may still lack its mark.
-    static func mark(_ node: ClusterStatus.Node, _ administration: Administration, within limit: Duration) async -> Bool {
+    static func mark(_ node: ClusterStatus.Node, _ administration: Administration, within limit: Duration) async -> Bool
+    {
         guard node.trouble == nil, let endpoint = node.endpoint else { return false }
         switch await administration.ask(endpoint, .disclosureMark, NoBody(), within: limit) {
         case .success(let answer): return answer.isMarked

@@ -1,3 +1,4 @@
+import AdminWire
 import Configuration
 import Console
 import Core
@@ -145,7 +146,9 @@ struct RollingRestart {
     }
 
     /// Reserves a voter's restart, and only then looks at the others: of two commands, at least one sees the other.
-    private func reserve(_ node: ClusterStatus.Node, _ only: Administration, _ look: ClusterStatus) async throws -> Int64 {
+    private func reserve(_ node: ClusterStatus.Node, _ only: Administration, _ look: ClusterStatus) async throws
+        -> Int64
+    {
         let reservation = Int64.random(in: 1 ... .max)
         try await send(RestartRequest(isDryRun: true, reservation: reservation), to: node, only)
         _ = try await whole(since: look, reserved: node.name)

@@ -1,3 +1,4 @@
+import AdminClient
 import Backup
 import Console
 import Core

@@ -1,3 +1,4 @@
+import AdminWire
 import ArgumentParser
 import Console
 import KhoClient
