@@ -16,21 +16,14 @@ struct LongCommand {
         LongCommand(command: command, short: nil, reason: reason)
     }
 
-    /// A command that must end with a status other than 0.
-    private static func ending(_ command: String, with status: Int, since reason: String) -> LongCommand {
-        LongCommand(
-            command: command, short: "status=0; \(command) || status=$?; test $status = \(status)", reason: reason)
-    }
-
     /// Every such command. One that is in no page any more fails the test, too.
     static let all: [LongCommand] = building + verifying + measuring
 
     private static let release = "builds a release, which takes minutes"
-    private static let tableOfTheLongRun = "Cluster/verify --table --ledger Cluster/Results/2026-12-28"
-    private static let findings = "the ledger keeps the shares that found something"
 
     private static let building: [LongCommand] = [
         .read("Cluster/demo", since: release),
+        .read("Cluster/build", since: release),
         .read("Cluster/Packages/build", since: release),
         .read("Cluster/Packages/test", since: "installs a Debian, which takes minutes"),
         .read(
@@ -73,8 +66,6 @@ struct LongCommand {
         .read("Cluster/verify", since: release),
         .read("Cluster/verify --only search", since: release),
         .read("Cluster/verify --long", since: "takes days"),
-        .ending("\(tableOfTheLongRun) --source e905c5f5b5", with: 2, since: findings),
-        .ending("\(tableOfTheLongRun) --source 88599ba6f7", with: 2, since: findings),
         .shortened(
             #"Tests/Delays/run '^ReplicaTests\.' 5 200"#, to: "Tests/Delays/run LaneThreadTests 2 200",
             since: "a round of these tests takes minutes"),
@@ -167,7 +158,7 @@ struct LongCommand {
             since: "it needs a result"),
         .shortened(
             "kho-bench diff A B",
-            to: "for side in A B; do kho-bench run --target null --shape 1x1 --out $side \(few); done; \(diff) A B",
+            to: "for side in A B; do kho-bench run --target null --shape 1x1 --out $side \(few); done; \(diff("A B"))",
             since: "it needs results"),
         .shortened(
             """
@@ -182,7 +173,7 @@ struct LongCommand {
                     A/kho-bench compare --target null --shapes 1x1 --rounds 1 --out .build-bench/A/$round \(few)
                     B/kho-bench compare --target null --shapes 1x1 --rounds 1 --out .build-bench/B/$round \(few)
                 done
-                \(diff) .build-bench/A .build-bench/B
+                \(diff(".build-bench/A .build-bench/B"))
                 """, since: records),
         .read("kho-bench merge A B C", since: "needs the runs of several generators, which BenchTests make"),
         .read("kho-bench diff .build-bench/A .build-bench/B", since: "the loop before it ends with it"),
@@ -198,6 +189,7 @@ struct LongCommand {
     private static let records = "a million records take minutes to load, and 64 connections a debug build seconds"
     private static let few = "--records 1000 --warm-up 0 --seconds 0.5"
     private static let engine = "kho-bench engine --records 1000 --rounds 1 --seconds 0.1"
-    /// With so few rounds it can only say that it is not sure, by exit status 3.
-    private static let diff = "! kho-bench diff"
+
+    /// Returns a command that compares two folders. So few rounds must be inconclusive, which is exit status 3.
+    private static func diff(_ folders: String) -> String { "kho-bench diff \(folders); test $? = 3" }
 }
