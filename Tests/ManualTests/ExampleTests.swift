@@ -79,7 +79,7 @@ import Testing
 
     /// What the pages presuppose: the cluster up to its first records, and `kho-http`.
     private func preparation() throws -> String {
-        let cluster = try #require(manual.page("Cluster/README.md")).blocks.filter { $0.language == "sh" }
+        let cluster = try #require(manual.page("docs/operating/form-a-cluster.md")).blocks.filter { $0.language == "sh" }
         let last = try #require(cluster.firstIndex { $0.lines.contains { $0.hasPrefix("kho import") } })
         let blocks = manual.pages.flatMap(\.blocks).filter { $0.language == "sh" }
         var service: [MarkdownPage.Block] = []

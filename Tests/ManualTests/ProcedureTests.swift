@@ -5,33 +5,30 @@ import Testing
 
 /// What an administrator pastes from the manual is run as it stands there, on clusters of real nodes.
 @Suite struct ProcedureTests {
-    /// The page that forms the cluster.
-    private static let tutorial = "Cluster/README.md"
+    /// The page that forms a cluster of four nodes.
+    private static let tutorial: String = "docs/operating/form-a-cluster.md"
 
-    /// Each row continues the tutorial on a cluster of its own, page after page. The rows take about equally long.
-    private static let sequels = [
-        ["docs/operating/operation.md", "docs/operating/certificates.md"],
-        ["docs/data/import.md", "docs/clients/bus.md", "docs/clients/http.md", "docs/operating/backup.md"],
+    /// The page of `kho start`.
+    static let firstHour: String = "docs/start.md"
+
+    /// Each row is a shell with a cluster of its own. The first page starts it, and the others continue on it.
+    private static let sessions: [[String]] = [
+        [tutorial] + operating("monitor", "members", "upgrade", "sizing", "repair", "certificates"),
+        [tutorial, "docs/data/import.md", "docs/clients/bus.md", "docs/clients/http.md"] + operating("recovery"),
+        operating("command-line", "monitor", "sizing", "backup", "certificates"),
+        [firstHour],
     ]
 
-    /// The page of `kho start`, which needs no tutorial.
-    static let firstHour = "docs/start.md"
-
-    /// The pages of each session.
-    private static let sessions = sequels.map { [tutorial] + $0 } + [[firstHour]]
-
     /// The pages whose commands are run here.
-    static let pages = [tutorial, firstHour] + sequels.joined()
+    static let pages: [String] = Array(sessions.joined())
 
-    /// A user with the programs and an empty home. It shares its line with the page's heading.
-    private static let entersHome = #"export PATH="$programs:$PATH" HOME=/tmp/kho-by-hand; cd"#
+    /// Gives a page of `kho start` the programs and an empty home. It shares its line with the page's heading.
+    private static let entersHome: String = #"export PATH="$programs:$PATH" HOME=/tmp/kho-by-hand; cd"#
 
-    /// The tutorial stops its nodes, and the other pages need them.
-    private static let startsNodes = """
-        for n in n1 n2 n3 q1; do systemctl -H $n start khod; done
-        until kho cluster health >/dev/null 2>&1; do sleep 0.1; done
+    /// A page begins with this line, which is left out if its session already has a cluster.
+    private static let startsCluster: String = "kho start --background && cd kho-data"
 
-        """
+    private static func operating(_ names: String...) -> [String] { names.map { "docs/operating/\($0).md" } }
 
     /// The sessions run side by side, because they spend much of their time waiting for nodes.
     @Test(.enabled(if: Namespaces.arePossible, "no namespaces for this user"), .timeLimit(.minutes(10)))
@@ -68,8 +65,9 @@ import Testing
             let page = try #require(manual.page(path))
             let script = folder + "/" + path.replacing("/", with: "-")
             scripts.append(script)
-            let (before, after) = (path == firstHour ? entersHome : "", path == tutorial ? startsNodes : "")
-            try Files.write(before + Self.script(of: page) + after, to: script)
+            let isFirst = path == paths.first
+            let before = isFirst && path != tutorial ? entersHome : ""
+            try Files.write(before + Self.script(of: page, hasCluster: !isFirst), to: script)
             for command in page.commands {
                 guard let number = command.promisedError else { continue }
                 promises += "\(script) \(command.lines.lowerBound) \(command.lines.upperBound) \(number)\n"
@@ -80,12 +78,12 @@ import Testing
         return scripts
     }
 
-    /// The page's commands on their own lines, and nothing else. What builds Kho is left out: it is built.
-    private static func script(of page: MarkdownPage) -> String {
+    /// Returns the page's commands, each on the line that it has in the page.
+    private static func script(of page: MarkdownPage, hasCluster: Bool) -> String {
         var lines: [String] = []
         for block in page.blocks where block.language == "sh" {
             lines += Array(repeating: "", count: block.firstLine - 1 - lines.count)
-            lines += block.lines.map { $0.hasPrefix("Cluster/build") ? "" : $0 }
+            lines += block.lines.map { hasCluster && $0 == startsCluster ? "" : $0 }
         }
         return lines.joined(separator: "\n") + "\n"
     }

@@ -8,7 +8,8 @@ import Testing
 @Suite struct AdministrationTests {
     @Test func theSpecificationListsEveryMethodWithItsProperties() throws {
         let root = Vectors.folder.deletingLastPathComponent().deletingLastPathComponent()
-        let text = try String(contentsOf: root.appendingPathComponent("docs/reference/protocol.md"), encoding: .utf8)
+        let text = try String(
+            contentsOf: root.appendingPathComponent("docs/reference/admin-protocol.md"), encoding: .utf8)
         let table = text.components(separatedBy: "\n").drop { !$0.hasPrefix("| method | changes |") }
             .prefix { $0.hasPrefix("|") }.dropFirst(2)
         let listed = table.map { row in
@@ -24,7 +25,8 @@ import Testing
 
     @Test func theSpecificationListsEveryStewardMethod() throws {
         let root = Vectors.folder.deletingLastPathComponent().deletingLastPathComponent()
-        let text = try String(contentsOf: root.appendingPathComponent("docs/reference/protocol.md"), encoding: .utf8)
+        let text = try String(
+            contentsOf: root.appendingPathComponent("docs/reference/admin-protocol.md"), encoding: .utf8)
         let table = text.components(separatedBy: "\n").drop { !$0.hasPrefix("| steward method |") }
             .prefix { $0.hasPrefix("|") }.dropFirst(2)
         let listed = table.map { row in

@@ -80,7 +80,8 @@ import Testing
         }
         #expect(
             try String(contentsOf: path, encoding: .utf8) == Self.page,
-            "docs/reference/errors.md differs from Sources/Formats/Localization/Errors: KHO_REWRITE=1 swift test --filter ErrorGuideTests")
+            "docs/reference/errors.md differs from Sources/Formats/Localization/Errors: KHO_REWRITE=1 swift test --filter ErrorGuideTests"
+        )
     }
 
     private static var page: String {
@@ -88,7 +89,7 @@ import Testing
             # Errors
 
             What each error number of Kho means, what usually causes it and what to do. `kho help KHO-2003` prints the same,
-            also [in Vietnamese](operation.md#messages-in-vietnamese). Numbers never change their meaning. How programs treat
+            also [in Vietnamese](../operating/command-line.md#messages-in-vietnamese). Numbers never change their meaning. How programs treat
             errors of nodes: [protocol.md](protocol.md#14-errors).
 
             """
