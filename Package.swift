@@ -45,7 +45,7 @@ let product: [Target] = [
     program(
         "Sources/Tool/kho",
         uses: [
-            "Console", "DemoData", "OpenAPI", "Imports", "Inference", "Reports", "Localization", "Tabular", "Node",
+            "Console", "DemoData", "OpenAPI", "Imports", "Inference", "Reports", "Localization", "Tabular", "NodeFiles",
             "Backup", "Disclosures", "AdminClient", "AdminWire", "KhoClient", "Wire", "Tokens", "Access", "Catalogue",
             "Records", "Configuration", "Cryptography", "JSON", "Core", "CKhoPlatform", "Harness", arguments,
         ], settings: unoptimized),
@@ -76,14 +76,27 @@ let product: [Target] = [
     module("Sources/Formats/Tabular", uses: ["Wire", "Records", "JSON", "Core", "CExpat", "CZlib"]),
 
     // Server: a node and its services.
-    program("Sources/Server/khod", uses: ["Node", "Configuration", "Core", arguments]),
+    program("Sources/Server/khod", uses: ["Node", "NodeFiles", "Configuration", "Core", arguments]),
     module(
         "Sources/Server/Node",
         uses: [
-            "QueryService", "Stewardship", "Reads", "Peers", "Admission", "Replica", "Raft", "Backup", "Disclosures",
-            "SegmentLog", "Store", "AdminWire", "Wire", "ServerSockets", "Transport", "Tokens", "Access", "Catalogue",
-            "Records", "Configuration", "Cryptography", "Prometheus", "JSON", "Core", "CKhoPlatform", "CZlib", http1,
-            log, nio, tls,
+            "AdminService", "NodeFiles", "QueryService", "Stewardship", "Reads", "Peers", "Admission", "Replica",
+            "Raft", "Disclosures", "SegmentLog", "Store", "AdminWire", "Wire", "ServerSockets", "Transport", "Tokens",
+            "Catalogue", "Configuration", "Prometheus", "Threads", "Core", "CKhoPlatform", http1, log, nio,
+        ]),
+    module(
+        "Sources/Server/AdminService",
+        uses: [
+            "NodeFiles", "QueryService", "Stewardship", "Replica", "Backup", "Disclosures", "Store", "AdminWire",
+            "Wire", "ServerSockets", "Transport", "Tokens", "Access", "Catalogue", "Records", "Cryptography", "Threads",
+            "Core", "CKhoPlatform", log, nio, tls,
+        ]),
+    module(
+        "Sources/Server/NodeFiles",
+        uses: [
+            "Peers", "Admission", "Replica", "Backup", "Disclosures", "SegmentLog", "Store", "AdminWire", "Wire",
+            "Transport", "Access", "Catalogue", "Records", "Configuration", "Cryptography", "JSON", "Core",
+            "CKhoPlatform", "CZlib", log, nio,
         ]),
     module(
         "Sources/Server/QueryService",
@@ -102,12 +115,14 @@ let product: [Target] = [
     // Consensus: replication.
     module("Sources/Consensus/Peers", uses: ["Admission", "Transport", "Core", log, nio, tls]),
     module("Sources/Consensus/Admission", uses: ["Core"]),
-    module("Sources/Consensus/Replica", uses: ["Raft", "SegmentLog", "Store", "Cryptography", "Core", "CKhoPlatform"]),
+    module(
+        "Sources/Consensus/Replica",
+        uses: ["Raft", "SegmentLog", "Store", "Cryptography", "Threads", "Core", "CKhoPlatform"]),
     module("Sources/Consensus/Raft", uses: ["Core"]),
 
     // Storage: what is on disk.
     module("Sources/Storage/Backup", uses: ["Cryptography", "Core", "CZlib"]),
-    module("Sources/Storage/Disclosures", uses: ["Records", "Cryptography", "JSON", "Core", "CKhoPlatform", "CZlib"]),
+    module("Sources/Storage/Disclosures", uses: ["Records", "Cryptography", "JSON", "Threads", "Core", "CZlib"]),
     module("Sources/Storage/SegmentLog", uses: ["Core"], settings: strict),
     module("Sources/Storage/Store", uses: ["LMDB", "Access", "Catalogue", "Records", "Cryptography", "Core"]),
     module(
@@ -135,6 +150,7 @@ let product: [Target] = [
     module("Sources/Base/Cryptography", uses: ["Core", "COpenSSL"]),
     module("Sources/Base/Prometheus", uses: ["Core"]),
     module("Sources/Base/JSON", uses: ["Core"]),
+    module("Sources/Base/Threads", uses: ["Core", "CKhoPlatform"]),
     module("Sources/Base/Core", uses: ["CKhoPlatform"]),
     cModule("Sources/Base/Resources", exclude: ["administrative-units.csv", "ATTRIBUTION.md", "vi.po"]),
     cModule("Sources/Base/CKhoPlatform"),
@@ -247,8 +263,8 @@ let testTargets: [Target] = [
     tests(
         "Tests/Tool/KhoTests",
         uses: [
-            "kho", "Console", "Imports", "Inference", "Localization", "Node", "Disclosures", "AdminClient", "AdminWire",
-            "KhoClient", "Catalogue", "Records", "JSON", "Core", arguments,
+            "kho", "Console", "Imports", "Inference", "Localization", "NodeFiles", "Disclosures", "AdminClient",
+            "AdminWire", "KhoClient", "Catalogue", "Records", "JSON", "Core", arguments,
         ]),
     tests(
         "Tests/Tool/ConsoleTests",
@@ -284,9 +300,9 @@ let testTargets: [Target] = [
     tests(
         "Tests/Server/NodeTests",
         uses: [
-            "Node", "QueryService", "Reads", "Replica", "Raft", "Backup", "Disclosures", "SegmentLog", "Store",
-            "AdminWire", "Wire", "Transport", "Tokens", "Catalogue", "Records", "Configuration", "Cryptography", "Core",
-            "Harness", "TestTLS", "TestSupport", log, nio, nioEmbedded,
+            "Node", "AdminService", "NodeFiles", "QueryService", "Reads", "Replica", "Raft", "Backup", "Disclosures",
+            "SegmentLog", "Store", "AdminWire", "Wire", "Transport", "Tokens", "Catalogue", "Records", "Configuration",
+            "Cryptography", "Threads", "Core", "Harness", "TestTLS", "TestSupport", log, nio, nioEmbedded,
         ]),
     tests(
         "Tests/Server/QueryServiceTests",
@@ -310,8 +326,8 @@ let testTargets: [Target] = [
     tests(
         "Tests/Consensus/ReplicaTests",
         uses: [
-            "Replica", "Raft", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Core", "CKhoPlatform",
-            "Simulation",
+            "Replica", "Raft", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Threads", "Core",
+            "CKhoPlatform", "Simulation",
         ]),
     tests("Tests/Consensus/RaftTests", uses: ["Raft", "Core"], exclude: ["Transcripts"]),
 

@@ -51,10 +51,15 @@ import Testing
         "ArgumentParser": ["kho", "khod", "kho-http"],
         "NIOHTTP1": ["HTTPGateway", "Node"],
         "CTLSServer": ["TLSServer"],
-        "NIOCore": ["KhoClient", "QueryService", "TLSServer", "ServerSockets", "Peers", "Transport", "Node", "HTTPGateway"],
-        "NIOPosix": ["KhoClient", "QueryService", "Peers", "Transport", "Node", "HTTPGateway"],
-        "NIOSSL": ["KhoClient", "ServerSockets", "Peers", "Transport", "Node", "HTTPGateway"],
-        "NIOTLS": ["KhoClient", "ServerSockets", "Peers", "Transport", "Node", "HTTPGateway"],
+        "NIOCore": [
+            "KhoClient", "QueryService", "TLSServer", "ServerSockets", "Peers", "Transport", "Node", "AdminService",
+            "NodeFiles", "HTTPGateway",
+        ],
+        "NIOPosix": [
+            "KhoClient", "QueryService", "Peers", "Transport", "Node", "AdminService", "NodeFiles", "HTTPGateway",
+        ],
+        "NIOSSL": ["KhoClient", "ServerSockets", "Peers", "Transport", "AdminService", "HTTPGateway"],
+        "NIOTLS": ["KhoClient", "ServerSockets", "Peers", "Transport", "AdminService", "HTTPGateway"],
     ]
 
     @Test func librariesStayInTheirModules() throws {
@@ -66,8 +71,12 @@ import Testing
 
     @Test func theMapListsTheModulesInTheOrderOfTheManifest() throws {
         let names = package.modules.filter(\.isSwift).map(\.name)
-        let rows = try package.text("docs/internals/architecture.md").split(separator: "\n").filter { $0.hasPrefix("|") }
-        let listed = rows.compactMap { $0.firstMatch(of: /\| \[?`([\w-]+)`(?:\]\([^)]+\))? \| /).map { String($0.1) } }
+        let rows = try package.text("docs/internals/architecture.md").split(separator: "\n").filter {
+            $0.hasPrefix("|")
+        }
+        let listed = rows.compactMap {
+            $0.firstMatch(of: #/\| \[?`([\w-]+)`(?:\]\([^)]+\))? \| /#).map { String($0.1) }
+        }
         #expect(Array(listed.filter(names.contains).prefix(names.count)) == names)
     }
 

@@ -3,7 +3,7 @@ import Core
 import Glibc
 
 /// A thread of its own for work that blocks; never an event loop, never the cooperative pool.
-package final class LaneThread: Sendable {
+package final class NamedThread: Sendable {
     private let thread: pthread_t
 
     private final class Body: Sendable {
@@ -32,4 +32,7 @@ package final class LaneThread: Sendable {
 
     /// Waits for its end. Once.
     package func join() { pthread_join(thread, nil) }
+
+    /// Lets the thread end without a `join`, which must not be called then.
+    package func detach() { pthread_detach(thread) }
 }

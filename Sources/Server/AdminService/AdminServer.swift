@@ -1,6 +1,7 @@
 import Core
 import NIOCore
 import NIOPosix
+import NodeFiles
 import QueryService
 import ServerSockets
 import Synchronization
@@ -8,7 +9,7 @@ import Transport
 import Wire
 
 /// The administrators' port: KHO/1's framing with the administration's opcodes, for certificates of the role `administrator`.
-final class AdminServer: Sendable {
+package final class AdminServer: Sendable {
     let service: AdminService
     private let group: any EventLoopGroup
     private let listener = Mutex<(any Channel)?>(nil)
@@ -27,13 +28,19 @@ final class AdminServer: Sendable {
 
     private let clocks: Clocks
 
+    /// Creates the port of a node. Its connections run on `group`.
+    package convenience init(_ runtime: any AdministeredNode, group: any EventLoopGroup) {
+        self.init(service: AdminService(runtime: runtime), group: group)
+    }
+
     init(service: AdminService, group: any EventLoopGroup, clocks: Clocks = Clocks()) {
         self.service = service
         self.group = group
         self.clocks = clocks
     }
 
-    func start(address: String, identity: RenewableIdentity, clusterName: String) async throws(NodeError) {
+    /// Listens on `address`, given as `host:port`, for certificates of the named cluster.
+    package func start(address: String, identity: RenewableIdentity, clusterName: String) async throws(NodeError) {
         guard let listen = Endpoint(address) else { throw .listen(service: "administration", address: address, reason: "not host:port") }
         let tls: RenewableContext
         do throws(TransportError) {
@@ -56,13 +63,11 @@ final class AdminServer: Sendable {
                 }
                 .bind(host: listen.host, port: listen.port).get()
             listener.withLock { $0 = channel }
-            service.monitor.start(service.runtime)
         } catch { throw .listen(service: "administration", address: address, reason: "\(error)") }
     }
 
     /// Listens no longer, and returns when what is under way was answered, or after so many milliseconds.
-    func stop(withinMilliseconds limit: Int = Limits.stopMilliseconds) async {
-        service.monitor.stop()
+    package func stop(withinMilliseconds limit: Int = Limits.stopMilliseconds) async {
         try? await listener.withLock { $0.take() }?.close()
         let end = MonotonicTime.now().adding(milliseconds: UInt64(limit))
         for channel in connections.all { Self.drain(channel) }

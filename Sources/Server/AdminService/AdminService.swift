@@ -3,13 +3,11 @@ import Catalogue
 import Core
 import Replica
 import Store
-import Synchronization
 import Wire
 
 /// What administrators can ask of a node. Every act and every refusal leaves a line in the audit file.
 struct AdminService: Sendable {
-    let runtime: NodeRuntime
-    let monitor = NodeMonitor()
+    let runtime: any AdministeredNode
     let restartReservation = RestartReservation()
     let disclosureJob = DisclosureJob()
     let qualityJobs = QualityJobs()
@@ -42,7 +40,7 @@ struct AdminService: Sendable {
 
     // MARK: What the methods share
 
-    func stack() throws(Failure) -> ReplicaStack {
+    func stack() throws(Failure) -> any AdministeredStack {
         guard let stack = runtime.stack else {
             throw Failure(.unavailable, "this node belongs to no cluster; if it had data, mount its disk and start khod again; if not, form a cluster with `kho init`, or add the node with `kho member add`")
         }
@@ -52,7 +50,7 @@ struct AdminService: Sendable {
     /// Looks at the state for a caller who must be an active administrator of its catalogue, once there is one: the right is that of the moment
     /// of which the answer is.
     func authorised<T>(
-        _ caller: AdminCaller, _ stack: ReplicaStack, _ body: (borrowing ReadView) throws(StoreError) -> T
+        _ caller: AdminCaller, _ stack: any AdministeredStack, _ body: (borrowing ReadView) throws(StoreError) -> T
     ) throws(Failure) -> T {
         let found: Result<T, Failure> = try view(stack) { view throws(StoreError) in
             do throws(Failure) { try check(caller, view.catalogue, stack) } catch { return .failure(error) }
@@ -65,11 +63,11 @@ struct AdminService: Sendable {
     }
 
     /// The same where nothing else is read from the state.
-    func authorise(_ caller: AdminCaller, _ stack: ReplicaStack) throws(Failure) {
+    func authorise(_ caller: AdminCaller, _ stack: any AdministeredStack) throws(Failure) {
         try authorised(caller, stack) { _ throws(StoreError) in }
     }
 
-    private func check(_ caller: AdminCaller, _ catalogue: Catalogue, _ stack: ReplicaStack) throws(Failure) {
+    private func check(_ caller: AdminCaller, _ catalogue: Catalogue, _ stack: any AdministeredStack) throws(Failure) {
         guard !catalogue.agencies.isEmpty else {
             // A catalogue that is not there yet lets the first administrator in; one that is lost lets nobody in.
             guard stack.replica.damage == nil else { throw Failure(.unavailable, "the state of this node could not be opened and is being rebuilt; ask another node") }
@@ -93,12 +91,12 @@ struct AdminService: Sendable {
         return principal
     }
 
-    func view<T>(_ stack: ReplicaStack, _ body: (borrowing ReadView) throws(StoreError) -> T) throws(Failure) -> T {
+    func view<T>(_ stack: any AdministeredStack, _ body: (borrowing ReadView) throws(StoreError) -> T) throws(Failure) -> T {
         do throws(StoreError) { return try stack.store.withReadView(body) } catch { throw Failure(.internal, "\(error)") }
     }
 
     /// Waits until the state here is as new as this moment.
-    func barrier(_ stack: ReplicaStack) async throws(Failure) {
+    func barrier(_ stack: any AdministeredStack) async throws(Failure) {
         let replica = stack.replica
         let barrier = await withCheckedContinuation { continuation in replica.readBarrier { continuation.resume(returning: $0) } }
         guard barrier == .passed else {
@@ -108,25 +106,8 @@ struct AdminService: Sendable {
     }
 
     /// Waits the same way where there is a quorum, and not for long where there is none: for what must work without.
-    func barrierIfPossible(_ stack: ReplicaStack) async {
-        let replica = stack.replica
-        await withCheckedContinuation { continuation in
-            let waiting = Waiting(continuation)
-            replica.readBarrier { _ in waiting.end() }
-            Task {
-                try? await Task.sleep(nanoseconds: Self.barrierPatienceMilliseconds * 1_000_000)
-                waiting.end()
-            }
-        }
-    }
-
-    /// Someone who goes on at the first of several ends.
-    private final class Waiting: Sendable {
-        private let continuation: Mutex<CheckedContinuation<Void, Never>?>
-
-        init(_ continuation: CheckedContinuation<Void, Never>) { self.continuation = Mutex(continuation) }
-
-        func end() { continuation.withLock { $0.take() }?.resume() }
+    func barrierIfPossible(_ stack: any AdministeredStack) async {
+        _ = await stack.replica.passesBarrier(within: .milliseconds(Self.barrierPatienceMilliseconds))
     }
 
     /// Milliseconds: several times what a quorum takes to answer.
@@ -152,7 +133,7 @@ struct AdminService: Sendable {
     /// Replicates a command.
     ///
     /// - Parameter places: where in the request the changes stand that the command holds; nil if the request is not a list.
-    func propose(_ command: Command, _ stack: ReplicaStack, places: [Int]? = nil) async throws(Failure) -> Applied {
+    func propose(_ command: Command, _ stack: any AdministeredStack, places: [Int]? = nil) async throws(Failure) -> Applied {
         let replica = stack.replica
         let result = await withCheckedContinuation { continuation in
             replica.propose(command.encoded()) { continuation.resume(returning: $0) }
@@ -168,7 +149,7 @@ struct AdminService: Sendable {
     }
 
     /// Replicates a membership.
-    func propose(_ membership: Membership, _ stack: ReplicaStack) async throws(Failure) -> Applied {
+    func propose(_ membership: Membership, _ stack: any AdministeredStack) async throws(Failure) -> Applied {
         let replica = stack.replica
         return try applied(await withCheckedContinuation { continuation in replica.propose(membership) { continuation.resume(returning: $0) } })
     }

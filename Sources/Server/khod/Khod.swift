@@ -3,6 +3,7 @@ import Configuration
 import Core
 import Glibc
 import Node
+import NodeFiles
 
 /// The daemon: a storage node or a query node, as its configuration says.
 struct Khod: ParsableCommand {

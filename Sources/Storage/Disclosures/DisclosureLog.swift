@@ -1,5 +1,6 @@
 import Core
 import Synchronization
+import Threads
 
 /// A node's disclosure log: lines from any thread, written and synced together by a thread of its own.
 package final class DisclosureLog: Sendable {
@@ -69,7 +70,8 @@ package final class DisclosureLog: Sendable {
         nonisolated(unsafe) let thread = LogThread(self, writer)
         thread.look()
         thread.publish(at: options.wallClock())
-        DetachedThread.start { thread.run() }
+        // It is never joined, since it may hang in a sync for good.
+        NamedThread("kho-disclosures") { thread.run() }.detach()
     }
 
     /// Cheap: some atomic loads and a look at the clock.

@@ -1,5 +1,5 @@
 import Localization
-import Node
+import NodeFiles
 
 extension NodeError: MessageError {
     package var sentence: Message {

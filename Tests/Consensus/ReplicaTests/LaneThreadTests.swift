@@ -2,6 +2,7 @@ import CKhoPlatform
 import Foundation
 import Synchronization
 import Testing
+import Threads
 
 @testable import Replica
 
@@ -14,7 +15,7 @@ import Testing
     /// What the system gives a new thread at a time that does this first, in nanoseconds; nil where it does not say.
     private static func slice(after body: @escaping @Sendable () -> Void = {}) -> Int? {
         let found = Found()
-        LaneThread("kho-test") {
+        NamedThread("kho-test") {
             body()
             let text = try? String(contentsOfFile: "/proc/thread-self/sched", encoding: .utf8)
             let line = text?.split(separator: "\n").first { $0.hasPrefix("se.slice") }
@@ -29,7 +30,7 @@ import Testing
     /// A thread that stands back does so by itself; whether it may come forward again the system decides, and says.
     @Test func standingBackIsOfOneThread() {
         let own = getpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0)
-        LaneThread("kho-test") {
+        NamedThread("kho-test") {
             func niceness() -> Int32 { getpriority(__priority_which_t(PRIO_PROCESS.rawValue), 0) }
             let begin = niceness()
             #expect(kho_stand_back(5) == 0 && niceness() == min(begin + 5, 19))
@@ -42,7 +43,7 @@ import Testing
     /// A node's event loops start its lanes. Were their short slices handed down, who applies would not give way to who answers.
     @Test(.enabled(if: isTold)) func threadThatAnEventLoopStartsHasSlicesAsEverybody() {
         let started = Found()
-        LaneThread("kho-test-loop") {
+        NamedThread("kho-test-loop") {
             kho_prefer_latency()
             let slice = Self.slice()
             started.slice.withLock { $0 = slice }

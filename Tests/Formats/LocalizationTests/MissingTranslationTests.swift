@@ -8,7 +8,8 @@ import Testing
     /// Folders whose sentences `kho` prints or relays.
     private static let folders = [
         "Access/", "Backup/", "Catalogue/", "Configuration/", "Console/", "Imports/", "KhoClient/", "Tokens/",
-        "Transport/", "AdminClient/", "Node/Administration/", "Node/Configuration/", "Node/Restore/", "kho/",
+        "Transport/", "AdminClient/", "AdminService/", "NodeFiles/Logs/DisclosureReading", "NodeFiles/Configuration/",
+        "NodeFiles/Restore/", "kho/",
     ]
     /// Sample data, and the part of the Swift client that `kho` does not call.
     private static let exceptions =

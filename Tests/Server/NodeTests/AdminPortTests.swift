@@ -9,7 +9,9 @@ import Testing
 import Transport
 import Wire
 
+@testable import AdminService
 @testable import Node
+@testable import NodeFiles
 
 /// How the administrators' port answers what is no request: as the clients' port does.
 @Suite(.serialized) struct AdminPortTests {

@@ -13,7 +13,9 @@ import Testing
 import Transport
 import Wire
 
+@testable import AdminService
 @testable import Node
+@testable import NodeFiles
 
 /// Who is answered on the administrators' port, by one node in this process.
 @Suite(.serialized) struct AdministrationTests {
@@ -193,10 +195,10 @@ import Wire
     @Test func refusedConnectionsAreShown() async throws {
         try await with(voters: 2) { world in
             let stack = try #require(world.runtime.stack)
-            var shown = AdminService.peers(stack).document
+            var shown = NodeRuntime.peers(stack).document
             for _ in 0..<200 where shown["refused"]?.array?.isEmpty != false {
                 try await Task.sleep(nanoseconds: 20_000_000)
-                shown = AdminService.peers(stack).document
+                shown = NodeRuntime.peers(stack).document
             }
             #expect(shown["refused"]?.array?.contains { $0["reason"] == "not the node expected" && ($0["count"]?.int ?? 0) > 0 } == true, "\(shown)")
             // Nobody was there to take a message.

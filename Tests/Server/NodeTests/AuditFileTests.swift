@@ -3,7 +3,7 @@ import Glibc
 import Synchronization
 import Testing
 
-@testable import Node
+@testable import NodeFiles
 
 /// The audit file as a file: whole lines, in order, whatever stopped the process before.
 @Suite struct AuditFileTests {

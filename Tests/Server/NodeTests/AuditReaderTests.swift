@@ -5,7 +5,7 @@ import Harness
 import Records
 import Testing
 
-@testable import Node
+@testable import NodeFiles
 
 /// Reading the acts back from the audit file and its rotated copies.
 @Suite struct AuditReaderTests {

@@ -4,7 +4,7 @@ import Cryptography
 import Store
 import Testing
 
-@testable import Node
+@testable import AdminService
 
 /// What a node keeps of a backup that is under way.
 struct BackupJobTests {

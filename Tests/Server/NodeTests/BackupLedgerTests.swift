@@ -1,7 +1,7 @@
 import Core
 import Testing
 
-@testable import Node
+@testable import AdminService
 
 @Suite struct BackupLedgerTests {
     private let cluster = ClusterID(high: 1, low: 2)

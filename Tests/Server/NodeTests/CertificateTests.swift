@@ -5,7 +5,7 @@ import TestTLS
 import Testing
 import Transport
 
-@testable import Node
+@testable import NodeFiles
 
 /// A node's certificate, key and authority as files: what a start refuses, and what it warns of.
 @Suite struct CertificateTests {

@@ -5,7 +5,7 @@ import TestTLS
 import Testing
 import Transport
 
-@testable import Node
+@testable import NodeFiles
 
 /// How a running node takes up new certificate files.
 @Suite struct CertificateWatchTests {
@@ -24,10 +24,10 @@ import Transport
 
         try certificates.issue("next", "URI:kho://thu/node/-/n1", days: 1)
         try Files.write(Files.text(certificates.path("next.pem")), to: certificates.path("n1.pem"))
-        watch.lookNow()
+        watch.reloadNow()
         #expect(identity.current.content == old && context.current === first, "a certificate without its key is taken")
         try Files.write(Files.text(certificates.path("next.key")), to: certificates.path("n1.key"))
-        watch.lookNow()
+        watch.reloadNow()
         #expect(identity.current.content != old && context.current !== first)
     }
 

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Node
+@testable import NodeFiles
 
 @Suite struct DescriptorLimitTests {
     @Test(arguments: [

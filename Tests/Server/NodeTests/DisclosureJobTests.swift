@@ -5,8 +5,8 @@ import TestSupport
 import Testing
 import Wire
 
+@testable import AdminService
 @testable import Disclosures
-@testable import Node
 
 /// A node runs one search or verification at a time, and hands it out in pieces.
 @Suite struct DisclosureJobTests {

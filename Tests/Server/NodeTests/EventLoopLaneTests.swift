@@ -5,6 +5,7 @@ import NIOPosix
 import Replica
 import Synchronization
 import Testing
+import Threads
 
 @testable import Node
 

@@ -1,6 +1,6 @@
 import Testing
 
-@testable import Node
+@testable import NodeFiles
 
 @Suite struct FileSystemTests {
     /// Numbers as in linux/magic.h and in the sources of the file systems.

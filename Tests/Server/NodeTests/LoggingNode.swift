@@ -10,7 +10,9 @@ import Store
 import Testing
 import Wire
 
+@testable import AdminService
 @testable import Node
+@testable import NodeFiles
 
 /// The only voter of a cluster, in this process. Its disclosure log and its replicated log may have a past.
 final class LoggingNode {

@@ -4,7 +4,7 @@ import NIOPosix
 import TestTLS
 import Testing
 
-@testable import Node
+@testable import NodeFiles
 
 /// What a machine lacks for a node.
 @Suite struct MachineCheckTests {

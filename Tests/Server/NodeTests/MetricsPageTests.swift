@@ -8,6 +8,7 @@ import TestSupport
 import Testing
 
 @testable import Node
+@testable import NodeFiles
 @testable import Replica
 @testable import Store
 

@@ -11,6 +11,7 @@ import TestTLS
 import Testing
 
 @testable import Node
+@testable import NodeFiles
 
 /// The port for metrics and probes, with callers who do not keep to what they should.
 @Suite(.serialized) struct MetricsPortTests {
@@ -40,7 +41,7 @@ import Testing
         let server = MetricsServer()
         var problem: (any Error)?
         do {
-            try await server.start(runtime, NodeMonitor())
+            try await server.start(runtime)
             try await body(runtime, server, port, group.next())
         } catch { problem = error }
         await server.stop()
@@ -177,7 +178,7 @@ import Testing
     /// Only a port that the configuration names must be free.
     @Test func aTakenPortIsAnErrorIfItWasAskedFor() async throws {
         try await with { runtime, _, _, _ in
-            await #expect(throws: NodeError.self) { try await MetricsServer().start(runtime, NodeMonitor()) }
+            await #expect(throws: NodeError.self) { try await MetricsServer().start(runtime) }
         }
         func address(_ lines: String) throws -> String? {
             let text = NodeConfigurationTests.storage + lines + NodeConfigurationTests.tls

@@ -2,7 +2,7 @@ import Configuration
 import Core
 import Testing
 
-@testable import Node
+@testable import NodeFiles
 
 @Suite struct NodeConfigurationTests {
     static let tls = "[tls]\ncertificate = \"c\"\nkey = \"k\"\nca = \"a\"\n"

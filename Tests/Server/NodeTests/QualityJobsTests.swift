@@ -5,8 +5,8 @@ import Store
 import Testing
 import Wire
 
+@testable import AdminService
 @testable import Catalogue
-@testable import Node
 
 @Suite struct QualityJobsTests {
     private let dataset = Dataset(

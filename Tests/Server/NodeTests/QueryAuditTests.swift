@@ -7,6 +7,7 @@ import Tokens
 import Wire
 
 @testable import Node
+@testable import NodeFiles
 
 /// What the audit file says of refusals that repeat.
 @Suite struct QueryAuditTests {

@@ -4,6 +4,7 @@ import Replica
 import Testing
 
 @testable import Node
+@testable import NodeFiles
 
 @Suite struct ReplicaOptionsTests {
     private func options(_ text: String) throws -> ReplicaOptions {

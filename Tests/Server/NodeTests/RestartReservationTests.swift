@@ -2,7 +2,7 @@ import AdminWire
 import Core
 import Testing
 
-@testable import Node
+@testable import AdminService
 
 /// Two commands never stop two voters at the same time.
 @Suite struct RestartReservationTests {

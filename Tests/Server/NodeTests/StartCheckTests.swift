@@ -3,7 +3,7 @@ import Harness
 import TestTLS
 import Testing
 
-@testable import Node
+@testable import NodeFiles
 
 /// What a node looks at before it agrees to a restart.
 @Suite struct StartCheckTests {

@@ -7,6 +7,7 @@ import Testing
 import Wire
 
 @testable import Node
+@testable import NodeFiles
 
 /// Steward methods on the administration port, and the audit lines of both ports.
 @Suite struct StewardshipTests {

@@ -3,7 +3,7 @@ import Console
 import Core
 import Disclosures
 import KhoClient
-import Node
+import NodeFiles
 import Testing
 
 @testable import kho

@@ -2,7 +2,7 @@ import AdminWire
 import Console
 import Core
 import KhoClient
-import Node
+import NodeFiles
 import Testing
 
 @testable import kho

@@ -2,6 +2,7 @@ import CKhoPlatform
 import Core
 import Raft
 import Synchronization
+import Threads
 
 /// What a replica needs of the world beside disk and network: clocks, chance, and somebody who runs its lanes. With the system's it is a
 /// node; with a simulator's it does the same things again and again, one batch of one lane at a time.
@@ -53,7 +54,7 @@ package struct ReplicaHost: Sendable {
     package static let system = ReplicaHost(
         now: { MonotonicTime.now() }, wallMilliseconds: { WallClock.now() }, draw: { SystemRandom.uint64() },
         run: { lane in
-            let thread = LaneThread(lane.kind.rawValue) {
+            let thread = NamedThread(lane.kind.rawValue) {
                 if lane.kind.isWaitedFor { kho_prefer_latency() }
                 lane.runToTheEnd()
             }
@@ -70,7 +71,7 @@ package struct ReplicaHost: Sendable {
     /// Tried by a thread that is there for nothing else, since one that may not come forward stays where it is.
     private static let mayComeForward: Bool = {
         let may = Atomic(false)
-        LaneThread("kho-try") { may.store(kho_stand_back(1) == 0 && kho_stand_back(0) == 0, ordering: .relaxed) }.join()
+        NamedThread("kho-try") { may.store(kho_stand_back(1) == 0 && kho_stand_back(0) == 0, ordering: .relaxed) }.join()
         return may.load(ordering: .relaxed)
     }()
 

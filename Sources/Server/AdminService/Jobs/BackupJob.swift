@@ -4,10 +4,11 @@ import Cryptography
 import Replica
 import Store
 import Synchronization
+import Threads
 
 /// A backup that an administrator draws out of the node, piece by piece: one at a time. As long as somebody reads an old image of the state, its file grows by what is
 /// written; so a backup is given up when nobody asks for the next piece for long, and when its image stands in the way of the state (`SnapshotSource.obstacle`).
-final class BackupJob: Sendable {
+package final class BackupJob: Sendable {
     /// Some bytes of the file, in their order.
     struct Piece: Sendable {
         var bytes: [UInt8]
@@ -30,7 +31,7 @@ final class BackupJob: Sendable {
     }
 
     /// Milliseconds without a question for the next piece after which a backup is given up.
-    static let patienceMilliseconds: Double = 30_000
+    package static let patienceMilliseconds: Double = 30_000
     private let patience: Double
     /// Bytes of a piece, more or less: several of the state's chunks.
     private let pieceBytes: Int
@@ -100,7 +101,7 @@ final class BackupJob: Sendable {
     private let state = Mutex(State())
 
     /// Others than the defaults in tests. `patience`: milliseconds.
-    init(patience: Double = BackupJob.patienceMilliseconds, pieceBytes: Int = 1 << 20) {
+    package init(patience: Double = BackupJob.patienceMilliseconds, pieceBytes: Int = 1 << 20) {
         self.patience = patience
         self.pieceBytes = pieceBytes
     }
@@ -146,7 +147,7 @@ final class BackupJob: Sendable {
     }
 
     /// Gives up the one under way; with a number, only if it is that one.
-    func giveUp(_ reason: String, number: UInt64? = nil) {
+    package func giveUp(_ reason: String, number: UInt64? = nil) {
         state.withLock { state in
             guard state.isTaken || state.course != nil, number == nil || number == state.number else { return }
             state.end = reason

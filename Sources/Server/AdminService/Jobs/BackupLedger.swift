@@ -3,7 +3,7 @@ import Synchronization
 
 /// Which backups of this node count, and the moment of the newest one's data. That moment outlives the process in the
 /// file `backup-time` of the data directory: the cluster's id, a space, and milliseconds since 1970.
-final class BackupLedger: Sendable {
+package final class BackupLedger: Sendable {
     /// A backup that has begun and is not known to be stored.
     private struct Pending {
         var number: UInt64
@@ -30,7 +30,7 @@ final class BackupLedger: Sendable {
     private let writing = Mutex(())
 
     /// Blocks on the disk. A file that cannot be read, or is of a cluster before a recovery, names no backup.
-    init(directory: String, cluster: ClusterID) {
+    package init(directory: String, cluster: ClusterID) {
         path = directory + "/backup-time"
         self.cluster = cluster
         let words = ((try? FileAccess.text(path)) ?? "").split(whereSeparator: \.isWhitespace)
@@ -49,7 +49,7 @@ final class BackupLedger: Sendable {
     }
 
     /// Milliseconds since 1970. Nil for none, and for one that a clock which was far ahead has dated.
-    func newest(now: Int64 = WallClock.now()) -> Int64? {
+    package func newest(now: Int64 = WallClock.now()) -> Int64? {
         state.withLock { $0.newest }.flatMap { $0 > now + Limits.logTimeStepMilliseconds ? nil : $0 }
     }
 

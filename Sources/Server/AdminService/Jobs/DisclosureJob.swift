@@ -2,6 +2,7 @@ import AdminWire
 import Core
 import Disclosures
 import Synchronization
+import Threads
 
 /// The search or verification of a node's disclosure log: one at a time. It reads only while its caller waits for a
 /// piece, so it stops when the caller goes. It then yields to the next job, and closes its file after a while.

@@ -4,6 +4,7 @@ import Core
 import Replica
 import Store
 import Synchronization
+import Threads
 
 /// The inspections of quality on one node. A job reads only while its caller waits for a step, so it stops when the
 /// caller goes, and it holds no snapshot between steps.
@@ -91,7 +92,7 @@ final class QualityJobs: Sendable {
     private static func advanced(_ job: Job, _ store: StateStore, _ milliseconds: Double) -> Result<Job, StoreError> {
         let result = Mutex<Result<Job, StoreError>>(.success(job))
         let began = MonotonicTime.now()
-        LaneThread("kho-quality") {
+        NamedThread("kho-quality") {
             _ = kho_stand_back(backSteps)
             var job = job
             do throws(StoreError) {

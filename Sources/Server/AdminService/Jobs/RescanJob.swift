@@ -3,10 +3,11 @@ import Core
 import Replica
 import Store
 import Synchronization
+import Threads
 
 /// The rescan of a node's stored records: one at a time, begun by an administrator's call and looked at by later ones, since it may take
 /// minutes. It reads an image, and is given up when that stands in the way of the state (`SnapshotSource.obstacle`).
-final class RescanJob: Sendable {
+package final class RescanJob: Sendable {
     enum State: Sendable {
         case idle
         case running(examined: UInt64)
@@ -21,6 +22,9 @@ final class RescanJob: Sendable {
     }
 
     private let job = Mutex(Job())
+
+    /// Creates the job of a node that has made no rescan.
+    package init() {}
 
     /// The number of the newest rescan, from 1, and how far it is. 0: there was none.
     var now: (number: UInt64, state: State) { job.withLock { ($0.number, $0.state) } }
@@ -43,7 +47,7 @@ final class RescanJob: Sendable {
     }
 
     /// Ends the one under way; for a node that stops.
-    func cancel() { job.withLock { $0.isCancelled = true } }
+    package func cancel() { job.withLock { $0.isCancelled = true } }
 
     private func run(_ store: StateStore, _ replica: Replica) -> State {
         var read: SnapshotSource?
@@ -102,7 +106,7 @@ extension AdminService {
             foundDigest: row.found.digest.description, damaged: Int64(row.damaged), content: row.content.description)
     }
 
-    private func records(_ stack: ReplicaStack) throws(Failure) -> UInt64 {
+    private func records(_ stack: any AdministeredStack) throws(Failure) -> UInt64 {
         try view(stack) { view throws(StoreError) in try view.figures().reduce(0) { $0 + $1.figures.records } }
     }
 }

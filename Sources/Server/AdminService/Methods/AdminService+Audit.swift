@@ -1,7 +1,9 @@
 import Access
 import AdminWire
 import Core
+import NodeFiles
 import Records
+import Threads
 import Wire
 
 /// Writes and lists the audit lines of requests. A line takes members by their names, whatever the method: a request

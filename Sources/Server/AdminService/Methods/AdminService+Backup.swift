@@ -4,6 +4,7 @@ import Core
 import Cryptography
 import Replica
 import Store
+import Threads
 
 extension AdminService {
     /// Begins a backup of the node's state, sealed with the key that the node's configuration names: the number to ask for its pieces with, and what it is of. Works
@@ -21,7 +22,7 @@ extension AdminService {
         do throws(KeyFileError) { key = try BackupKey(path: path) } catch { throw Failure(.refused, "\(error)") }
         let (identity, cluster) = (runtime.identity, stack.place.cluster)
         // The newest in the log: a node that is removed gets that entry, but never hears that it was committed.
-        let membership = await NodeMetrics.take(stack, runtime, monitor).status.membership
+        let membership = await stack.replica.currentStatus().membership
         let isMember = membership.contains(stack.place.node) && !membership.leaving.contains(stack.place.node)
         // Before the image is taken, which is then at least as new.
         let (staleness, now) = (stack.replica.stalenessMilliseconds, WallClock.now())
@@ -67,12 +68,12 @@ extension AdminService {
         return BackupEnd(isCounted: false)
     }
 
-    func backupStatus(_ stack: ReplicaStack) -> BackupStatus {
+    func backupStatus(_ stack: any AdministeredStack) -> BackupStatus {
         let now = WallClock.now()
         return BackupStatus(hasKey: runtime.configuration.backupKey != nil, ageSeconds: stack.backups.newest(now: now).map { max(0, now - $0) / 1_000 })
     }
 
-    private func count(_ number: UInt64, _ stack: ReplicaStack) async -> Bool {
+    private func count(_ number: UInt64, _ stack: any AdministeredStack) async -> Bool {
         await Blocking.run { [ledger = stack.backups, logger = runtime.logger] in
             do throws(FileError) { return try ledger.count(number) } catch {
                 logger.warning("the time of the newest backup is not saved: a restart forgets it", metadata: ["error": "\(error)"])
@@ -81,7 +82,7 @@ extension AdminService {
         }
     }
 
-    private func failure(_ refusal: BackupJob.Refusal, _ stack: ReplicaStack) -> Failure {
+    private func failure(_ refusal: BackupJob.Refusal, _ stack: any AdministeredStack) -> Failure {
         switch refusal {
         case .busy: Failure(.throttled, "another backup of this node is in progress", retryAfterMilliseconds: 1_000)
         case .unknown: Failure(.refused, "this administrator has no such backup in progress on this node")

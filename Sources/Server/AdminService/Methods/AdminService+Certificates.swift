@@ -1,6 +1,7 @@
 import AdminWire
 import Catalogue
 import Core
+import NodeFiles
 import QueryService
 import Records
 import Store
@@ -34,9 +35,10 @@ extension AdminService {
     }
 
     /// Those of clients that end within 30 days, and did not more than 30 days ago: release 0.3.0 of `kho` reads them.
-    static func endingCertificates(_ stack: ReplicaStack, now: Int64 = WallClock.now()) -> [ClientCertificate] {
+    static func endingCertificates(_ stack: any AdministeredStack, now: Int64 = WallClock.now()) -> [ClientCertificate]
+    {
         (stack.query?.certificateEnds.all() ?? [])
-            .filter { abs($0.newest.peer.notAfter - now / 1_000) < Expiries.rememberedSeconds }.map(certificate)
+            .filter { abs($0.newest.peer.notAfter - now / 1_000) < CertificateEnds.rememberedSeconds }.map(certificate)
     }
 
     private static func certificate(_ client: CertificateEnds.Client) -> ClientCertificate {
@@ -47,13 +49,18 @@ extension AdminService {
     }
 }
 
+extension CertificateEnds {
+    /// Seconds for which a client's expired certificate is still reported. A client that stays away longer is gone.
+    package static let rememberedSeconds: Int64 = 30 * 86_400
+}
+
 extension Catalogue {
     fileprivate func isRevoked(_ certificate: CertificateEnds.Presented) -> Bool {
         isRevoked(certificate.peer.name, issuedAt: certificate.peer.notBefore)
     }
 
     /// Whether the certificate names an active principal and is not revoked.
-    func accepts(_ certificate: CertificateEnds.Presented) -> Bool {
+    package func accepts(_ certificate: CertificateEnds.Presented) -> Bool {
         let name = certificate.peer.name
         guard let role = Role(rawValue: name.role), !isRevoked(certificate) else { return false }
         return principal(role: role, agency: name.agency, system: name.system) != nil

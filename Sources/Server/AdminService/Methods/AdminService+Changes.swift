@@ -3,6 +3,7 @@ import AdminWire
 import Catalogue
 import Core
 import Store
+import Threads
 
 /// Changes of the catalogue. A node first makes them on a copy: so it can say what they do, and what they ask of the records
 /// that are there, before anything is decided.
@@ -80,7 +81,7 @@ extension AdminService {
 
     /// Makes the changes on a copy of the catalogue.
     private func plan(
-        _ changes: [CatalogueChange], _ caller: AdminCaller, _ stack: ReplicaStack
+        _ changes: [CatalogueChange], _ caller: AdminCaller, _ stack: any AdministeredStack
     ) throws(Failure) -> Plan {
         let (catalogue, state) = try view(stack) { view throws(StoreError) in (view.catalogue, view.state) }
         // The right is checked again where the change is applied.
@@ -116,7 +117,7 @@ extension AdminService {
     }
 
     /// A dataset is deleted when it has no records. The state machine checks that too, but no dry run gets there.
-    private func expectEmpty(_ step: Plan.Step, at place: Int, _ stack: ReplicaStack) throws(Failure) {
+    private func expectEmpty(_ step: Plan.Step, at place: Int, _ stack: any AdministeredStack) throws(Failure) {
         guard step.result.effect == .deleted, let dataset = step.dataset else { return }
         let count = try view(stack) { view throws(StoreError) in try view.figures(of: dataset).records }
         guard count > 0 else { return }
@@ -127,7 +128,7 @@ extension AdminService {
     /// A revocation cannot be taken back, so it must neither bar certificates that are still to be issued, nor a node that has
     /// no later one.
     private func expectHarmless(
-        _ result: CatalogueResult, _ catalogue: Catalogue, _ stack: ReplicaStack
+        _ result: CatalogueResult, _ catalogue: Catalogue, _ stack: any AdministeredStack
     ) throws(CatalogueError) {
         guard result.kind == .revocation, result.effect != .unchanged,
             let revocation = catalogue.revocation(of: result.code)
@@ -139,7 +140,7 @@ extension AdminService {
         guard revocation.name.role == "node" else { return }
         let name = revocation.name.system
         let own = name.utf8.elementsEqual(runtime.configuration.name.utf8) ? runtime.tls.current.notBefore : nil
-        guard let inUse = own ?? stack.adapter.certificateStart(of: name), inUse * 1_000 < revocation.before else {
+        guard let inUse = own ?? stack.certificateStart(of: name), inUse * 1_000 < revocation.before else {
             return
         }
         throw CatalogueError(
@@ -155,7 +156,7 @@ extension AdminService {
 
     /// Asks the records what the changes do to them. Throws if they break a new rule: no export of such a dataset could be
     /// imported again.
-    private func ask(_ plan: inout Plan, _ stack: ReplicaStack) async throws(Failure) {
+    private func ask(_ plan: inout Plan, _ stack: any AdministeredStack) async throws(Failure) {
         for place in plan.steps.indices {
             guard let asked = try await answers(to: plan.steps[place], writtenAfter: LogIndex(0), stack) else {
                 continue
@@ -176,7 +177,7 @@ extension AdminService {
     }
 
     /// Names what was written against a new rule while it was being decided.
-    private func lookAgain(_ plan: inout Plan, _ stack: ReplicaStack) async throws(Failure) {
+    private func lookAgain(_ plan: inout Plan, _ stack: any AdministeredStack) async throws(Failure) {
         for place in plan.steps.indices where !plan.steps[place].difference.newRules.isEmpty {
             guard let asked = try await answers(to: plan.steps[place], writtenAfter: plan.index, stack) else {
                 continue
@@ -190,7 +191,7 @@ extension AdminService {
     }
 
     private func answers(
-        to step: Plan.Step, writtenAfter index: LogIndex, _ stack: ReplicaStack
+        to step: Plan.Step, writtenAfter index: LogIndex, _ stack: any AdministeredStack
     ) async throws(Failure) -> RecordQuestions? {
         let difference = step.difference
         let questions = difference.removed.map { RecordQuestions.Question.hasValue($0) } + difference.newRules
@@ -227,7 +228,7 @@ extension AdminService {
     // MARK: Deciding
 
     /// Proposes what differs. The index of the entry that did it; nil if nothing differs.
-    private func propose(_ plan: Plan, _ stack: ReplicaStack) async throws(Failure) -> Int64? {
+    private func propose(_ plan: Plan, _ stack: any AdministeredStack) async throws(Failure) -> Int64? {
         let differing = plan.steps.indices.filter { plan.steps[$0].result.effect != .unchanged }
         guard !differing.isEmpty else { return nil }
         if plan.level >= .completedDocuments {
@@ -244,7 +245,7 @@ extension AdminService {
         return index
     }
 
-    private func answer(_ plan: Plan, _ index: Int64?, _ stack: ReplicaStack, isDryRun: Bool) -> ChangeAnswer {
+    private func answer(_ plan: Plan, _ index: Int64?, _ stack: any AdministeredStack, isDryRun: Bool) -> ChangeAnswer {
         var objects: [ChangedObject] = []
         var lines: [ChangeLine] = []
         for step in plan.steps {

@@ -1,5 +1,6 @@
 import AdminWire
 import Core
+import NodeFiles
 import Replica
 import Store
 
@@ -24,11 +25,11 @@ extension AdminService {
         if membership.member(NodeID(node))?.incarnation != runtime.identity.incarnation {
             throw Failure(.refused, "the membership does not name this node's data directory")
         }
-        do throws(NodeRuntime.FormingError) {
-            try await runtime.take(NodeIdentity.Place(cluster: cluster, node: NodeID(node), firstMembership: membership))
+        do throws(JoinError) {
+            try await runtime.join(NodeIdentity.Place(cluster: cluster, node: NodeID(node), firstMembership: membership))
         } catch {
             switch error {
-            case let .placed(old): throw Failure(.refused, "this node is already #\(old.node.rawValue) of cluster \(old.cluster)")
+            case let .alreadyMember(old): throw Failure(.refused, "this node is already #\(old.node.rawValue) of cluster \(old.cluster)")
             case .busy: throw Failure(.unavailable, "the node is joining a cluster at this moment", retryAfterMilliseconds: 200)
             case let .failed(error): throw Failure(.internal, "\(error)")
             }
@@ -109,7 +110,7 @@ extension Membership.Member {
 
 extension Membership {
     /// The members as administrators are told them.
-    var listed: [ClusterMember] {
+    package var listed: [ClusterMember] {
         members.map {
             ClusterMember(
                 node: Int64($0.id.rawValue), name: $0.name, isVoter: isVoter($0.id), peer: $0.peerAddress, admin: $0.adminAddress, client: $0.clientAddress,

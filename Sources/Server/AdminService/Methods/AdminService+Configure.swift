@@ -13,7 +13,7 @@ extension AdminService {
 
 extension ReadMode {
     /// As administrators write it.
-    var text: String {
+    package var text: String {
         switch self {
         case .readIndex: "read-index"
         case .lease: "lease"

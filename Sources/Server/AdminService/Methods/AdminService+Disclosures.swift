@@ -4,6 +4,7 @@ import Core
 import Disclosures
 import Stewardship
 import Store
+import Threads
 import Wire
 
 /// The methods of the disclosure log. Search and verification work without a quorum.
@@ -79,7 +80,8 @@ extension AdminService {
 
     /// Does now what the node does every ten minutes.
     func markNow(_ request: NoBody, _ caller: AdminCaller) async throws(Failure) -> MarkAnswer {
-        MarkAnswer(isMarked: try await loggingStack(for: caller, needsQuorum: false).markDisclosuresNow())
+        MarkAnswer(
+            isMarked: try await loggingStack(for: caller, needsQuorum: false).markDisclosuresNow(within: .seconds(5)))
     }
 
     // MARK: Lines of administrators
@@ -99,7 +101,7 @@ extension AdminService {
     }
 
     /// Returns when the line is on the disk.
-    func record(_ line: DisclosureLine, _ stack: ReplicaStack) async throws(Failure) {
+    func record(_ line: DisclosureLine, _ stack: any AdministeredStack) async throws(Failure) {
         if stack.disclosures.condition == .ready {
             let (outcomes, sink) = AsyncStream.makeStream(of: Bool.self)
             stack.disclosures.append([line]) { sink.yield($0) }
@@ -116,7 +118,8 @@ extension AdminService {
 
     // MARK: What the methods share
 
-    private func loggingStack(for caller: AdminCaller, needsQuorum: Bool) async throws(Failure) -> ReplicaStack {
+    private func loggingStack(for caller: AdminCaller, needsQuorum: Bool) async throws(Failure) -> any AdministeredStack
+    {
         let stack = try stack()
         if needsQuorum { try await barrier(stack) } else { await barrierIfPossible(stack) }
         let level = try authorised(caller, stack) { view throws(StoreError) in view.catalogue.level }
@@ -139,7 +142,7 @@ extension AdminService {
     }
 
     private func storedMarks(
-        of log: UInt64, after place: DisclosureMark.Position, _ stack: ReplicaStack
+        of log: UInt64, after place: DisclosureMark.Position, _ stack: any AdministeredStack
     ) throws(Failure) -> [StoredMark] {
         try view(stack) { view throws(StoreError) in try view.marks(ofLog: log, after: place, max: 1_000) }
     }
@@ -158,12 +161,16 @@ extension AdminService {
         var expiredElsewhere: [LogPiece.Log] = []
     }
 
-    private func inventory(of days: ClosedRange<LocalDay>, _ stack: ReplicaStack) async throws(Failure) -> Inventory {
+    private func inventory(of days: ClosedRange<LocalDay>, _ stack: any AdministeredStack) async throws(Failure)
+        -> Inventory
+    {
         try await Blocking.run { Result { () throws(Failure) in try takeInventory(of: days, stack) } }.get()
     }
 
     /// Marks first: the file of a mark exists before it.
-    private func takeInventory(of days: ClosedRange<LocalDay>, _ stack: ReplicaStack) throws(Failure) -> Inventory {
+    private func takeInventory(of days: ClosedRange<LocalDay>, _ stack: any AdministeredStack) throws(Failure)
+        -> Inventory
+    {
         var marked: [LogFile: UInt64] = [:]
         var nodes: [UInt64: String] = [:]
         var old: [UInt64: (node: String, files: Set<LogFile>)] = [:]

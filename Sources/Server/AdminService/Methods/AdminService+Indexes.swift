@@ -68,7 +68,7 @@ extension AdminService {
 
 extension ReadView {
     /// Every index of the catalogue, dataset by dataset, without its uses.
-    func indexFigures() throws(StoreError) -> [IndexStatistics] {
+    package func indexFigures() throws(StoreError) -> [IndexStatistics] {
         var all: [IndexStatistics] = []
         for dataset in catalogue.datasets where !dataset.indexes.isEmpty {
             let records = try figures(of: dataset.id).records

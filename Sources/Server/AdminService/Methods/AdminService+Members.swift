@@ -66,13 +66,13 @@ extension AdminService {
         if request.isOn {
             if request.sendsClientsAway == true {
                 await stack.query?.drain()
-                monitor.sendsClientsAway.store(true, ordering: .relaxed)
+                runtime.note(sendsClientsAway: true)
             }
         } else {
             do { try await stack.query?.resume() } catch {
                 throw Failure(.unavailable, "the node cannot listen for clients again: \(error)", retryAfterMilliseconds: 1_000)
             }
-            monitor.sendsClientsAway.store(false, ordering: .relaxed)
+            runtime.note(sendsClientsAway: false)
         }
         stack.replica.drain(request.isOn)
         return DrainAnswer(name: runtime.identity.name, isDraining: request.isOn)

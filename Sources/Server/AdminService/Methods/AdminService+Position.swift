@@ -21,7 +21,7 @@ extension AdminService {
         } else {
             try authorise(caller, stack)
         }
-        let status = await NodeMetrics.take(stack, runtime, monitor).status
+        let status = await stack.replica.currentStatus()
         let waited = MonotonicTime.now().milliseconds(since: asked)
         position.clusterID = stack.place.cluster.description
         // A query node names its last leader long after that has gone.

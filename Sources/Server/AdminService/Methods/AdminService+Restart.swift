@@ -1,6 +1,8 @@
 import AdminWire
 import Core
 import Glibc
+import NodeFiles
+import Threads
 
 extension AdminService {
     /// Ends this node in order, so that its service manager starts it again. Refused where nobody would, or where
@@ -10,7 +12,7 @@ extension AdminService {
         let stack = try stack()
         try await barrier(stack)
         try authorise(caller, stack)
-        guard runtime.serviceManager.isThere else {
+        guard runtime.isSupervised else {
             throw Failure(
                 .refused,
                 "no service manager runs this khod (it has no NOTIFY_SOCKET), so nobody would start it again; restart it by hand"

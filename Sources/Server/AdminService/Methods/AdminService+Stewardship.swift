@@ -15,7 +15,7 @@ extension AdminService {
         try await barrier(stack)
         let catalogue = try view(stack) { view throws(StoreError) in view.catalogue }
         let actor = StewardCaller(administrator: try administrator(caller, catalogue).id)
-        switch await stack.desk.answer(method, request.body, from: actor) {
+        switch await stack.stewards.answer(method, request.body, from: actor) {
         case .success(let answer): return answer
         case .failure(.refused(let error)): throw Failure(error)
         case .failure(.store(let error)):

@@ -39,11 +39,11 @@ extension AdminService {
     }
 
     private func expect(
-        _ member: Membership.Member, toKnow level: Level, mayBeDown: Bool, _ stack: ReplicaStack,
+        _ member: Membership.Member, toKnow level: Level, mayBeDown: Bool, _ stack: any AdministeredStack,
         _ status: ReplicaStatus
     ) throws(Failure) {
         let isHere = member.id == stack.place.node || status.followers.contains { $0.id == member.id && $0.isActive }
-        guard isHere, let known = stack.adapter.levelKnown(by: member.id) else {
+        guard isHere, let known = stack.levelKnown(by: member.id) else {
             if mayBeDown { return }
             throw Failure(
                 .unavailable,

@@ -1,5 +1,6 @@
 import Core
 import NIOCore
+import NodeFiles
 import QueryService
 import Synchronization
 

@@ -1,15 +1,14 @@
+import AdminService
 import AdminWire
 import Catalogue
 import Core
+import NodeFiles
 import Prometheus
 import QueryService
 import Store
 
 /// What expires besides the node's own certificate, without the name of any agency, system or issuer.
 struct Expiries {
-    /// Seconds for which a client's expired certificate is still reported. A client that stays away longer is gone.
-    static let rememberedSeconds: Int64 = 30 * 86_400
-
     /// Those that the node trusts.
     var authorities: [NodeDescription.Authority] = []
     /// For each role that has connected: when the first principal's newest certificate expires, in seconds since 1970.
@@ -23,7 +22,7 @@ struct Expiries {
             let catalogue = try? stack.store.withReadView({ view throws(StoreError) in view.catalogue })
         else { return found }
         let seen = runtime.administrators.all(and: stack.query?.certificateEnds).map(\.newest)
-            .filter { $0.peer.notAfter > now / 1_000 - rememberedSeconds }
+            .filter { $0.peer.notAfter > now / 1_000 - CertificateEnds.rememberedSeconds }
             .sorted { $0.peer.notAfter < $1.peer.notAfter }
         found.clients = Role.allCases.compactMap { role in
             seen.first { $0.peer.name.role == role.rawValue && catalogue.accepts($0) }

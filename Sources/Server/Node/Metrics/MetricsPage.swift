@@ -1,4 +1,5 @@
 import Core
+import NodeFiles
 import Prometheus
 import Raft
 import Reads

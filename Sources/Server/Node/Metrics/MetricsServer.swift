@@ -3,6 +3,7 @@ import Core
 import NIOCore
 import NIOHTTP1
 import NIOPosix
+import NodeFiles
 import ServerSockets
 import Synchronization
 
@@ -18,13 +19,13 @@ final class MetricsServer: Sendable {
 
     /// Listens where the configuration says, or else on this machine at the port after the administrators'. Only where the
     /// configuration says it, a port that is taken is an error.
-    func start(_ runtime: NodeRuntime, _ monitor: NodeMonitor) async throws(NodeError) {
+    func start(_ runtime: NodeRuntime) async throws(NodeError) {
         let configuration = runtime.configuration
         guard let address = configuration.metricsAddress else {
             return runtime.logger.warning("no metrics: set [listen] metrics, since another service has the usual port")
         }
         do throws(NodeError) {
-            try await listen(at: address, MetricsSource(runtime: runtime, monitor: monitor))
+            try await listen(at: address, MetricsSource(runtime: runtime))
         } catch {
             guard configuration.listen.metrics == nil else { throw error }
             runtime.logger.warning("no metrics: set [listen] metrics to a free port", metadata: ["error": "\(error)"])

@@ -1,12 +1,13 @@
+import AdminService
 import Core
 import NIOCore
+import NodeFiles
 import Prometheus
 import Store
 
 /// What the port for metrics and probes has to say.
 struct MetricsSource: Sendable {
     let runtime: NodeRuntime
-    let monitor: NodeMonitor
 
     @Sendable func answer(_ path: String) async -> MetricsAnswer? {
         switch path {
@@ -24,14 +25,15 @@ struct MetricsSource: Sendable {
 
     private func figures() async -> NodeMetrics? {
         guard let stack = runtime.stack else { return nil }
-        return await NodeMetrics.take(stack, runtime, monitor)
+        return await NodeMetrics.take(stack, runtime)
     }
 
     func page() async -> MetricsPage {
         let stack = runtime.stack, tls = runtime.tls.current
         return MetricsPage(
             configuration: runtime.configuration, clusterName: runtime.identity.clusterName, figures: await figures(),
-            level: stack?.store.level, leaderChanges: monitor.leaderChanges, requests: await stack?.query?.requests(),
+            level: stack?.store.level, leaderChanges: runtime.monitor.leaderChanges,
+            requests: await stack?.query?.requests(),
             certificateEnds: [("certificate", tls.notAfter), ("ca", tls.authorityEnd)],
             newestBackup: stack?.backups.newest().map { $0 / 1_000 }, process: .now(),
             freeBytes: DiskSpace(at: runtime.configuration.data)?.freeBytes, expiries: .take(runtime),

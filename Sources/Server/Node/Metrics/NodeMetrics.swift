@@ -1,3 +1,4 @@
+import AdminService
 import Core
 import QueryService
 import Replica
@@ -16,10 +17,8 @@ struct NodeMetrics {
     /// Whether other nodes have refused it since it last reached one.
     var isRefused = false
 
-    static func take(_ stack: ReplicaStack, _ runtime: NodeRuntime, _ monitor: NodeMonitor) async -> NodeMetrics {
-        let status: ReplicaStatus = await withCheckedContinuation { continuation in
-            stack.replica.status { continuation.resume(returning: $0) }
-        }
+    static func take(_ stack: ReplicaStack, _ runtime: NodeRuntime) async -> NodeMetrics {
+        let status: ReplicaStatus = await stack.replica.currentStatus(), monitor: NodeMonitor = runtime.monitor
         return NodeMetrics(
             status: status, alarms: monitor.judged(status, stack, runtime), deaf: monitor.deaf,
             connections: stack.query?.connections ?? 0,

@@ -1,9 +1,11 @@
 import Core
 import Disclosures
 import Logging
+import NodeFiles
 import Replica
 import Store
 import Synchronization
+import Threads
 
 /// Proposes the marks of a node's disclosure log, and has its files compressed and removed. No answer waits for this.
 final class DisclosureUpkeep: Sendable {

@@ -1,5 +1,4 @@
 import CKhoPlatform
-import Core
 import NIOCore
 import NIOPosix
 
@@ -14,18 +13,6 @@ package struct NodeLoops: Sendable {
     package init(clients: any EventLoopGroup, peers: any EventLoopGroup) {
         self.clients = clients
         self.peers = peers
-    }
-
-    /// Loops for clients that can be configured. Those beyond `PeerLane.readsMax` have no lane of their own, and ask
-    /// for read barriers through the replica's loop.
-    static let clientsMax = 256
-
-    /// `System.coreCount` knows the limits of a cgroup, but not the affinity that `taskset` or systemd sets.
-    package static var usableProcessors: Int {
-        let lines = ((try? FileAccess.text("/proc/self/status")) ?? "").split(separator: "\n")
-        let mask = lines.first { $0.hasPrefix("Cpus_allowed:") }?.drop { $0 != ":" } ?? ""
-        let allowed = mask.compactMap { $0.hexDigitValue?.nonzeroBitCount }.reduce(0, +)
-        return allowed > 0 ? min(allowed, System.coreCount) : System.coreCount
     }
 
     /// So many loops for clients, and one for peers.

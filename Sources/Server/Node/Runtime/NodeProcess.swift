@@ -4,6 +4,7 @@ import Core
 import Glibc
 import Logging
 import NIOCore
+import NodeFiles
 import Synchronization
 
 /// A node's life as a process: from its configuration to its exit code.

@@ -1,6 +1,6 @@
+import AdminService
 import Core
 import Replica
-import Synchronization
 
 extension NodeRuntime {
     /// How long a query node waits for its first read barrier before it is called ready all the same: where no quorum is, a
@@ -14,29 +14,9 @@ extension NodeRuntime {
         guard configuration.role == .query, let replica = stack?.replica else { return }
         let end = MonotonicTime.now().adding(milliseconds: Self.barrierMilliseconds)
         while MonotonicTime.now() < end {
-            if await Self.passes(replica) { return }
+            if await replica.passesBarrier(within: .milliseconds(Self.askAgainMilliseconds)) { return }
             try? await Task.sleep(for: .milliseconds(20))
         }
-    }
-
-    private static func passes(_ replica: Replica) async -> Bool {
-        await withCheckedContinuation { continuation in
-            let first = FirstAnswer(continuation)
-            replica.readBarrier { first.give($0 == .passed) }
-            Task {
-                try? await Task.sleep(for: .milliseconds(askAgainMilliseconds))
-                first.give(false)
-            }
-        }
-    }
-
-    /// Of several answers the first one counts.
-    private final class FirstAnswer: Sendable {
-        private let continuation: Mutex<CheckedContinuation<Bool, Never>?>
-
-        init(_ continuation: CheckedContinuation<Bool, Never>) { self.continuation = Mutex(continuation) }
-
-        func give(_ answer: Bool) { continuation.withLock { $0.take() }?.resume(returning: answer) }
     }
 
     /// For `systemctl status`.

@@ -1,15 +1,18 @@
+import AdminService
 import Core
 import Glibc
 import Logging
 import NIOCore
 import NIOPosix
+import NodeFiles
 import QueryService
 import Synchronization
+import Threads
 import Transport
 
 /// A node as a process runs it: waits to be given a place in a cluster, or takes up the one that its data directory has.
-package final class NodeRuntime: Sendable {
-    package let configuration: NodeConfiguration
+final class NodeRuntime: AdministeredNode {
+    let configuration: NodeConfiguration
     let audit: AuditFile
     let logger: Logger
     let loops: NodeLoops
@@ -21,8 +24,9 @@ package final class NodeRuntime: Sendable {
     private let failed: @Sendable (NodeError) -> Void
     private let state: Mutex<State>
     private let administration = Mutex<AdminServer?>(nil)
+    let monitor = NodeMonitor()
     private let metrics = MetricsServer()
-    package let serviceManager = ServiceManager()
+    let serviceManager = ServiceManager()
     private let watchdog: Watchdog
 
     private struct State {
@@ -37,7 +41,7 @@ package final class NodeRuntime: Sendable {
     /// - Parameters:
     ///   - mayBegin: false where a data directory without a node's files is an error.
     ///   - failed: called, perhaps more than once, when the node cannot go on.
-    package init(
+    init(
         _ configuration: NodeConfiguration, mayBegin: Bool = true, loops: NodeLoops, logger: Logger, failed: @escaping @Sendable (NodeError) -> Void
     ) throws(NodeError) {
         self.configuration = configuration
@@ -67,17 +71,21 @@ package final class NodeRuntime: Sendable {
         state = Mutex(State(identity: identity))
     }
 
-    package var identity: NodeIdentity { state.withLock { $0.identity } }
+    var identity: NodeIdentity { state.withLock { $0.identity } }
     var stack: ReplicaStack? { state.withLock { $0.stack } }
+    var isSupervised: Bool { serviceManager.isThere }
+
+    func note(sendsClientsAway: Bool) { monitor.sendsClientsAway.store(sendsClientsAway, ordering: .relaxed) }
 
     /// Listens for administrators, and takes up its place in the cluster if it has one. Returns when the node can answer.
-    package func start() async throws(NodeError) {
+    func start() async throws(NodeError) {
         serviceManager.starting()
         if let place = identity.place { try await run(place) }
-        let server = AdminServer(service: AdminService(runtime: self), group: loops.clients)
+        let server = AdminServer(self, group: loops.clients)
         try await server.start(address: configuration.listen.admin, identity: tls, clusterName: identity.clusterName)
         administration.withLock { $0 = server }
-        try await metrics.start(self, server.service.monitor)
+        monitor.start(self)
+        try await metrics.start(self)
         certificates.start()
         if let microseconds = serviceManager.watchdog { watchdog.start(microseconds: microseconds) }
         await canAnswer()
@@ -115,20 +123,11 @@ package final class NodeRuntime: Sendable {
         state.withLock { $0.stack = stack }
     }
 
-    /// Why a place is not taken.
-    enum FormingError: Error {
-        /// It has another one already.
-        case placed(NodeIdentity.Place)
-        /// One is being given at this moment.
-        case busy
-        case failed(NodeError)
-    }
-
     /// Gives the node its place in a cluster, durably, and starts it. The same place a second time is no error.
-    func take(_ place: NodeIdentity.Place) async throws(FormingError) {
-        let begun: Result<NodeIdentity?, FormingError> = state.withLock { state in
+    func join(_ place: NodeIdentity.Place) async throws(JoinError) {
+        let begun: Result<NodeIdentity?, JoinError> = state.withLock { state in
             if let old = state.identity.place {
-                return old.cluster == place.cluster && old.node == place.node ? .success(nil) : .failure(.placed(old))
+                return old.cluster == place.cluster && old.node == place.node ? .success(nil) : .failure(.alreadyMember(old))
             }
             guard !state.isForming else { return .failure(.busy) }
             state.isForming = true
@@ -152,9 +151,9 @@ package final class NodeRuntime: Sendable {
     }
 
     /// Opens the audit file again, and looks at the certificate files. Does not wait.
-    package func reload() {
+    func reload() {
         serviceManager.reloading()
-        certificates.look()
+        certificates.reload()
         audit.reopen { [logger, serviceManager] error in
             defer { serviceManager.reloaded() }
             guard let error else { return logger.notice("the audit file was opened again") }
@@ -163,8 +162,9 @@ package final class NodeRuntime: Sendable {
     }
 
     /// Stops in order: nobody is served any more, what was decided is on the disk.
-    package func stop() async {
+    func stop() async {
         await metrics.stop()
+        monitor.stop()
         await administration.withLock { $0.take() }?.stop()
         await stack?.stop()
         audit.flush()

@@ -1,4 +1,5 @@
 import Core
+import NodeFiles
 import Replica
 import Store
 

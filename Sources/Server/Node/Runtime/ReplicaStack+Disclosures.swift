@@ -2,7 +2,9 @@ import AdminWire
 import Core
 import Disclosures
 import Logging
+import NodeFiles
 import Store
+import Threads
 
 /// A node's disclosure log.
 extension ReplicaStack {
@@ -47,7 +49,7 @@ extension ReplicaStack {
 
     /// Writes what was counted so far, and waits until the state here has its mark. True also if there was nothing to
     /// mark; false if the counts cannot be written, or the time is over.
-    func markDisclosuresNow(within limit: Duration = .seconds(5)) async -> Bool {
+    func markDisclosuresNow(within limit: Duration) async -> Bool {
         guard store.level.logsDisclosures else { return true }
         await query?.flushCounts()
         return await disclosureUpkeep.markNow(within: limit)

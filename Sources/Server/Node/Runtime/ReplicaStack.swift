@@ -1,8 +1,10 @@
+import AdminService
 import Admission
 import Core
 import Disclosures
 import Logging
 import NIOCore
+import NodeFiles
 import Peers
 import QueryService
 import Raft
@@ -10,11 +12,12 @@ import Replica
 import SegmentLog
 import Stewardship
 import Store
+import Threads
 import Transport
 
 /// What a node runs once it belongs to a cluster: log, state, replica, peers, disclosure log and, on a query node, KHO/1. Started and
 /// stopped in one order.
-final class ReplicaStack: Sendable {
+final class ReplicaStack: AdministeredStack {
     let place: NodeIdentity.Place
     let store: StateStore
     let replica: Replica
@@ -22,7 +25,7 @@ final class ReplicaStack: Sendable {
     let query: QueryServer?
     let queryAudit: QueryAudit?
     /// The administration port's.
-    let desk: StewardService
+    let stewards: StewardService
     let disclosures: DisclosureLog
     let disclosureUpkeep: DisclosureUpkeep
     private let indexBuilder: IndexBuilder
@@ -116,7 +119,7 @@ final class ReplicaStack: Sendable {
         } else {
             (query, queryAudit) = (nil, nil)
         }
-        desk = StewardService(store: store, replica: replica)
+        stewards = StewardService(store: store, replica: replica)
         indexBuilder = IndexBuilder(store: store, replica: replica, query: query, loops: Array(loops.clients.makeIterator()))
         self.store = store
         logger.info(
@@ -143,6 +146,9 @@ final class ReplicaStack: Sendable {
                 metadata: ["index": "\(index)"])
         }
     }
+
+    func levelKnown(by node: NodeID) -> Level? { adapter.levelKnown(by: node) }
+    func certificateStart(of name: String) -> Int64? { adapter.certificateStart(of: name) }
 
     func start(configuration: NodeConfiguration, tls: RenewableIdentity) async throws(NodeError) {
         do throws(PeerError) { try await peers.start() } catch { throw .peers(error) }

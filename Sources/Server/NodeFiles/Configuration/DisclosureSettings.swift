@@ -28,7 +28,7 @@ extension NodeConfiguration {
     }
 
     /// Twice `[storage] low_space`, so that on a shared disk the log stops before writes do.
-    var disclosureFreeBytesMin: Int { 2 * min(bounds.lowSpaceBytes, .max / 2) }
+    package var disclosureFreeBytesMin: Int { 2 * min(bounds.lowSpaceBytes, .max / 2) }
 
     /// What is wrong with `[disclosures]` on this machine and for this user. Changes nothing.
     package var disclosureWarnings: [String] {
@@ -44,7 +44,7 @@ extension NodeConfiguration {
     }
 
     /// What keeps the node from writing its disclosure log, and what to do.
-    func sentence(for trouble: DisclosureLog.Trouble) -> String {
+    package func sentence(for trouble: DisclosureLog.Trouble) -> String {
         func reason(_ error: DiskError) -> String { String(cString: strerror(error.errno)) }
         let folder = disclosures.folder
         switch trouble {

@@ -29,7 +29,7 @@ extension NodeConfiguration {
 
     /// Keeps other configurations from finding the data directory by their working directory. A node starts on a full
     /// disk too, so a failure is left to the next start.
-    func anchorData() {
+    package func anchorData() {
         guard !isDataByWorkingDirectory else { return }
         let file = open(data + "/" + Self.anchorName, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o640)
         if file >= 0 { close(file) }

@@ -50,7 +50,7 @@ package struct NodeConfiguration: Equatable, Sendable {
         /// Microseconds that an event loop of a query node goes on looking at its sockets after it has answered, before it sleeps; 0 for never.
         package var busyPollMicroseconds = Limits.busyPollMicroseconds
         /// Event loops for clients and administrators.
-        package var clientLoops = NodeLoops.usableProcessors
+        package var clientLoops = Processors.usable
     }
 
     package var role: Role
@@ -97,6 +97,10 @@ extension NodeConfiguration {
         "disclosures.folder", "disclosures.keep_days",
     ]
 
+    /// Loops for clients that can be configured. Those beyond `PeerLane.readsMax` have no lane of their own, and ask
+    /// for read barriers through the replica's loop.
+    static let clientLoopsMax = 256
+
     /// Before the name of a node.
     private static let peersTable = "peers."
 
@@ -142,7 +146,7 @@ extension NodeConfiguration {
         bounds.checkpointMilliseconds = try reader.integer("storage.checkpoint_milliseconds", in: 10...3_600_000) ?? bounds.checkpointMilliseconds
         bounds.readsPages = try reader.boolean("storage.page_reader") ?? bounds.readsPages
         bounds.connections = try reader.integer("limits.connections", in: 1...Limits.connections) ?? bounds.connections
-        bounds.clientLoops = try reader.integer("loops.clients", in: 1...NodeLoops.clientsMax) ?? bounds.clientLoops
+        bounds.clientLoops = try reader.integer("loops.clients", in: 1...Self.clientLoopsMax) ?? bounds.clientLoops
         bounds.busyPollMicroseconds =
             try reader.integer("loops.busy_poll_microseconds", in: 0...Limits.busyPollMicrosecondsMax) ?? bounds.busyPollMicroseconds
         tickMilliseconds = try reader.integer("consensus.tick_milliseconds", in: 1...1_000) ?? tickMilliseconds

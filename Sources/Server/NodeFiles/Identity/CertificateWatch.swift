@@ -6,7 +6,7 @@ import Synchronization
 import Transport
 
 /// Has a running node take up new certificate files: looks at them every 5 s, and when it is told to.
-final class CertificateWatch: Sendable {
+package final class CertificateWatch: Sendable {
     private static let pause = DispatchTimeInterval.seconds(5)
 
     private let configuration: NodeConfiguration
@@ -16,29 +16,29 @@ final class CertificateWatch: Sendable {
     /// Looks block on the disk.
     private let queue = DispatchQueue(label: "kho-certificates")
 
-    init(_ configuration: NodeConfiguration, _ identity: RenewableIdentity, logger: Logger) {
+    package init(_ configuration: NodeConfiguration, _ identity: RenewableIdentity, logger: Logger) {
         self.configuration = configuration
         self.identity = identity
         self.logger = logger
     }
 
     /// Looks from now on, as long as this lives.
-    func start() {
+    package func start() {
         queue.asyncAfter(deadline: .now() + Self.pause) { [weak self] in
-            self?.lookNow()
+            self?.reloadNow()
             self?.start()
         }
     }
 
     /// Looks at once. Does not wait.
-    func look() { queue.async { [self] in lookNow() } }
+    package func reload() { queue.async { [self] in reloadNow() } }
 
     /// Why new files are not used; nil if there are none, or not for long.
-    var fault: String? { lasting.withLock { $0.told } }
+    package var fault: String? { lasting.withLock { $0.told } }
 
     /// What an administrator has to do something about: new files that do not fit, or an end within 30 days. Nil if
     /// nothing.
-    func alarm(now: Int64 = WallClock.now()) -> String? {
+    package func alarm(now: Int64 = WallClock.now()) -> String? {
         if let fault { return "new files are not used: \(fault)" }
         let identity = identity.current, days: Int64 = 30
         func ends(_ end: Int64) -> Bool { end - now / 1_000 < days * 86_400 }
@@ -49,7 +49,7 @@ final class CertificateWatch: Sendable {
     }
 
     /// On the queue, or by tests.
-    func lookNow() {
+    func reloadNow() {
         var found: String?
         do throws(NodeError) { try takeNew() } catch { found = error.description }
         guard let lasting = self.lasting.withLock({ $0.found(found, now: .now()) }) else { return }

@@ -4,17 +4,17 @@ import Transport
 
 /// A node's data directory, held for this process as long as this lives; and who the node is by its certificate.
 package struct DataDirectory: Sendable {
-    let path: String
-    let tls: TLSIdentity
+    package let path: String
+    package let tls: TLSIdentity
     /// Whether a node's files were there before.
-    let wasUsed: Bool
+    package let wasUsed: Bool
     private let lock: FileLock
 
     /// Checks the certificate, makes the directory if it is missing and takes its lock. Blocks on the disk.
     ///
     /// - Parameter mayBegin: false where a directory without a node's files is an error, since its disk may not be
     ///   mounted; then nothing is made.
-    init(_ configuration: NodeConfiguration, mayBegin: Bool = true) throws(NodeError) {
+    package init(_ configuration: NodeConfiguration, mayBegin: Bool = true) throws(NodeError) {
         path = configuration.data
         tls = try NodeCertificate.read(configuration)
         wasUsed = Self.isUsed(path)

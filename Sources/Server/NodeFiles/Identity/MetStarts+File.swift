@@ -6,7 +6,7 @@ extension MetStarts {
     private static func path(in directory: String) -> String { directory + "/met" }
 
     /// Reads what the directory has; nothing where there is no such file yet.
-    static func open(in directory: String) throws(NodeError) -> MetStarts {
+    package static func open(in directory: String) throws(NodeError) -> MetStarts {
         let path = path(in: directory)
         guard FileAccess.exists(path) else { return MetStarts() }
         let bytes: [UInt8]
@@ -15,7 +15,7 @@ extension MetStarts {
     }
 
     /// Writes it durably. Blocks for the disk.
-    func save(in directory: String) throws(NodeError) {
+    package func save(in directory: String) throws(NodeError) {
         do throws(FileError) { try FileAccess.exchange(Self.path(in: directory), encoded()) } catch { throw .file(error) }
     }
 }

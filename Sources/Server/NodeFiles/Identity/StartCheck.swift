@@ -3,11 +3,11 @@ import Core
 
 /// What would keep a running node from starting again: the checks of `khod --check`, and whether the data directory is
 /// this node's.
-enum StartCheck {
+package enum StartCheck {
     /// Nil if nothing is found. Changes nothing, and blocks on the disk.
     ///
     /// - Parameter file: the configuration file that the next start reads; nil to check what `running` names.
-    static func obstacle(_ running: NodeConfiguration, file: String?) -> String? {
+    package static func obstacle(_ running: NodeConfiguration, file: String?) -> String? {
         var next = running
         if let file {
             do throws(ConfigurationError) { next = try NodeConfiguration.load(file) } catch { return "\(error)" }

@@ -8,15 +8,20 @@ import Wire
 
 /// Reads the administrative acts of a node's audit file, and of the files that logrotate has made of it in the same
 /// folder: `audit.jsonl.1`, `audit.jsonl-20261226.gz`. Blocks; its memory is one page.
-struct AuditReader {
+package struct AuditReader {
     let path: String
     /// Bytes of acts after which a page ends: an eighth of a frame.
-    var pageBytes = 1 << 20
+    let pageBytes: Int
     /// Bytes read after which a page ends, so that a file full of denials does not make the request time out.
-    var scanBytes = 256 << 20
+    let scanBytes: Int
+
+    /// Creates a reader for the audit file at `path` and its rotated files.
+    package init(path: String, pageBytes: Int = 1 << 20, scanBytes: Int = 256 << 20) {
+        (self.path, self.pageBytes, self.scanBytes) = (path, pageBytes, scanBytes)
+    }
 
     /// The file of the request's position is gone: it was compressed or deleted since the previous page.
-    struct Rotated: Error {}
+    package struct Rotated: Error {}
 
     /// Bytes of the longest line that is read. An act names at most 100 changes.
     private static let lineBytesMax = 256 << 10
@@ -29,7 +34,7 @@ struct AuditReader {
     }
 
     /// The acts from the request's position on, oldest file first.
-    func page(_ request: AuditRequest) throws(Rotated) -> AuditPage {
+    package func page(_ request: AuditRequest) throws(Rotated) -> AuditPage {
         var scan = Scan(request)
         var (files, gaps) = files(since: request.since)
         if let from = request.from {
@@ -45,7 +50,7 @@ struct AuditReader {
     }
 
     /// What a page says of lost lines.
-    static func gap(of lines: Int64, before time: String) -> String {
+    package static func gap(of lines: Int64, before time: String) -> String {
         "lines that could not be written before \(time): \(lines)"
     }
 

@@ -53,7 +53,7 @@ extension KeptMark {
     /// Milliseconds from a line to its mark while the cluster has a quorum, and some more.
     private static let delay: Int64 = 15 * 60_000
 
-    init(_ stored: StoredMark) {
+    package init(_ stored: StoredMark) {
         let time = stored.time.milliseconds
         let days = stored.days ?? LocalDay(at: time - Self.delay)...LocalDay(at: time)
         self.init(stored.mark, sumsHash: stored.sumsHash, days: days, time: time)
@@ -80,7 +80,7 @@ extension MarksPage.Mark {
         return Hex.encode(DisclosureMark(log: 0, node: "", previous: .zero, position: .zero, hash: hash).sumsHash)
     }()
 
-    init(_ stored: StoredMark) {
+    package init(_ stored: StoredMark) {
         let kept = KeptMark(stored)
         self.init()
         (file, bytes, node) = (kept.file.name, Int64(clamping: kept.mark.position.bytes), kept.mark.node)

@@ -1,9 +1,9 @@
 import Glibc
 
 /// How many files and connections the process may have open, and what of that clients may use.
-enum DescriptorLimit {
+package enum DescriptorLimit {
     /// Raises the process's own limit as far as it may without a right, and gives it.
-    static func raised() -> Int {
+    package static func raised() -> Int {
         let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
         var limit = rlimit()
         guard getrlimit(resource, &limit) == 0 else { return Int(sysconf(Int32(_SC_OPEN_MAX))) }
@@ -16,7 +16,7 @@ enum DescriptorLimit {
     ///
     /// The node keeps 256 descriptors for its log, its state, other nodes and administrators: without one for its next
     /// checkpoint it would have to end. An event loop takes four, which counts on machines with many processors.
-    static func clientConnections(within limit: Int, eventLoops: Int) -> Int {
+    package static func clientConnections(within limit: Int, eventLoops: Int) -> Int {
         max(limit - max(256, 192 + 4 * eventLoops), limit / 4)
     }
 }

@@ -6,7 +6,7 @@ import Core
 import Disclosures
 import KhoClient
 import Localization
-import Node
+import NodeFiles
 import Records
 
 /// Why a search or a verification has not seen everything.

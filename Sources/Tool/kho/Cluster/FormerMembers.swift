@@ -4,7 +4,7 @@ import Console
 import Core
 import KhoClient
 import Localization
-import Node
+import NodeFiles
 
 /// What is left of a cluster, as its members say before a node begins a new one with its data.
 struct FormerMembers {

@@ -4,7 +4,7 @@ import Console
 import Core
 import Glibc
 import Localization
-import Node
+import NodeFiles
 
 /// `kho config`
 struct ConfigCommand: ParsableCommand {

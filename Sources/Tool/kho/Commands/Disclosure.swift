@@ -5,7 +5,7 @@ import Core
 import Disclosures
 import KhoClient
 import Localization
-import Node
+import NodeFiles
 import Records
 
 /// `kho disclosure`

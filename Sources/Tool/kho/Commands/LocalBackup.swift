@@ -4,7 +4,7 @@ import Console
 import Core
 import Glibc
 import KhoClient
-import Node
+import NodeFiles
 import Records
 
 /// `kho node backup --local`: a timer's backup of the node on this machine. It asks by the node's own certificate,

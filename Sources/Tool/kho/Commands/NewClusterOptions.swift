@@ -2,7 +2,7 @@ import ArgumentParser
 import Console
 import Core
 import Localization
-import Node
+import NodeFiles
 import Records
 
 /// What `kho node recover` and `kho node restore` share: both begin a new cluster, and look before they do.

@@ -6,7 +6,7 @@ import Core
 import Glibc
 import KhoClient
 import Localization
-import Node
+import NodeFiles
 import Records
 
 extension NodeCommand {

@@ -2,7 +2,7 @@ import ArgumentParser
 import Console
 import Core
 import Localization
-import Node
+import NodeFiles
 
 extension NodeCommand {
     /// `kho node new`

@@ -1,7 +1,7 @@
 import ArgumentParser
 import Console
 import Core
-import Node
+import NodeFiles
 import Records
 
 extension NodeCommand {

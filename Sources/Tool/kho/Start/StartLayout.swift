@@ -2,7 +2,7 @@ import Configuration
 import Console
 import Core
 import Localization
-import Node
+import NodeFiles
 
 /// What the configurations of a folder say now. They are the user's to edit, and nothing else records the addresses.
 struct StartLayout: Sendable {

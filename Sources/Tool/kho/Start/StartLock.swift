@@ -1,7 +1,7 @@
 import Console
 import Core
 import Glibc
-import Node
+import NodeFiles
 
 /// Makes one `kho start` the owner of a folder until its process ends. The kernel releases both locks, so none is
 /// stale after a crash or a reboot.

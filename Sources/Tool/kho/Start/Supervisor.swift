@@ -4,7 +4,7 @@ import Glibc
 import Harness
 import KhoClient
 import Localization
-import Node
+import NodeFiles
 import Synchronization
 
 /// Counts Ctrl-C, SIGTERM and SIGHUP.
