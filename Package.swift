@@ -73,7 +73,7 @@ let product: [Target] = [
     module("Sources/Formats/Inference", uses: ["Tabular", "Catalogue", "Records", "JSON", "Core"]),
     module("Sources/Formats/Reports", uses: ["Localization", "Tabular", "AdminWire", "Records", "Core"]),
     module("Sources/Formats/Localization", uses: ["Core", "Resources"]),
-    module("Sources/Formats/Tabular", uses: ["Wire", "Records", "JSON", "Core", "CExpat", "CZlib"]),
+    module("Sources/Formats/Tabular", uses: ["Wire", "Records", "Compression", "JSON", "Core", "CExpat"]),
 
     // Server: a node and its services.
     program("Sources/Server/khod", uses: ["Node", "NodeFiles", "Configuration", "Core", arguments]),
@@ -95,8 +95,8 @@ let product: [Target] = [
         "Sources/Server/NodeFiles",
         uses: [
             "Peers", "Admission", "Replica", "Backup", "Disclosures", "SegmentLog", "Store", "AdminWire", "Wire",
-            "Transport", "Access", "Catalogue", "Records", "Configuration", "Cryptography", "JSON", "Core",
-            "CKhoPlatform", "CZlib", log, nio,
+            "Transport", "Access", "Catalogue", "Records", "Configuration", "Cryptography", "Compression", "JSON",
+            "Core", "CKhoPlatform", log, nio,
         ]),
     module(
         "Sources/Server/QueryService",
@@ -121,8 +121,8 @@ let product: [Target] = [
     module("Sources/Consensus/Raft", uses: ["Core"]),
 
     // Storage: what is on disk.
-    module("Sources/Storage/Backup", uses: ["Cryptography", "Core", "CZlib"]),
-    module("Sources/Storage/Disclosures", uses: ["Records", "Cryptography", "JSON", "Threads", "Core", "CZlib"]),
+    module("Sources/Storage/Backup", uses: ["Cryptography", "Compression", "Core"]),
+    module("Sources/Storage/Disclosures", uses: ["Records", "Cryptography", "Compression", "JSON", "Threads", "Core"]),
     module("Sources/Storage/SegmentLog", uses: ["Core"], settings: strict),
     module("Sources/Storage/Store", uses: ["LMDB", "Access", "Catalogue", "Records", "Cryptography", "Core"]),
     module(
@@ -148,6 +148,7 @@ let product: [Target] = [
     // Base: the vocabulary and the system libraries.
     module("Sources/Base/Configuration", uses: ["Core"]),
     module("Sources/Base/Cryptography", uses: ["Core", "COpenSSL"]),
+    module("Sources/Base/Compression", uses: ["Core", "CZlib"]),
     module("Sources/Base/Prometheus", uses: ["Core"]),
     module("Sources/Base/JSON", uses: ["Core"]),
     module("Sources/Base/Threads", uses: ["Core", "CKhoPlatform"]),
@@ -363,6 +364,7 @@ let testTargets: [Target] = [
     // Base.
     tests("Tests/Base/ConfigurationTests", uses: ["Configuration", "Core"]),
     tests("Tests/Base/CryptographyTests", uses: ["Cryptography", "Core", "TestTLS"]),
+    tests("Tests/Base/CompressionTests", uses: ["Compression"]),
     tests("Tests/Base/PrometheusTests", uses: ["Prometheus", "Core"]),
     tests("Tests/Base/JSONTests", uses: ["JSON", "Core", "TestSeed"]),
     tests("Tests/Base/CoreTests", uses: ["Core"]),

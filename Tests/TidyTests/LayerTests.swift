@@ -44,6 +44,7 @@ import Testing
         "Foundation": [],
         "FoundationEssentials": [],
         "CLMDB": ["LMDB"],
+        "CZlib": ["Compression"],
         "CEpoll": ["ServerSockets"],
         "COpenSSL": ["Cryptography"],
         "Resources": ["DemoData", "Localization"],

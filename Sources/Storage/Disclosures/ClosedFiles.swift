@@ -1,4 +1,4 @@
-import CZlib
+import Compression
 import Core
 import Glibc
 
@@ -89,34 +89,19 @@ struct ClosedFiles {
 
     /// Returns the bytes written.
     private func deflate(_ lines: LogFileReader, into out: any OpenFile) throws(DiskError) -> Int {
-        // On the heap, since zlib's state points back to it.
-        let stream = UnsafeMutablePointer<z_stream>.allocate(capacity: 1)
-        stream.initialize(to: z_stream())
-        var code = deflateInit2_(
-            stream, Self.level, Z_DEFLATED, 16 + MAX_WBITS, 8, Z_DEFAULT_STRATEGY, ZLIB_VERSION,
-            Int32(MemoryLayout<z_stream>.size))
-        invariant(code == Z_OK, "deflateInit2 gives \(code)")
-        defer {
-            deflateEnd(stream)
-            stream.deallocate()
-        }
+        var stream: ZlibStream = .init(deflating: .gzip, level: Self.level)
         var (input, hasMore, written): ([UInt8], Bool, Int) = ([], true, 0)
-        while code != Z_STREAM_END {
+        while true {
             guard !isCancelled() else { throw DiskError("write", out.path, ECANCELED) }
             while hasMore, input.count < Self.pieceBytes { hasMore = try lines.next { input += $0 } != nil }
-            let piece = [UInt8](unsafeUninitializedCapacity: Self.pieceBytes) { room, filled in
-                input.withUnsafeMutableBufferPointer { input in
-                    (stream.pointee.next_in, stream.pointee.avail_in) = (input.baseAddress, uInt(input.count))
-                    (stream.pointee.next_out, stream.pointee.avail_out) = (room.baseAddress, uInt(Self.pieceBytes))
-                    code = CZlib.deflate(stream, hasMore ? Z_NO_FLUSH : Z_FINISH)
-                }
-                filled = Self.pieceBytes - Int(stream.pointee.avail_out)
-            }
-            invariant(code == Z_OK || code == Z_STREAM_END, "deflate gives \(code)")
-            input.removeFirst(input.count - Int(stream.pointee.avail_in))
+            var (rest, piece): (ArraySlice<UInt8>, [UInt8]) = (input[...], [])
+            let step: ZlibStream.Step = stream.step(
+                &rest, appendingTo: &piece, bytesMax: Self.pieceBytes, isLast: !hasMore)
+            invariant(step.outcome != .stalled, "deflate makes no progress")
+            input = Array(rest)
             try out.write(piece, at: written)
             written += piece.count
+            if step.outcome == .ended { return written }
         }
-        return written
     }
 }

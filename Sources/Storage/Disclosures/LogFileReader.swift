@@ -1,4 +1,4 @@
-import CZlib
+import Compression
 import Core
 import Glibc
 
@@ -12,8 +12,9 @@ package final class LogFileReader {
 
     private let file: any OpenFile
     private var fileOffset = 0
-    private let stream: UnsafeMutablePointer<z_stream>?
-    private var compressed: [UInt8] = []
+    /// The inflater; nil for a plain file.
+    private var stream: ZlibStream?
+    private var compressed: ArraySlice<UInt8> = []
     private var isMemberComplete = false
     private var buffer: [UInt8] = []
     private var start = 0
@@ -32,17 +33,7 @@ package final class LogFileReader {
             opened = try disk.open(folder + "/" + name.name, .read)
         }
         file = opened
-        stream = name.isCompressed ? .allocate(capacity: 1) : nil
-        guard let stream else { return }
-        stream.initialize(to: z_stream())
-        let code = inflateInit2_(stream, 16 + MAX_WBITS, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size))
-        invariant(code == Z_OK, "inflateInit2 gives \(code)")
-    }
-
-    deinit {
-        guard let stream else { return }
-        inflateEnd(stream)
-        stream.deallocate()
+        if name.isCompressed { stream = ZlibStream(inflating: .gzip) }
     }
 
     /// Calls with the next line and its line feed; nil at the end. Damaged compression and a line without an end throw
@@ -64,41 +55,39 @@ package final class LogFileReader {
             guard restBytes <= Self.lineBytesMax else { throw damage }
             buffer.removeSubrange(..<start)
             start = 0
-            guard try stream == nil ? read(into: &buffer) : inflate() else { return nil }
+            guard try stream == nil ? appendPlain() : inflate() else { return nil }
         }
     }
 
     private var damage: DiskError { DiskError("read", file.path, EBADMSG) }
 
-    /// False at the end of the file.
-    private func read(into bytes: inout [UInt8]) throws(DiskError) -> Bool {
+    /// Returns the file's next bytes; none at its end.
+    private func readPiece() throws(DiskError) -> [UInt8] {
         let piece = try file.read(Self.pieceBytes, at: fileOffset)
         fileOffset += piece.count
-        bytes += piece
+        return piece
+    }
+
+    /// Appends a piece of a plain file to the buffer. False at the end.
+    private func appendPlain() throws(DiskError) -> Bool {
+        let piece: [UInt8] = try readPiece()
+        buffer += piece
         return !piece.isEmpty
     }
 
     /// Takes several gzip members as one file, as `zcat` does. False at the end.
     private func inflate() throws(DiskError) -> Bool {
-        guard let stream else { return false }
-        if compressed.isEmpty { _ = try read(into: &compressed) }
+        if compressed.isEmpty { compressed = try readPiece()[...] }
         if isMemberComplete {
             guard !compressed.isEmpty else { return false }
-            inflateReset(stream)
+            stream?.reset()
         }
-        var code = Z_OK
-        let piece = [UInt8](unsafeUninitializedCapacity: Self.pieceBytes) { room, filled in
-            compressed.withUnsafeMutableBufferPointer { input in
-                (stream.pointee.next_in, stream.pointee.avail_in) = (input.baseAddress, uInt(input.count))
-                (stream.pointee.next_out, stream.pointee.avail_out) = (room.baseAddress, uInt(Self.pieceBytes))
-                code = CZlib.inflate(stream, Z_NO_FLUSH)
-            }
-            filled = Self.pieceBytes - Int(stream.pointee.avail_out)
-        }
-        compressed.removeFirst(compressed.count - Int(stream.pointee.avail_in))
-        // Without input and without progress the file was cut off.
-        guard code == Z_OK || code == Z_STREAM_END else { throw damage }
-        isMemberComplete = code == Z_STREAM_END
+        var piece: [UInt8] = []
+        let outcome: ZlibStream.Outcome? = stream?.step(&compressed, appendingTo: &piece, bytesMax: Self.pieceBytes)
+            .outcome
+        // A stream that stalls without input was cut off.
+        guard outcome == .progressed || outcome == .ended else { throw damage }
+        isMemberComplete = outcome == .ended
         buffer += piece
         return true
     }

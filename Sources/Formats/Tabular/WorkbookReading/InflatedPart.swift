@@ -1,5 +1,4 @@
-import CZlib
-import Core
+import Compression
 
 /// The bytes of one part of a container, inflated piece by piece. Takes some 100 KB.
 struct InflatedPart: ~Copyable {
@@ -7,13 +6,14 @@ struct InflatedPart: ~Copyable {
     private let checksum: UInt32
     private let isDeflated: Bool
     /// What is not read yet.
-    private var place: Int
+    private var offset: Int
     private let end: Int
-    /// On the heap, since zlib's state points back to it.
-    private let stream: UnsafeMutablePointer<z_stream>
+    private var stream: ZlibStream
     private let input: UnsafeMutableRawBufferPointer
+    /// The bytes of `input` that are not inflated yet.
+    private var pending: Range<Int> = 0..<0
     private var inflatedBytes = 0
-    private var inflatedChecksum: uLong = 0
+    private var inflatedChecksum: UInt32 = 0
     private var isWhole = false
     private let bytesMax: Int
 
@@ -34,70 +34,61 @@ struct InflatedPart: ~Copyable {
         }
         let start = entry.start + 30 + header.little(2, at: 26) + header.little(2, at: 28)
         guard start + entry.compressedBytes <= entry.limit else { throw .damaged("its parts overlap") }
-        place = start
+        offset = start
         end = start + entry.compressedBytes
         self.file = file
         self.bytesMax = bytesMax
         checksum = entry.checksum
         isDeflated = entry.method == 8
         input = .allocate(byteCount: Self.pieceBytes, alignment: 16)
-        stream = .allocate(capacity: 1)
-        stream.initialize(to: z_stream())
-        let code = inflateInit2_(stream, -MAX_WBITS, ZLIB_VERSION, Int32(MemoryLayout<z_stream>.size))
-        invariant(code == Z_OK, "inflateInit2 gives \(code)")
+        stream = ZlibStream(inflating: .raw)
     }
 
-    deinit {
-        inflateEnd(stream)
-        stream.deallocate()
-        input.deallocate()
-    }
+    deinit { input.deallocate() }
 
     /// Fills the room with the next bytes, and gives how many there were; fewer than there is room only at the end, where
     /// the checksum is looked at.
-    mutating func read(into room: UnsafeMutableRawBufferPointer) throws(FileRefusal) -> Int {
-        guard !isWhole, let start = room.baseAddress else { return 0 }
-        let count = isDeflated ? try inflate(into: room) : try copy(into: room)
+    mutating func read(into buffer: UnsafeMutableRawBufferPointer) throws(FileRefusal) -> Int {
+        guard !isWhole, !buffer.isEmpty else { return 0 }
+        let count = isDeflated ? try inflate(into: buffer) : try copy(into: buffer)
         inflatedBytes += count
         guard inflatedBytes <= bytesMax else {
             throw FileRefusal("a part of the workbook has more than 4 GiB", remedy: "divide it")
         }
-        inflatedChecksum = crc32_z(inflatedChecksum, start.assumingMemoryBound(to: UInt8.self), count)
+        CRC32.update(&inflatedChecksum, with: UnsafeRawBufferPointer(rebasing: buffer[..<count]))
         guard !isWhole || inflatedChecksum == checksum else {
             throw FileRefusal("the workbook is damaged: a part has another checksum", remedy: .fetchAgain)
         }
         return count
     }
 
-    private mutating func inflate(into room: UnsafeMutableRawBufferPointer) throws(FileRefusal) -> Int {
-        stream.pointee.next_out = room.baseAddress?.assumingMemoryBound(to: UInt8.self)
-        stream.pointee.avail_out = UInt32(room.count)
-        while stream.pointee.avail_out > 0 {
-            if stream.pointee.avail_in == 0 {
+    private mutating func inflate(into buffer: UnsafeMutableRawBufferPointer) throws(FileRefusal) -> Int {
+        var written: Int = 0
+        while written < buffer.count, !isWhole {
+            if pending.isEmpty {
                 let count = try file.read(
-                    at: place, into: UnsafeMutableRawBufferPointer(rebasing: input[..<min(input.count, end - place)]))
+                    at: offset, into: UnsafeMutableRawBufferPointer(rebasing: input[..<min(input.count, end - offset)]))
                 guard count > 0 else { throw .damaged("a part is cut off") }
-                place += count
-                stream.pointee.next_in = input.baseAddress?.assumingMemoryBound(to: UInt8.self)
-                stream.pointee.avail_in = UInt32(count)
+                offset += count
+                pending = 0..<count
             }
-            let code = CZlib.inflate(stream, Z_NO_FLUSH)
-            if code == Z_STREAM_END {
-                isWhole = true
-                break
-            }
-            guard code == Z_OK || code == Z_BUF_ERROR else { throw .damaged("a part cannot be inflated") }
+            let step: ZlibStream.Step = stream.step(
+                .init(rebasing: input[pending]), into: .init(rebasing: buffer[written...]))
+            guard step.outcome != .damaged else { throw .damaged("a part cannot be inflated") }
+            pending = pending.dropFirst(step.read)
+            written += step.written
+            isWhole = step.outcome == .ended
         }
-        return room.count - Int(stream.pointee.avail_out)
+        return written
     }
 
     /// The bytes of a part that is not compressed.
-    private mutating func copy(into room: UnsafeMutableRawBufferPointer) throws(FileRefusal) -> Int {
-        let wanted = min(room.count, end - place)
-        let count = try file.read(at: place, into: UnsafeMutableRawBufferPointer(rebasing: room[..<wanted]))
+    private mutating func copy(into buffer: UnsafeMutableRawBufferPointer) throws(FileRefusal) -> Int {
+        let wanted = min(buffer.count, end - offset)
+        let count = try file.read(at: offset, into: UnsafeMutableRawBufferPointer(rebasing: buffer[..<wanted]))
         guard count == wanted else { throw .damaged("a part is cut off") }
-        place += count
-        isWhole = place == end
+        offset += count
+        isWhole = offset == end
         return count
     }
 }

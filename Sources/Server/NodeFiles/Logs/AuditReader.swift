@@ -1,5 +1,5 @@
 import AdminWire
-import CZlib
+import Compression
 import Core
 import Glibc
 import JSON
@@ -92,31 +92,24 @@ package struct AuditReader {
     }
 
     private func read(_ file: File, from offset: Int64, into scan: inout Scan) {
-        guard let stream = gzopen(file.path, "rbe") else {
-            return scan.page.gaps.append("\(FileError(operation: "open", path: file.path, code: errno))")
-        }
-        defer { gzclose(stream) }
-        var offset = max(offset, 0), unreadable = 0, isInLongLine = false
-        gzseek(stream, Int(offset), SEEK_SET)
+        var lines: GzipFile
+        do { lines = try GzipFile(file.path, at: max(offset, 0)) } catch { return scan.page.gaps.append("\(error)") }
+        var unreadable = 0, isInLongLine = false
         withUnsafeTemporaryAllocation(of: CChar.self, capacity: Self.lineBytesMax) { buffer in
-            while let text = gzgets(stream, buffer.baseAddress, Int32(buffer.count)) {
-                let count = Int(Int64(gztell(stream)) - offset)
-                offset += Int64(count)
-                scan.scannedBytes += count
+            while let line = lines.readLine(into: buffer) {
+                scan.scannedBytes += line.count
                 // Without a line feed it is too long, or the last one and still being written.
-                let isEnded = count > 0 && text[count - 1] == CChar(UInt8(ascii: "\n"))
+                let isEnded = line.last == UInt8(ascii: "\n")
                 defer { isInLongLine = !isEnded }
                 guard isEnded else { continue }
-                if isInLongLine || !scan.take(UnsafeRawBufferPointer(start: text, count: count)) { unreadable += 1 }
+                if isInLongLine || !scan.take(line) { unreadable += 1 }
                 if scan.keptBytes >= pageBytes || scan.scannedBytes >= scanBytes {
-                    scan.page.next = AuditPosition(file: file.inode, offset: offset)
+                    scan.page.next = AuditPosition(file: file.inode, offset: lines.offset)
                     break
                 }
             }
         }
-        var code = Z_OK
-        gzerror(stream, &code)
-        if code != Z_OK { scan.page.gaps.append("\(file.path) cannot be read to its end") }
+        if lines.hasFailed { scan.page.gaps.append("\(file.path) cannot be read to its end") }
         if unreadable > 0 { scan.page.gaps.append("\(file.path) has unreadable lines: \(unreadable)") }
     }
 }
@@ -153,7 +146,7 @@ private struct Scan {
 
     private static func has(_ line: UnsafeRawBufferPointer, _ mark: StaticString) -> Bool {
         guard let start = line.baseAddress else { return false }
-        // The buffer of `gzgets` ends with a zero.
+        // `GzipFile` writes a zero after the line.
         let text = start.assumingMemoryBound(to: CChar.self)
         return strstr(text, UnsafeRawPointer(mark.utf8Start).assumingMemoryBound(to: CChar.self)) != nil
     }
