@@ -18,19 +18,18 @@ struct OpenAPIStewardship {
         ]
         let catalogue = Self.get("findDatasets", "Search the listed datasets", [words, after], "ListedDatasets")
         let list = Self.get("getAgreements", "The agreements of the steward's agency", [dataset, after], "Agreements")
-        let propose = Self.post("proposeAgreement", "Ask the owner of a listed dataset for access", "Proposal")
         let one = Self.get("getAgreement", "One agreement of the steward's agency", [], "Agreement")
         var paths: [Document.Member] = [
-            .init("/catalogue", ["get": catalogue]), .init("/agreements", ["get": list, "post": propose]),
+            .init("/catalogue", ["get": catalogue]), .init("/agreements", ["get": list, "post": Self.post(.propose)]),
             .init("/agreements/{agreement}", ["parameters": [Self.agreementCode], "get": one]),
         ]
-        for (verb, words, body) in Self.agreementVerbs {
-            let post = Self.post("\(verb)Agreement", words, body)
-            paths.append(.init("/agreements/{agreement}/\(verb)", ["parameters": [Self.agreementCode], "post": post]))
+        for verb in Self.verbs(on: .agreement) {
+            let item: Document = ["parameters": [Self.agreementCode], "post": Self.post(verb)]
+            paths.append(.init("/agreements/{agreement}/\(verb.word)", item))
         }
-        for (verb, words, body) in Self.datasetVerbs {
-            let item: Document = ["post": Self.post("\(verb)Dataset", words, body)]
-            paths.append(.init("/datasets/{dataset}/\(verb)", OpenAPIService.withDatasetParameter(item)))
+        for verb in Self.verbs(on: .dataset) {
+            let item: Document = ["post": Self.post(verb)]
+            paths.append(.init("/datasets/{dataset}/\(verb.word)", OpenAPIService.withDatasetParameter(item)))
         }
         return paths + [
             .init("/due", ["get": Self.get("getDue", "What the steward's agency has to do", [within], "Duties")]),
@@ -38,22 +37,33 @@ struct OpenAPIStewardship {
         ]
     }
 
-    var schemas: [Document.Member] { bodies + Self.answers }
+    var schemas: [Document.Member] {
+        // One verb for each distinct body.
+        let verbs: [StewardVerb] = [.propose, .approve, .pauseAgreement, .refuse, .withdraw]
+        return verbs.map(body) + Self.answers
+    }
 
-    private static let agreementVerbs = [
-        ("withdraw", "Take back a proposal that has no answer yet", "Reason"),
-        ("approve", "Put an agreement into force; the members can only narrow it", "Approval"),
-        ("refuse", "Refuse a proposal", "Refusal"),
-        ("suspend", "Suspend an agreement until it is approved again", "Reason"),
-        ("revoke", "Revoke an agreement permanently", "Reason"),
-        ("pause", "Announce or cancel days on which an agreement grants nothing", "PauseNotice"),
-    ]
+    /// The verbs below an object's URL, with the pause last.
+    private static func verbs(on subject: StewardVerb.Subject) -> [StewardVerb] {
+        let verbs: [StewardVerb] = StewardVerb.allCases.filter { $0.subject == subject && $0.takesCode }
+        return verbs.filter { !$0.isPause } + verbs.filter(\.isPause)
+    }
 
-    private static let datasetVerbs = [
-        ("review", "Record that the catalogue describes the dataset correctly", "Reason"),
-        ("confirm", "Record that the dataset's records are current", "Reason"),
-        ("pause", "Announce or cancel days on which only the owner has access", "PauseNotice"),
-    ]
+    /// The operation's summary, and the name of its body's schema.
+    private static func labels(of verb: StewardVerb) -> (summary: String, body: String) {
+        switch verb {
+        case .propose: ("Ask the owner of a listed dataset for access", "Proposal")
+        case .withdraw: ("Take back a proposal that has no answer yet", "Reason")
+        case .approve: ("Put an agreement into force; the members can only narrow it", "Approval")
+        case .refuse: ("Refuse a proposal", "Refusal")
+        case .suspend: ("Suspend an agreement until it is approved again", "Reason")
+        case .revoke: ("Revoke an agreement permanently", "Reason")
+        case .pauseAgreement: ("Announce or cancel days on which an agreement grants nothing", "PauseNotice")
+        case .pauseDataset: ("Announce or cancel days on which only the owner has access", "PauseNotice")
+        case .review: ("Record that the catalogue describes the dataset correctly", "Reason")
+        case .confirm: ("Record that the dataset's records are current", "Reason")
+        }
+    }
 
     private static let agreementCode: Document = [
         "name": "agreement", "in": "path", "required": true, "description": "The agreement's code",
@@ -64,44 +74,42 @@ struct OpenAPIStewardship {
         Part.operation(id, words, parameters, Part.answer(words, "application/json", Part.reference(answer)))
     }
 
-    private static func post(_ id: String, _ words: String, _ body: String) -> Document {
-        Part.operation(
-            id, words, [], Part.answer("What became of it", "application/json", Part.reference("Decision")),
+    private static func post(_ verb: StewardVerb) -> Document {
+        let id: String = verb.word + (verb.subject == .agreement ? "Agreement" : "Dataset")
+        let (summary, body) = labels(of: verb)
+        return Part.operation(
+            id, summary, [], Part.answer("What became of it", "application/json", Part.reference("Decision")),
             body: ["application/json": ["schema": Part.reference(body)]])
     }
 
     // MARK: Bodies
 
-    private var bodies: [Document.Member] {
-        let reason: Document = ["type": "string", "minLength": 1, "maxLength": .int(Int64(Limits.reasonBytes))]
-        let day = Self.described("A day in Vietnam such as 2027-12-31, which is included, or a time")
-        let limit: Document = ["type": "integer", "format": "int64", "minimum": 1, "maximum": .int(Int64(UInt32.max))]
-        let condition = Self.described("A condition as in SQL")
-        let asked: Document = ["dataset": Self.text, "actions": Self.texts, "fields": Self.texts, "purpose": Self.text]
-        let terms: Document = [
-            "consumer": Self.described("AGENCY/SYSTEM"),
-            "consumerAgency": Self.described("Instead of consumer: all systems of this agency"), "where": condition,
-            "from": day, "until": day, "recordsADay": limit, "reference": Self.described("The number of a letter"),
-        ]
-        let narrower: Document = [
-            "fields": Self.texts, "where": condition, "until": day, "recordsADay": limit, "reason": reason,
-        ]
-        let pause: Document = [
-            "from": day, "until": day, "reason": reason,
-            "urgent": ["type": "boolean", "description": "Without notice; at once, if `from` is left out"],
-            "cancel": ["type": "boolean", "description": "Instead of the others: ends the pause"],
-        ]
-        return [
-            body("Proposal", required: asked, terms), body("Approval", narrower), body("PauseNotice", pause),
-            body("Refusal", required: ["reason": reason], [:]), body("Reason", ["reason": reason]),
-        ]
-    }
-
-    private func body(_ name: String, required: Document = [:], _ optional: Document) -> Document.Member {
-        let needed = required.members ?? []
+    private func body(of verb: StewardVerb) -> Document.Member {
+        func property(_ member: StewardVerb.Member) -> Document.Member {
+            .init(member.rawValue, Self.schema(of: member))
+        }
+        let required: [Document.Member] = verb.requiredMembers.map(property)
+        let optional: [Document.Member] = verb.members.filter { !verb.requiredMembers.contains($0) }.map(property)
         var members: [Document.Member] = [.init("type", "object"), .init("additionalProperties", false)]
         // An empty list is not allowed in 3.0.
-        if !needed.isEmpty { members.append(.init("required", .array(needed.map { .string($0.name) }))) }
-        return .init(name, .object(members + [.init("properties", .object(needed + edition.optional(optional)))]))
+        if !required.isEmpty { members.append(.init("required", .array(required.map { .string($0.name) }))) }
+        members.append(.init("properties", .object(required + edition.optional(.object(optional)))))
+        return .init(Self.labels(of: verb).body, .object(members))
+    }
+
+    private static func schema(of member: StewardVerb.Member) -> Document {
+        switch member {
+        case .code, .dataset, .purpose: text
+        case .actions, .fields: texts
+        case .consumer: described("AGENCY/SYSTEM")
+        case .consumerAgency: described("Instead of consumer: all systems of this agency")
+        case .condition: described("A condition as in SQL")
+        case .from, .until: described("A day in Vietnam such as 2027-12-31, which is included, or a time")
+        case .recordsADay: ["type": "integer", "format": "int64", "minimum": 1, "maximum": .int(Int64(UInt32.max))]
+        case .reference: described("The number of a letter")
+        case .reason: ["type": "string", "minLength": 1, "maxLength": .int(Int64(Limits.reasonBytes))]
+        case .urgent: ["type": "boolean", "description": "Without notice; at once, if `from` is left out"]
+        case .cancel: ["type": "boolean", "description": "Instead of the others: ends the pause"]
+        }
     }
 }

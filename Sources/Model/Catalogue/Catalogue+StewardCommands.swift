@@ -33,9 +33,12 @@ extension Catalogue {
     }
 
     /// Nil where the actor is denied.
-    private mutating func carryOut(_ act: StewardCommand, _ acting: CommandActor) throws(CatalogueError) -> CatalogueResult? {
+    private mutating func carryOut(_ act: StewardCommand, _ acting: CommandActor) throws(CatalogueError)
+        -> CatalogueResult?
+    {
         try expectAcceptable(act)
-        let reader = try DocumentReader(act.document, level: level, allowed: Self.members(of: act.verb, acting))
+        let allowed: [String] = act.verb.allowedMembers(forAdministrator: !acting.isSteward).map(\.rawValue)
+        let reader = try DocumentReader(act.document, level: level, allowed: allowed)
         switch act.verb {
         case .propose: return try propose(reader, acting)
         case .pauseDataset, .review, .confirm:
@@ -86,19 +89,6 @@ extension Catalogue {
         }
     }
 
-    /// What a verb's document may have. A reference is the letter on which an administrator acts for the owner.
-    private static func members(of verb: StewardCommand.Verb, _ acting: CommandActor) -> [String] {
-        let letter = acting.isSteward ? [] : ["reference"]
-        switch verb {
-        case .propose:
-            return ["dataset", "consumer", "consumerAgency", "actions", "fields", "where", "purpose", "from", "until"]
-                + ["recordsADay", "reference"]
-        case .approve: return ["code", "fields", "where", "until", "recordsADay", "reason"] + letter
-        case .pauseAgreement, .pauseDataset: return ["code", "from", "until", "reason", "urgent", "cancel"] + letter
-        case .withdraw, .refuse, .suspend, .revoke, .review, .confirm: return ["code", "reason"]
-        }
-    }
-
     /// Nil unless the actor acts for the owner. Only an administrator is told that there is none.
     private func ownDataset(code: String, _ acting: CommandActor) throws(CatalogueError) -> Dataset? {
         if let dataset = dataset(code: code) { return acting.acts(for: dataset.owner) ? dataset : nil }
@@ -108,7 +98,9 @@ extension Catalogue {
     }
 
     /// Nil unless the actor acts for the dataset's owner, or for the consumer.
-    private func ownAgreement(code: String, asConsumer: Bool, _ acting: CommandActor) throws(CatalogueError) -> Agreement? {
+    private func ownAgreement(code: String, asConsumer: Bool, _ acting: CommandActor) throws(CatalogueError)
+        -> Agreement?
+    {
         guard acting.isSteward else { return try existingAgreement(code: code) }
         guard let agreement = agreement(code: code), let dataset = dataset(agreement.dataset) else { return nil }
         guard asConsumer else { return acting.acts(for: dataset.owner) ? agreement : nil }

@@ -3,27 +3,13 @@ import Records
 
 /// A verb of a steward or an administrator on one agreement or dataset, as it is in the log.
 package struct StewardCommand: Equatable, Sendable {
-    /// The raw value is the method's name on both ports.
-    package enum Verb: String, Sendable, CaseIterable {
-        case propose = "agreement.propose"
-        case withdraw = "agreement.withdraw"
-        case approve = "agreement.approve"
-        case refuse = "agreement.refuse"
-        case suspend = "agreement.suspend"
-        case revoke = "agreement.revoke"
-        case pauseAgreement = "agreement.pause"
-        case pauseDataset = "dataset.pause"
-        case review = "dataset.review"
-        case confirm = "dataset.confirm"
-    }
-
-    package var verb: Verb
+    package var verb: StewardVerb
     /// At most `Limits.actBytes`.
     package var document: Document
     /// The person at the caller's system, or empty. At most `Limits.disclosureTextBytes`.
     package var endUser: String
 
-    package init(verb: Verb, document: Document, endUser: String = "") {
+    package init(verb: StewardVerb, document: Document, endUser: String = "") {
         (self.verb, self.document, self.endUser) = (verb, document, endUser)
     }
 
@@ -32,9 +18,7 @@ package struct StewardCommand: Equatable, Sendable {
     package var takesAway: Bool { verb == .refuse || verb == .suspend || verb == .revoke }
 
     /// Whether it is taken where space is short.
-    package var isUrgent: Bool {
-        takesAway || ((verb == .pauseAgreement || verb == .pauseDataset) && document["urgent"] == .bool(true))
-    }
+    package var isUrgent: Bool { takesAway || (verb.isPause && document["urgent"] == .bool(true)) }
 
     // Layout: format u8 (1), verb string16, end user string16, document.
 

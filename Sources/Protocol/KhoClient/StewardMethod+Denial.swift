@@ -7,12 +7,12 @@ extension StewardMethod {
         case .catalogue, .published: "only a registered system may search the catalogue"
         case .annex, .sharing: "only an administrator may ask for this report"
         case .agreements, .due, .usage: "only a steward may ask this, and only about its own agency"
-        case .propose: "no such dataset is listed, or you are not a steward of the agency that is to get the access"
-        case .withdraw: "there is no such proposal, or you are not a steward of the agency that it is for"
-        case .approve, .refuse, .suspend, .revoke, .pauseAgreement:
+        case .change(.propose):
+            "no such dataset is listed, or you are not a steward of the agency that is to get the access"
+        case .change(.withdraw): "there is no such proposal, or you are not a steward of the agency that it is for"
+        case .change(let verb) where verb.subject == .agreement:
             "there is no such agreement, or you are not a steward of the agency that owns its dataset"
-        case .pauseDataset, .review, .confirm:
-            "there is no such dataset, or you are not a steward of the agency that owns it"
+        case .change: "there is no such dataset, or you are not a steward of the agency that owns it"
         }
     }
 }

@@ -2,37 +2,44 @@ import Core
 
 /// The methods of STEWARD, by their names on the wire. The administration port carries the same ones in
 /// `StewardshipRequest`. The table is repeated in docs/reference/protocol.md, and a test compares the two.
-package enum StewardMethod: String, CaseIterable, Sendable {
+package enum StewardMethod: RawRepresentable, CaseIterable, Hashable, Sendable {
     case catalogue, agreements, due, usage, annex, sharing, published
-    case propose = "agreement.propose"
-    case withdraw = "agreement.withdraw"
-    case approve = "agreement.approve"
-    case refuse = "agreement.refuse"
-    case suspend = "agreement.suspend"
-    case revoke = "agreement.revoke"
-    case pauseAgreement = "agreement.pause"
-    case pauseDataset = "dataset.pause"
-    case review = "dataset.review"
-    case confirm = "dataset.confirm"
+    case change(StewardVerb)
+
+    /// The reading methods, then the verbs.
+    package static let allCases: [StewardMethod] =
+        [.catalogue, .agreements, .due, .usage, .annex, .sharing, .published] + StewardVerb.allCases.map(change)
+
+    /// The method of this name; nil for an unknown one.
+    package init?(rawValue: String) {
+        guard let method = Self.allCases.first(where: { $0.rawValue == rawValue }) else { return nil }
+        self = method
+    }
+
+    /// The method's name on the wire.
+    package var rawValue: String {
+        switch self {
+        case .catalogue: "catalogue"
+        case .agreements: "agreements"
+        case .due: "due"
+        case .usage: "usage"
+        case .annex: "annex"
+        case .sharing: "sharing"
+        case .published: "published"
+        case .change(let verb): verb.rawValue
+        }
+    }
 
     /// Whether it changes the catalogue. A client does not send such a request again when its answer is lost: somebody
     /// may have decided otherwise since.
-    package var changes: Bool {
-        switch self {
-        case .catalogue, .agreements, .due, .usage, .annex, .sharing, .published: false
-        case .propose, .withdraw, .approve, .refuse, .suspend, .revoke, .pauseAgreement, .pauseDataset, .review,
-            .confirm:
-            true
-        }
-    }
+    package var changes: Bool { if case .change = self { true } else { false } }
 
     /// What an audit line says a change is about, as `agreement thue-ho`. A refused proposal has no code, and names its
     /// dataset. Empty for a reading method.
     package func target(of request: Document, answer: Document) -> String {
-        guard changes else { return "" }
-        let isOfDataset = [.pauseDataset, .review, .confirm].contains(self)
-        var (kind, code) = (isOfDataset ? "dataset" : "agreement", answer["code"] ?? request["code"])
-        if self == .propose, answer["code"] == nil { (kind, code) = ("dataset", request["dataset"]) }
+        guard case .change(let verb) = self else { return "" }
+        var (kind, code) = (verb.subject.rawValue, answer["code"] ?? request["code"])
+        if verb == .propose, answer["code"] == nil { (kind, code) = ("dataset", request["dataset"]) }
         return code?.string.map { kind + " " + $0.shortened(toBytes: Limits.nameBytes) } ?? ""
     }
 }

@@ -30,7 +30,7 @@ package final class StewardService: Sendable {
     package func answer(
         _ method: StewardMethod, _ body: Document, from caller: StewardCaller, bytesMax: Int = Limits.frameBytes
     ) async -> Result<Document, StewardError> {
-        guard let verb = StewardCommand.Verb(rawValue: method.rawValue) else {
+        guard case .change(let verb) = method else {
             return await look(on: reading, for: caller) { asker, view throws(StewardError) in
                 try StewardQueries.answer(method, body, for: asker, bytesMax: bytesMax, view)
             }
@@ -38,7 +38,8 @@ package final class StewardService: Sendable {
         await enter(caller.principal)
         defer { leave(caller.principal) }
         do throws(StewardError) {
-            return .success(try await change(StewardCommand(verb: verb, document: body, endUser: caller.endUser), by: caller))
+            return .success(
+                try await change(StewardCommand(verb: verb, document: body, endUser: caller.endUser), by: caller))
         } catch { return .failure(error) }
     }
 

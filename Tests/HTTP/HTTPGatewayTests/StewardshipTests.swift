@@ -127,7 +127,7 @@ import Testing
 
     @Test func aChangeWithoutItsAuditLineIsSaidToBeMade() {
         func problem(_ detail: String) -> Problem {
-            Problem(.internal).explained(.node(WireError(.internal, detail: detail)), of: .approve)
+            Problem(.internal).explained(.node(WireError(.internal, detail: detail)), of: .change(.approve))
         }
         let made = "the change was made, but its line in the audit file is not on the disk"
         #expect(problem(made).detail == made && problem(made).detailVietnamese != nil)
@@ -162,12 +162,12 @@ import Testing
 /// The routes of stewards against their OpenAPI document.
 @Suite struct StewardRouteTests {
     @Test func everyVerbIsDescribedWithTheMembersThatItTakes() throws {
-        var verbs: Set<StewardMethod> = []
+        var verbs: Set<StewardVerb> = []
         for path in DescribedService.document["paths"]?.members ?? [] {
             guard let route = StewardRoute(path.name.split(separator: "/").map(String.init)) else { continue }
             let methods = (path.value.members ?? []).map { $0.name.uppercased() }.filter { $0 != "PARAMETERS" }
             #expect(methods == route.methods.map(\.rawValue))
-            let verb: StewardMethod
+            let verb: StewardVerb
             switch route {
             case .agreements: verb = .propose
             case .agreementVerb(_, let named), .datasetVerb(_, let named): verb = named
@@ -176,9 +176,9 @@ import Testing
             verbs.insert(verb)
             let body = try #require(path.value["post"]?["requestBody"]?["content"]?["application/json"]?["schema"])
             let members = DescribedService.resolved(body)["properties"]?.members?.map(\.name)
-            #expect(members?.sorted() == verb.bodyMembers.sorted(), "\(path.name)")
+            #expect(members?.sorted() == verb.members.map(\.rawValue).sorted(), "\(path.name)")
         }
-        #expect(verbs == Set(StewardMethod.allCases.filter(\.changes)))
+        #expect(verbs == Set(StewardVerb.allCases))
     }
 
     @Test func aServiceWithoutTokensDescribesNone() {

@@ -49,7 +49,7 @@ import Testing
     }
 
     @discardableResult
-    private func act(_ verb: StewardCommand.Verb, _ members: [Document.Member], as path: String, _ world: inout World) throws
+    private func act(_ verb: StewardVerb, _ members: [Document.Member], as path: String, _ world: inout World) throws
         -> Document
     {
         let (act, actor) = (StewardCommand(verb: verb, document: .object(members)), world.principal(path).id)

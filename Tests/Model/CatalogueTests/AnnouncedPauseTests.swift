@@ -6,7 +6,7 @@ import Testing
 
 /// Announcing and cancelling pauses of the dataset `d`, and of an agreement with the same code.
 @Suite struct AnnouncedPauseTests {
-    private static let verbs = [StewardCommand.Verb.pauseAgreement, .pauseDataset]
+    private static let verbs = [StewardVerb.pauseAgreement, .pauseDataset]
     private let cancel: Document = ["code": "d", "cancel": true]
 
     private func province() throws -> Province {
@@ -20,14 +20,14 @@ import Testing
         members.completed(by: ["code": "d", "from": "2027-01-08", "until": "2027-01-09", "reason": "move"])
     }
 
-    private func last(_ verb: StewardCommand.Verb, _ world: Province) -> Pause? {
+    private func last(_ verb: StewardVerb, _ world: Province) -> Pause? {
         let catalogue = world.catalogue
         return (verb == .pauseDataset ? catalogue.dataset(code: "d")?.pauses : catalogue.agreement(code: "d")?.pauses)?
             .last
     }
 
     @Test(arguments: verbs)
-    func aPauseWithinTheNoticeMustBeUrgent(_ verb: StewardCommand.Verb) throws {
+    func aPauseWithinTheNoticeMustBeUrgent(_ verb: StewardVerb) throws {
         var world = try province()
         #expect(world.refusal(verb, pause(["from": "2027-01-07"])) == "from")
         try world.act(verb, pause())
@@ -45,7 +45,7 @@ import Testing
     }
 
     @Test(arguments: verbs)
-    func badPausesAreRefusedWithTheirPlace(_ verb: StewardCommand.Verb) throws {
+    func badPausesAreRefusedWithTheirPlace(_ verb: StewardVerb) throws {
         let world = try province()
         let cases: [(Document, String)] = [
             (["from": .null], "from"), (["until": .null], "until"), (["reason": .null], "reason"),
@@ -56,7 +56,7 @@ import Testing
     }
 
     @Test(arguments: verbs)
-    func noOldFileEndsAPause(_ verb: StewardCommand.Verb) throws {
+    func noOldFileEndsAPause(_ verb: StewardVerb) throws {
         var world = try province()
         try world.act(verb, pause())
         try world.file("d", ["state": "approved", "purpose": "other"])
@@ -69,7 +69,7 @@ import Testing
     }
 
     @Test(arguments: verbs)
-    func noStewardEndsAnAdministratorsPauseAndAnAdministratorNeedsAReference(_ verb: StewardCommand.Verb) throws {
+    func noStewardEndsAnAdministratorsPauseAndAnAdministratorNeedsAReference(_ verb: StewardVerb) throws {
         var world = try province()
         try world.act(verb, pause())
         let shorter = pause(["until": "2027-01-08"])
@@ -80,7 +80,7 @@ import Testing
     }
 
     @Test(arguments: verbs)
-    func aPauseThatDropsDaysOfAnotherOneSaysSo(_ verb: StewardCommand.Verb) throws {
+    func aPauseThatDropsDaysOfAnotherOneSaysSo(_ verb: StewardVerb) throws {
         var world = try Province()
         try world.file("d", ["until": "2027-06-30"])
         func pause(_ from: Document, _ until: Document) -> Document {
@@ -95,7 +95,7 @@ import Testing
     }
 
     @Test(arguments: verbs)
-    func aLetterEndsOnePauseOfAStewardAndABlankIsNoLetter(_ verb: StewardCommand.Verb) throws {
+    func aLetterEndsOnePauseOfAStewardAndABlankIsNoLetter(_ verb: StewardVerb) throws {
         var world = try Province()
         try world.file("d")
         func cancel(_ letter: Document) -> Document { ["code": "d", "cancel": true, "reference": letter] }

@@ -55,9 +55,11 @@ import Testing
             ["dataset": "dd"], ["dataset": "ddd"], ["dataset": "dd", "fields": ["nam"]], ["fields": []],
             ["fields": ["gon"]], ["where": "deleted_4 IS NULL"], ["code": "gg"], ["consumerAgency": "cc"],
         ]
-        var acts = proposals.map { (StewardCommand.Verb.propose, request($0)) }
+        var acts = proposals.map { (StewardVerb.propose, request($0)) }
         for code: Document in ["dd", "gg", "g", "draft"] {
-            for verb in StewardCommand.Verb.allCases where verb != .propose { acts.append((verb, ["code": code, "reason": "r"])) }
+            for verb in StewardVerb.allCases where verb != .propose {
+                acts.append((verb, ["code": code, "reason": "r"]))
+            }
         }
         for (verb, document) in acts {
             let error = bare.error(verb, document, as: "b/steward")
@@ -70,7 +72,7 @@ import Testing
     func aConsumerAnotherAgencyOrAPlainSystemIsDeniedAsForNoSuchObject(_ path: String) throws {
         var world = try Province()
         let code = try world.propose()
-        for verb in StewardCommand.Verb.allCases where verb != .propose && verb != .withdraw {
+        for verb in StewardVerb.allCases where verb != .propose && verb != .withdraw {
             let name: Document = verb.rawValue.hasPrefix("dataset") ? "d" : code
             #expect(world.error(verb, ["code": name], as: path) == .denied, "\(verb)")
             #expect(world.error(verb, ["code": "none"], as: path) == .denied, "\(verb)")

@@ -55,7 +55,7 @@ struct Province {
 
     @discardableResult
     mutating func act(
-        _ verb: StewardCommand.Verb, _ document: Document, as path: String = "a/steward", endUser: String = ""
+        _ verb: StewardVerb, _ document: Document, as path: String = "a/steward", endUser: String = ""
     ) throws(StewardCommandError) -> Document {
         index = index.next
         let (act, actor) = (StewardCommand(verb: verb, document: document, endUser: endUser), id(path))
@@ -63,14 +63,14 @@ struct Province {
     }
 
     /// What the act would throw; nil if it would be taken.
-    func error(_ verb: StewardCommand.Verb, _ document: Document, as path: String = "a/steward") -> StewardCommandError? {
+    func error(_ verb: StewardVerb, _ document: Document, as path: String = "a/steward") -> StewardCommandError? {
         var copy = self
         do throws(StewardCommandError) { try copy.act(verb, document, as: path) } catch { return error }
         return nil
     }
 
     /// The place in the document for which the act would be refused.
-    func refusal(_ verb: StewardCommand.Verb, _ document: Document, as path: String = "a/steward") -> String? {
+    func refusal(_ verb: StewardVerb, _ document: Document, as path: String = "a/steward") -> String? {
         if case .refused(let refusal)? = error(verb, document, as: path) { return refusal.path }
         return nil
     }

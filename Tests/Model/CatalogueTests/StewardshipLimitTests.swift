@@ -19,8 +19,8 @@ import Testing
         #expect(CalendarDate(day: rules.day(period, after: LocalDay(at: world.now)).rawValue).text == "2029-10-01")
     }
 
-    @Test(arguments: [StewardCommand.Verb.pauseAgreement, .pauseDataset])
-    func anObjectHasOnePause(_ verb: StewardCommand.Verb) throws {
+    @Test(arguments: [StewardVerb.pauseAgreement, .pauseDataset])
+    func anObjectHasOnePause(_ verb: StewardVerb) throws {
         var world = try Province()
         try world.file("d")
         func pause(on day: Document) -> Document { ["code": "d", "from": day, "until": day, "reason": "r"] }

@@ -17,7 +17,7 @@ extension ClientTests {
             await node.stop()
         }
 
-        @Test(arguments: [StewardMethod.agreements, .approve])
+        @Test(arguments: [StewardMethod.agreements, .change(.approve)])
         func onlyAReadingIsSentAgainWhenItsAnswerIsLost(_ method: StewardMethod) async throws {
             let requests = Shared(0)
             let node = try await ScriptedNode.start(

@@ -18,14 +18,14 @@ import Wire
     @Test func anAdministratorsChangeHasALineAndAReadingHasNone() async throws {
         let node = try LoggingNode()
         try await node.run {
-            let answer = try await node.succeed("stewardship", request(.review, ["code": "dan"]))
+            let answer = try await node.succeed("stewardship", request(.change(.review), ["code": "dan"]))
             #expect(try await node.succeed("stewardship", request(.agreements)) == ["agreements": []])
             let acts = try AuditPage(document: try await node.succeed("node.audit")).acts
             let act = try #require(acts.last)
             #expect(act.method == "dataset.review" && act.target == "dataset dan" && act.outcome == "done")
             #expect(act.index != nil && act.index == answer["index"]?.int)
             try await node.succeed(
-                "stewardship", request(.pauseDataset, ["code": "dan", "cancel": true, "reference": "12/CV"]))
+                "stewardship", request(.change(.pauseDataset), ["code": "dan", "cancel": true, "reference": "12/CV"]))
             #expect(try AuditPage(document: try await node.succeed("node.audit")).acts.last?.reference == "12/CV")
             let later = try await node.answer("stewardship", ["method": "later", "document": .null])
             #expect(later == .failure(WireError(.unsupported, detail: "no such method: later")))

@@ -59,7 +59,7 @@ import Wire
 
     /// Holds the request in its first step, and lets it go on when the pause has begun.
     private func acrossThePause(
-        of verb: StewardCommand.Verb, _ code: Document, asking send: (Asker) throws -> UInt32,
+        of verb: StewardVerb, _ code: Document, asking send: (Asker) throws -> UInt32,
         _ check: (Asker, UInt32) async throws -> Void
     ) async throws {
         let gate = StepGate()
@@ -96,9 +96,10 @@ import Wire
     }
 
     /// Returns the beginning of a pause that is soon due, and that the log's time has not reached.
-    private func announce(_ verb: StewardCommand.Verb, _ code: Document, in world: World) async throws -> Int64 {
+    private func announce(_ verb: StewardVerb, _ code: Document, in world: World) async throws -> Int64 {
         func act(_ document: Document) async throws {
-            let outcome = try await world.apply(.act(StewardCommand(verb: verb, document: document), actor: PrincipalID(2)))
+            let outcome = try await world.apply(
+                .act(StewardCommand(verb: verb, document: document), actor: PrincipalID(2)))
             guard case .catalogueChanged? = outcome else { throw InVain("the pause was refused") }
         }
         var notice: Int64 = 200

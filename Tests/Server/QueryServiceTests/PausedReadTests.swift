@@ -20,7 +20,7 @@ import Wire
             "code": .string(code), "from": .string(TimestampText.write(from)),
             "until": .string(TimestampText.write(from + 86_400_000)), "reason": "bảo trì",
         ]
-        let act = StewardCommand(verb: try #require(StewardCommand.Verb(rawValue: "dataset.pause")), document: document)
+        let act = StewardCommand(verb: try #require(StewardVerb(rawValue: "dataset.pause")), document: document)
         guard case .catalogueChanged? = try await world.apply(.act(act, actor: PrincipalID(2))) else {
             throw InVain("the pause was refused")
         }

@@ -56,7 +56,7 @@ import Wire
             let handle = try await gateway.client.bind(all.bus.token(for: "second"), gateway.newStream()).get().handle
             let second = StewardRequest(
                 handle: handle, method: "agreement.propose", body: Stewarded.proposal(purpose: "another"))
-            _ = try await all.stat.steward(.propose, Stewarded.proposal())
+            _ = try await all.stat.steward(.change(.propose), Stewarded.proposal())
             #expect(try await gateway.client.answer(gateway.send(second)).error?.code == .throttled)
             all.clock.advance(milliseconds: 1_000)
             #expect(try await gateway.client.answer(gateway.send(second)).error == nil)

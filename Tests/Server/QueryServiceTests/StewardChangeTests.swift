@@ -15,7 +15,8 @@ import Transport
             let gateway = try await all.world.client("bus")
             defer { gateway.close() }
             let token = String(decoding: all.bus.token(for: "stat", #","user":"can-bo-1""#), as: UTF8.self)
-            let proposed = try await gateway.as(.token(token)).steward(.propose, Stewarded.proposal(), endUser: "other")
+            let proposed = try await gateway.as(.token(token)).steward(
+                .change(.propose), Stewarded.proposal(), endUser: "other")
             let code = try #require(proposed["code"]?.string)
             #expect(proposed["effect"] == "created" && proposed["agreement"]?["proposed"]?["endUser"] == "can-bo-1")
             // The line was told before the answer.
@@ -25,13 +26,13 @@ import Transport
             #expect(line.index != nil && line.index == proposed["index"]?.int)
 
             let wider: Document = ["code": .string(code), "fields": ["owner"]]
-            let refusal = try #require(try await all.own.refusal(of: .approve, wider))
+            let refusal = try #require(try await all.own.refusal(of: .change(.approve), wider))
             #expect(refusal.code == .refused && refusal.path.hasPrefix("fields") && !refusal.detail.isEmpty)
             #expect(all.lines.last?.error == refusal.number)
             #expect(try await all.stat.describe(code: "houses")?.schema.fields.count == 2)
 
             let narrower: Document = ["code": .string(code), "where": "district = '219'"]
-            let approved = try await all.own.steward(.approve, narrower, endUser: "can-bo-2")
+            let approved = try await all.own.steward(.change(.approve), narrower, endUser: "can-bo-2")
             #expect(approved["agreement"]?["where"] != nil && approved["agreement"]?["proposed"]?["endUser"] == nil)
             #expect(try await all.stat.describe(code: "houses")?.schema.fields.count == 3)
             let seen = try await all.stat.steward(.agreements, ["code": .string(code)])["agreements"]?.array?.first
@@ -42,22 +43,26 @@ import Transport
 
     @Test func whoeverIsNotTheRightStewardIsDeniedAsForNoAgreementAndChangesNothing() async throws {
         try await Stewarded.run { all in
-            let code = try #require(try await all.stat.steward(.propose, Stewarded.proposal())["code"])
+            let code = try #require(try await all.stat.steward(.change(.propose), Stewarded.proposal())["code"])
             let (plain, gateway) = (try await all.world.client("near"), try await all.world.client("bus"))
             let administrator = try await all.world.client("admin")
             defer { for client in [plain, gateway, administrator] { client.close() } }
             let before = all.policyIndex
             let decisions: [(StewardMethod, Document)] = [
-                (.approve, ["code": code]), (.refuse, ["code": code, "reason": "r"]), (.suspend, ["code": "stat-all"]),
-                (.revoke, ["code": "stat-all"]), (.pauseAgreement, ["code": "stat-all", "cancel": true]),
-                (.pauseDataset, ["code": "houses", "cancel": true]), (.review, ["code": "houses"]),
-                (.confirm, ["code": "houses"]),
+                (.change(.approve), ["code": code]), (.change(.refuse), ["code": code, "reason": "r"]),
+                (.change(.suspend), ["code": "stat-all"]),
+                (.change(.revoke), ["code": "stat-all"]),
+                (.change(.pauseAgreement), ["code": "stat-all", "cancel": true]),
+                (.change(.pauseDataset), ["code": "houses", "cancel": true]), (.change(.review), ["code": "houses"]),
+                (.change(.confirm), ["code": "houses"]),
             ]
-            let requests: [(StewardMethod, Document)] = [(.propose, Stewarded.proposal()), (.withdraw, ["code": code])]
+            let requests: [(StewardMethod, Document)] = [
+                (.change(.propose), Stewarded.proposal()), (.change(.withdraw), ["code": code]),
+            ]
             let outsiders = [all.tax, plain, gateway, gateway.as(.anonymous), administrator, all.own.as(.anonymous)]
             var cases = outsiders.map { ($0, decisions + requests) }
             cases.append((all.stat, decisions))
-            cases.append((all.own, requests + [(.approve, ["code": "none"])]))
+            cases.append((all.own, requests + [(.change(.approve), ["code": "none"])]))
             for (number, (client, calls)) in cases.enumerated() {
                 for (method, body) in calls {
                     #expect(try await client.refusal(of: method, body) == WireError(.denied), "\(number): \(method)")
@@ -67,7 +72,7 @@ import Transport
             #expect(all.lines.count { $0.error == 2003 } == cases.map(\.1.count).reduce(0, +))
 
             try await all.world.change(.principal, ["code": "sys", "agency": "own", "steward": false])
-            #expect(try await all.own.refusal(of: .approve, ["code": code]) == WireError(.denied))
+            #expect(try await all.own.refusal(of: .change(.approve), ["code": code]) == WireError(.denied))
         }
     }
 
@@ -94,7 +99,7 @@ import Transport
             #expect(try await propose(600..<601) == [WireError(.throttled, retryAfterMilliseconds: 1)])
             #expect(all.policyIndex == index)
             // Another agency has its own turn.
-            #expect(try await all.own.steward(.review, ["code": "houses"])["index"] != nil)
+            #expect(try await all.own.steward(.change(.review), ["code": "houses"])["index"] != nil)
             all.clock.advance(milliseconds: 1)
             #expect(try await propose(700..<710).count { $0 == nil } == 1)
         }
@@ -103,7 +108,7 @@ import Transport
     @Test func suspendingAndRevokingAreNeverThrottledAndRepeatingThemWritesNoEntry() async throws {
         try await Stewarded.run { all in
             // Takes the agency's turn, and the clock stands still.
-            _ = try await all.own.steward(.review, ["code": "houses"])
+            _ = try await all.own.steward(.change(.review), ["code": "houses"])
             let raw = try await RawClient(all.world, as: "own")
             defer { raw.close() }
             let handle = try await raw.greet()
@@ -114,9 +119,9 @@ import Transport
             for stream in UInt32(10)..<60 { #expect(try await raw.answer(stream).error == nil) }
             #expect(all.lines.count { $0.method == "agreement.suspend" && $0.index != nil } == 1)
             #expect(try await all.stat.describe(code: "houses") == nil)
-            #expect(try await all.own.steward(.revoke, ["code": "tax-all"])["state"] == "revoked")
+            #expect(try await all.own.steward(.change(.revoke), ["code": "tax-all"])["state"] == "revoked")
             let index = all.policyIndex
-            let again = try await all.own.steward(.revoke, ["code": "tax-all"])
+            let again = try await all.own.steward(.change(.revoke), ["code": "tax-all"])
             #expect(again["effect"] == "unchanged" && again["index"] == nil && all.policyIndex == index)
         }
     }
@@ -149,7 +154,7 @@ import Transport
         let world = try await World()
         let client = try await world.client("own")
         #expect(try await client.steward(.catalogue) == ["datasets": []])
-        #expect(try await client.refusal(of: .suspend, ["code": "stat-all"]) == WireError(.denied))
+        #expect(try await client.refusal(of: .change(.suspend), ["code": "stat-all"]) == WireError(.denied))
         client.close()
         await world.stop()
     }

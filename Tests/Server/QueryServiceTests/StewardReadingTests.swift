@@ -82,9 +82,10 @@ import Testing
                 let requests: [(StewardMethod, Document)] = [
                     (.catalogue, .null), (.catalogue, ["words": "mat"]), (.catalogue, ["after": "mat"]),
                     (.agreements, .null), (.agreements, ["dataset": "mat"]), (.agreements, ["code": "m1"]),
-                    (.propose, Stewarded.proposal("mat")), (.propose, Stewarded.proposal("mar")),
-                    (.approve, ["code": "m1"]), (.withdraw, ["code": "m1"]), (.withdraw, ["code": "m2"]),
-                    (.review, ["code": "mat"]), (.pauseDataset, ["code": "mat", "cancel": true]),
+                    (.change(.propose), Stewarded.proposal("mat")), (.change(.propose), Stewarded.proposal("mar")),
+                    (.change(.approve), ["code": "m1"]), (.change(.withdraw), ["code": "m1"]),
+                    (.change(.withdraw), ["code": "m2"]),
+                    (.change(.review), ["code": "mat"]), (.change(.pauseDataset), ["code": "mat", "cancel": true]),
                 ]
                 var frames: [[UInt8]] = []
                 for (place, (method, body)) in requests.enumerated() {
@@ -114,7 +115,7 @@ import Testing
             #expect(codes(try await all.stat.steward(.agreements, ["dataset": "houses"]), "agreements") == ["stat-all"])
             // The consumer reads why, also where the dataset is unlisted.
             try await all.world.change(.dataset, ["code": "houses", "listed": false])
-            _ = try await all.own.steward(.revoke, ["code": "stat-all", "reason": "hết hạn"])
+            _ = try await all.own.steward(.change(.revoke), ["code": "stat-all", "reason": "hết hạn"])
             let stopped = try await all.stat.steward(.agreements)["agreements"]?.array?.first
             #expect(stopped?["decided"]?["reason"] == "hết hạn")
         }

@@ -7,7 +7,7 @@ import Wire
 
 @Suite struct DeskPartsTests {
     @Test func theChangingMethodsAreTheVerbsOfActs() {
-        #expect(StewardMethod.allCases.filter(\.changes).map(\.rawValue) == StewardCommand.Verb.allCases.map(\.rawValue))
+        #expect(StewardMethod.allCases.filter(\.changes).map(\.rawValue) == StewardVerb.allCases.map(\.rawValue))
     }
 
     @Test func aPageEndsAtItsLimitWhateverTheClientTakes() {

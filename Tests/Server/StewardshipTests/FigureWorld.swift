@@ -92,8 +92,8 @@ final class FigureWorld {
 
     /// An act of the agency's steward, or for nil of the administrator. Returns the object's code.
     @discardableResult
-    func act(_ method: StewardMethod, _ document: Document, by agency: String? = "a") throws -> Document {
-        let act = StewardCommand(verb: try #require(StewardCommand.Verb(rawValue: method.rawValue)), document: document)
+    func act(_ verb: StewardVerb, _ document: Document, by agency: String? = "a") throws -> Document {
+        let act = StewardCommand(verb: verb, document: document)
         let actor = try agency.map { try system($0).id } ?? Self.administrator
         guard case .catalogueChanged(let answer)? = try run(.act(act, actor: actor)) else { return .null }
         return answer["code"] ?? .null

@@ -13,7 +13,7 @@ import Testing
     init() throws { world = try Fixture.withChanges() }
 
     private func act(_ verb: String, _ document: Document, at time: Int64) throws {
-        let act = StewardCommand(verb: try #require(StewardCommand.Verb(rawValue: verb)), document: document)
+        let act = StewardCommand(verb: try #require(StewardVerb(rawValue: verb)), document: document)
         let outcome = try world.apply(.act(act, actor: Fixture.admin), time: time)
         guard case .catalogueChanged? = outcome else { throw Fixture.Refused(outcome: outcome) }
     }

@@ -14,7 +14,7 @@ import Testing
         try world.edit(.principal, ["agency": "a", "code": "sys", "steward": true])
     }
 
-    private func command(_ verb: StewardCommand.Verb, _ document: Document) throws -> Command {
+    private func command(_ verb: StewardVerb, _ document: Document) throws -> Command {
         let actor = try #require(try world.catalogue.principal(path: "a/sys"))
         return .act(StewardCommand(verb: verb, document: document, endUser: "u"), actor: actor.id)
     }
@@ -69,9 +69,9 @@ import Testing
         #expect(times.map { $0?.milliseconds } == [5_000, 6_000, 7_000, 8_000])
     }
 
-    @Test(arguments: StewardCommand.Verb.allCases)
-    func whatTakesARightAwayIsUrgentWhereSpaceIsShort(_ verb: StewardCommand.Verb) throws {
-        let (always, pauses): ([StewardCommand.Verb], [StewardCommand.Verb]) = (
+    @Test(arguments: StewardVerb.allCases)
+    func whatTakesARightAwayIsUrgentWhereSpaceIsShort(_ verb: StewardVerb) throws {
+        let (always, pauses): ([StewardVerb], [StewardVerb]) = (
             [.refuse, .suspend, .revoke], [.pauseAgreement, .pauseDataset]
         )
         let (plain, urgent) = (try command(verb, [:]).encoded(), try command(verb, ["urgent": true]).encoded())

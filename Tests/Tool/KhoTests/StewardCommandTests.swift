@@ -37,7 +37,7 @@ import Testing
         ("2027-01-31", "2027-01-31"), ("01/31/2027", "01/31/2027"), ("", ""),
     ])
     func aDayIsTakenAsAnOfficeWritesIt(_ typed: String, _ sent: String) {
-        #expect(StewardVerb(.approve).with("until", moment: typed).members.first?.value == .string(sent))
+        #expect(VerbRequest(.approve).with(.until, moment: typed).members.first?.value == .string(sent))
     }
 
     @Test func anApprovalSaysWhatStillKeepsTheConsumerOut() {
@@ -49,7 +49,7 @@ import Testing
     }
 
     @Test func aReasonIsComposed() {
-        let sent = StewardVerb(.refuse).with("reason", text: "ho\u{302}\u{300}").members.first?.value.string
+        let sent = VerbRequest(.refuse).with(.reason, text: "ho\u{302}\u{300}").members.first?.value.string
         #expect(sent?.unicodeScalars.count == 2)
     }
 

@@ -1,4 +1,4 @@
-import KhoClient
+import Core
 import NIOHTTP1
 
 /// A URL below `/v1` that stands for methods of stewardship.
@@ -8,8 +8,8 @@ package enum StewardRoute: Equatable, Sendable {
     case agreements
     case agreement(String)
     /// A verb on the agreement of this code.
-    case agreementVerb(String, StewardMethod)
-    case datasetVerb(String, StewardMethod)
+    case agreementVerb(String, StewardVerb)
+    case datasetVerb(String, StewardVerb)
     case due
     case usage
 
@@ -23,11 +23,11 @@ package enum StewardRoute: Equatable, Sendable {
         case ("agreements", 1): self = .agreements
         case ("agreements", 2): self = .agreement(parts[1])
         case ("agreements", 3):
-            guard let method = StewardMethod(rawValue: "agreement." + parts[2]), method != .propose else { return nil }
-            self = .agreementVerb(parts[1], method)
+            guard let verb = StewardVerb(.agreement, word: parts[2]), verb.takesCode else { return nil }
+            self = .agreementVerb(parts[1], verb)
         case ("datasets", 3):
-            guard let method = StewardMethod(rawValue: "dataset." + parts[2]) else { return nil }
-            self = .datasetVerb(parts[1], method)
+            guard let verb = StewardVerb(.dataset, word: parts[2]) else { return nil }
+            self = .datasetVerb(parts[1], verb)
         default: return nil
         }
     }
@@ -42,21 +42,4 @@ package enum StewardRoute: Equatable, Sendable {
 
     /// The dataset's code, if the URL names one.
     var dataset: String { if case .datasetVerb(let code, _) = self { code } else { "" } }
-}
-
-extension StewardMethod {
-    /// What the body of a POST may have. The code is in the URL.
-    var bodyMembers: [String] {
-        switch self {
-        case .propose:
-            [
-                "dataset", "consumer", "consumerAgency", "actions", "fields", "where", "purpose", "from", "until",
-                "recordsADay", "reference",
-            ]
-        case .approve: ["fields", "where", "until", "recordsADay", "reason"]
-        case .pauseAgreement, .pauseDataset: ["from", "until", "reason", "urgent", "cancel"]
-        case .withdraw, .refuse, .suspend, .revoke, .review, .confirm: ["reason"]
-        case .catalogue, .agreements, .due, .usage, .annex, .sharing, .published: []
-        }
-    }
 }

@@ -51,15 +51,16 @@ extension WebService {
     /// Also a verb without members needs a JSON body: a form of another site cannot send that type, and a bus may know
     /// its users by a cookie.
     private func change(
-        _ verb: StewardMethod, code: String?, _ request: WebRequest, _ caller: Caller
+        _ verb: StewardVerb, code: String?, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> Document {
         _ = try request.parameters([])
-        let body = try JSONBody(request, known: verb.bodyMembers)
+        let names: [String] = verb.members.map(\.rawValue)
+        let body = try JSONBody(request, known: names)
         var members = code.map { [Document.Member("code", .string($0))] } ?? []
-        for name in verb.bodyMembers {
+        for name in names {
             if let value = body[name] { members.append(.init(name, Self.plain(value))) }
         }
-        return try await caller.steward(verb, .object(members), endUser: try request.context().endUser)
+        return try await caller.steward(.change(verb), .object(members), endUser: try request.context().endUser)
     }
 
     /// A value as the catalogue takes it: a whole number as such, a text in normalisation form C.

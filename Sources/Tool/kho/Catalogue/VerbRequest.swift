@@ -5,33 +5,34 @@ import Localization
 import Records
 
 /// A verb of a steward or an administrator, with the members that its options give.
-struct StewardVerb {
-    let method: StewardMethod
+struct VerbRequest {
+    let verb: StewardVerb
     private(set) var members: [Document.Member] = []
 
-    init(_ method: StewardMethod) { self.method = method }
+    init(_ verb: StewardVerb) { self.verb = verb }
 
     /// The same with this member, if it has a value.
-    func with(_ name: String, _ value: Document?) -> StewardVerb {
-        var verb = self
-        if let value { verb.members.append(.init(name, value)) }
-        return verb
+    func with(_ member: StewardVerb.Member, _ value: Document?) -> VerbRequest {
+        invariant(verb.allowedMembers(forAdministrator: true).contains(member), "\(verb) has no member \(member)")
+        var request = self
+        if let value { request.members.append(.init(member.rawValue, value)) }
+        return request
     }
 
     /// The same with this text in normalisation form C: some keyboards write accents apart from their letters.
-    func with(_ name: String, text: String?) -> StewardVerb {
-        with(name, text.map { .string(TextRules.isNFC($0) ? $0 : TextRules.normalised($0)) })
+    func with(_ member: StewardVerb.Member, text: String?) -> VerbRequest {
+        with(member, text.map { .string(TextRules.isNFC($0) ? $0 : TextRules.normalised($0)) })
     }
 
     /// The same with a day or a time, which may also be typed as Vietnamese tables show a day, or with `+07:00`.
-    func with(_ name: String, moment text: String?) -> StewardVerb {
+    func with(_ member: StewardVerb.Member, moment text: String?) -> VerbRequest {
         guard let text else { return self }
         let parts = text.split(separator: "/").reversed().map { $0.count == 1 ? "0" + $0 : String($0) }
         if parts.count == 3, let day = CalendarDate(text: parts.joined(separator: "-")) {
-            return with(name, text: day.text)
+            return with(member, text: day.text)
         }
         let local = text.hasSuffix("+07:00") ? TimestampText.parse(text.dropLast(6) + "Z") : nil
-        return with(name, text: local.map { TimestampText.write($0 - 7 * 3_600_000) } ?? text)
+        return with(member, text: local.map { TimestampText.write($0 - 7 * 3_600_000) } ?? text)
     }
 
     /// Uses the verb on each object in turn, and prints what became of those before the first failure.
@@ -45,10 +46,10 @@ struct StewardVerb {
                 "--reference is for administrators; a steward's decision needs no letter",
                 remedy: "the same command without --reference")
         }
-        let kind = [.pauseDataset, .review, .confirm].contains(method) ? "dataset" : "agreement"
         return try await Self.each(of: codes, output) { code throws(CommandError) in
-            let target: Message = "\(words: kind) \(code)"
-            return try await port.call(method, .object([.init("code", .string(code))] + members), target: target) {
+            let target: Message = "\(words: verb.subject.rawValue) \(code)"
+            let body: Document = .object([.init("code", .string(code))] + members)
+            return try await port.call(.change(verb), body, target: target) {
                 CommandError(refusal: $0, of: target)
             }
         }
@@ -124,9 +125,9 @@ struct PauseOptions: ParsableArguments {
         throw ValidationError("a pause needs --until, --reason, and --from or --urgent")
     }
 
-    func verb(_ method: StewardMethod) -> StewardVerb {
-        StewardVerb(method).with("from", moment: from).with("until", moment: until).with("reason", text: why.reason)
-            .with("urgent", urgent ? .bool(true) : nil).with("cancel", cancel ? .bool(true) : nil)
-            .with("reference", text: letter.reference)
+    func verb(_ verb: StewardVerb) -> VerbRequest {
+        VerbRequest(verb).with(.from, moment: from).with(.until, moment: until).with(.reason, text: why.reason)
+            .with(.urgent, urgent ? .bool(true) : nil).with(.cancel, cancel ? .bool(true) : nil)
+            .with(.reference, text: letter.reference)
     }
 }

@@ -83,8 +83,8 @@ struct StewardPort: Sendable {
     private static func denied(_ method: StewardMethod, target: Message?) -> CommandError {
         let remedy: Message =
             switch method {
-            case .propose: "kho catalogue"
-            case .withdraw, .approve, .refuse, .suspend, .revoke, .pauseAgreement: "kho agreement list"
+            case .change(.propose): "kho catalogue"
+            case .change(let verb) where verb.subject == .agreement: "kho agreement list"
             default: "kho context show"
             }
         var error = CommandError(

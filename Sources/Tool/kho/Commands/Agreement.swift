@@ -64,8 +64,8 @@ struct AgreementCommand: ParsableCommand {
             let requests = try files.file.flatMap { try ObjectFile.read($0) }
             for request in requests { try Self.check(request) }
             let port = try cluster.stewardPort()
-            try await StewardVerb.each(of: requests, output) { request throws(CommandError) in
-                do throws(CommandError) { return try await port.call(.propose, request.document) } catch {
+            try await VerbRequest.each(of: requests, output) { request throws(CommandError) in
+                do throws(CommandError) { return try await port.call(.change(.propose), request.document) } catch {
                     throw error.at(request.place)
                 }
             }

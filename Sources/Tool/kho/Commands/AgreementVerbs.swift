@@ -13,7 +13,7 @@ extension AgreementCommand {
         @OptionGroup var why: ReasonOption
         @OptionGroup var agreement: Subject
 
-        func run() async throws { try await agreement.use(StewardVerb(.withdraw).with("reason", text: why.reason)) }
+        func run() async throws { try await agreement.use(VerbRequest(.withdraw).with(.reason, text: why.reason)) }
     }
 
     /// `kho agreement approve`
@@ -39,11 +39,11 @@ extension AgreementCommand {
         @OptionGroup var letter: ReferenceOption
         @OptionGroup var state: State
 
-        var verb: StewardVerb {
+        var verb: VerbRequest {
             let names = fields?.split(separator: ",").map { Document.string(String($0.filter { $0 != " " })) }
-            return StewardVerb(.approve).with("fields", names.map { .array($0) }).with("where", text: condition)
-                .with("until", moment: until).with("recordsADay", recordsADay.map { .int($0) })
-                .with("reference", text: letter.reference)
+            return VerbRequest(.approve).with(.fields, names.map { .array($0) }).with(.condition, text: condition)
+                .with(.until, moment: until).with(.recordsADay, recordsADay.map { .int($0) })
+                .with(.reference, text: letter.reference)
         }
 
         func run() async throws {
@@ -76,7 +76,7 @@ extension AgreementCommand {
         var reason: String
         @OptionGroup var agreement: Subject
 
-        func run() async throws { try await agreement.use(StewardVerb(.refuse).with("reason", text: reason)) }
+        func run() async throws { try await agreement.use(VerbRequest(.refuse).with(.reason, text: reason)) }
     }
 
     /// `kho agreement suspend`
@@ -84,7 +84,7 @@ extension AgreementCommand {
         static let configuration = CommandConfiguration(abstract: "Suspend an agreement until it is approved again.")
         @OptionGroup var state: State
 
-        func run() async throws { try await state.set(.suspend, StewardVerb(.suspend)) }
+        func run() async throws { try await state.set(.suspend, VerbRequest(.suspend)) }
     }
 
     /// `kho agreement pause`
@@ -111,7 +111,7 @@ extension AgreementCommand {
                 """)
         @OptionGroup var state: State
 
-        func run() async throws { try await state.set(.revoke, StewardVerb(.revoke)) }
+        func run() async throws { try await state.set(.revoke, VerbRequest(.revoke)) }
     }
 
     /// The agreement that a verb is about.
@@ -121,7 +121,7 @@ extension AgreementCommand {
         @OptionGroup var output: OutputOptions
 
         @discardableResult
-        func use(_ verb: StewardVerb) async throws(CommandError) -> Document {
+        func use(_ verb: VerbRequest) async throws(CommandError) -> Document {
             try await verb.use(on: [code], try cluster.stewardPort(), output).first ?? .null
         }
     }
@@ -134,7 +134,7 @@ extension AgreementCommand {
 
         /// - Returns: the answer to `verb`; nil if `plain` did the work, as for an administrator without options.
         @discardableResult
-        func set(_ plain: ObjectChange.Verb, _ verb: StewardVerb) async throws(CommandError) -> Document? {
+        func set(_ plain: ObjectChange.Verb, _ verb: VerbRequest) async throws(CommandError) -> Document? {
             let isPlain = try !agreement.cluster.access.isConsumer() && verb.members.isEmpty
             if isPlain, dryRun || why.reason == nil {
                 try await change(plain)
@@ -145,7 +145,7 @@ extension AgreementCommand {
                     "--dry-run is for administrators, and takes no option that narrows or gives a reference",
                     remedy: "kho agreement show \(shell: agreement.code)")
             }
-            do throws(CommandError) { return try await agreement.use(verb.with("reason", text: why.reason)) } catch {
+            do throws(CommandError) { return try await agreement.use(verb.with(.reason, text: why.reason)) } catch {
                 // Older nodes and lower levels keep no reason. That must not keep anybody from taking a right away.
                 var error = error
                 let isOfCluster = [ErrorCode.unsupported, .refused].contains { $0.rawValue == error.number }

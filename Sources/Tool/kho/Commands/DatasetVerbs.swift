@@ -12,7 +12,7 @@ extension DatasetCommand {
         @OptionGroup var why: ReasonOption
         @OptionGroup var datasets: Subjects
 
-        func run() async throws { try await datasets.use(StewardVerb(.review).with("reason", text: why.reason)) }
+        func run() async throws { try await datasets.use(VerbRequest(.review).with(.reason, text: why.reason)) }
     }
 
     /// `kho dataset confirm`
@@ -23,7 +23,7 @@ extension DatasetCommand {
         @OptionGroup var why: ReasonOption
         @OptionGroup var datasets: Subjects
 
-        func run() async throws { try await datasets.use(StewardVerb(.confirm).with("reason", text: why.reason)) }
+        func run() async throws { try await datasets.use(VerbRequest(.confirm).with(.reason, text: why.reason)) }
     }
 
     /// `kho dataset pause`
@@ -49,7 +49,7 @@ extension DatasetCommand {
 
         /// Returns the nodes' answers.
         @discardableResult
-        func use(_ verb: StewardVerb) async throws(CommandError) -> [Document] {
+        func use(_ verb: VerbRequest) async throws(CommandError) -> [Document] {
             try await verb.use(on: codes, try cluster.stewardPort(), output)
         }
     }

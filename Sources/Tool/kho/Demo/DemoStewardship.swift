@@ -54,7 +54,7 @@ extension DemoScript {
         title = "A request: the commune's steward proposes, the owner's narrows it"
         let (proposed, first) = try await report.step(title) {
             let proposal = try await commune.steward(
-                .propose,
+                .change(.propose),
                 [
                     "dataset": .string(dataset), "consumer": .string(party.path), "actions": ["get", "scan"],
                     "fields": ["name", "owner", "telephone"], "purpose": "Quản lý hộ kinh doanh của xã",
@@ -62,7 +62,9 @@ extension DemoScript {
             let proposed = try await commune.describe(code: dataset)
             let code = proposal["code"]?.string ?? ""
             _ = try await cluster.client(DemoCatalogue.publisher.identity)
-                .steward(.approve, ["code": .string(code), "fields": ["name", "owner"], "where": .string(condition)])
+                .steward(
+                    .change(.approve),
+                    ["code": .string(code), "fields": ["name", "owner"], "where": .string(condition)])
             let seen = try await commune.dataset(named: dataset)
             var keys: [String] = []
             for try await record in commune.scan(seen.id) { keys.append(RecordRows.text(of: record.key)) }

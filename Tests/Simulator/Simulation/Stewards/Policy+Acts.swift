@@ -16,7 +16,7 @@ extension Policy {
         /// The owner's last word is a suspension, also under an administrator's.
         var isOpposedByOwner = false
         /// The verb that ended it while it was a proposal.
-        var answer: StewardCommand.Verb?
+        var answer: StewardVerb?
     }
 
     /// Nil if the act is carried out, or finds its work done.

@@ -90,7 +90,7 @@ enum StewardsWorkload {
         if live.isEmpty || live.count == 1 && dice.permille(150) { return proposal(now: now, &dice) }
         let agreement = dice.pick(dice.permille(900) ? live : proposed)
         var members = [Document.Member("code", .string(agreement.code)), .init("reason", "simulated")]
-        let verbs: [StewardCommand.Verb] =
+        let verbs: [StewardVerb] =
             agreement.state == .proposed
             ? [.approve, .approve, .approve, .approve, .approve, .refuse, .withdraw, .suspend]
             : [.approve, .approve, .approve, .suspend, .suspend, .pauseAgreement, .pauseDataset, .revoke]
@@ -133,7 +133,7 @@ enum StewardsWorkload {
     private static func time(_ milliseconds: Int64) -> Document { .string(TimestampText.write(milliseconds)) }
 
     /// Now and then by the wrong steward, or by a system that is none.
-    private static func act(_ verb: StewardCommand.Verb, _ members: [Document.Member], _ dice: inout Dice) -> Command {
+    private static func act(_ verb: StewardVerb, _ members: [Document.Member], _ dice: inout Dice) -> Command {
         let entitled = verb == .propose || verb == .withdraw ? partnersSteward : ownersSteward
         let actor = dice.permille(880) ? entitled : dice.pick([ownersSteward, partnersSteward, ModelState.partner])
         let act = Command.act(StewardCommand(verb: verb, document: .object(members)), actor: actor)

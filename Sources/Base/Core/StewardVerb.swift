@@ -1,0 +1,79 @@
+/// The changes that a steward can make to an agreement or a dataset, and the members of their requests.
+///
+/// The catalogue, both ports, the HTTP routes, the OpenAPI document and `kho` read this table. The raw value is the
+/// verb's name on the wire and in the log. The members and their order decide whether a log entry is refused, and with
+/// which hint, so changing them needs a new `Level`.
+package enum StewardVerb: String, CaseIterable, Sendable {
+    case propose = "agreement.propose"
+    case withdraw = "agreement.withdraw"
+    case approve = "agreement.approve"
+    case refuse = "agreement.refuse"
+    case suspend = "agreement.suspend"
+    case revoke = "agreement.revoke"
+    case pauseAgreement = "agreement.pause"
+    case pauseDataset = "dataset.pause"
+    case review = "dataset.review"
+    case confirm = "dataset.confirm"
+
+    /// The kind of object that a verb changes.
+    package enum Subject: String, Sendable {
+        case agreement, dataset
+    }
+
+    /// A member of a request. The raw value is its name in the document.
+    package enum Member: String, Sendable {
+        case code, dataset, consumer, consumerAgency, actions, fields, purpose, from, until, recordsADay
+        case reference, reason, urgent, cancel
+        case condition = "where"
+    }
+
+    /// The verb with this `word`; nil if the subject has none.
+    package init?(_ subject: Subject, word: String) { self.init(rawValue: subject.rawValue + "." + word) }
+
+    /// The kind of object that the verb changes.
+    package var subject: Subject {
+        switch self {
+        case .propose, .withdraw, .approve, .refuse, .suspend, .revoke, .pauseAgreement: .agreement
+        case .pauseDataset, .review, .confirm: .dataset
+        }
+    }
+
+    /// The name without its subject, as URLs and commands have it: `approve`.
+    package var word: String { String(rawValue.dropFirst(subject.rawValue.count + 1)) }
+
+    /// Whether a request names an existing object by `code`. A proposal gets its code from the catalogue.
+    package var takesCode: Bool { self != .propose }
+
+    /// Whether the verb announces or cancels a pause.
+    package var isPause: Bool { self == .pauseAgreement || self == .pauseDataset }
+
+    /// The members that a steward may send beside `code`.
+    package var members: [Member] {
+        switch self {
+        case .propose:
+            [
+                .dataset, .consumer, .consumerAgency, .actions, .fields, .condition, .purpose, .from, .until,
+                .recordsADay, .reference,
+            ]
+        case .approve: [.fields, .condition, .until, .recordsADay, .reason]
+        case .pauseAgreement, .pauseDataset: [.from, .until, .reason, .urgent, .cancel]
+        case .withdraw, .refuse, .suspend, .revoke, .review, .confirm: [.reason]
+        }
+    }
+
+    /// The `members` that every request needs.
+    package var requiredMembers: [Member] {
+        switch self {
+        case .propose: [.dataset, .actions, .fields, .purpose]
+        case .refuse: [.reason]
+        case .withdraw, .approve, .suspend, .revoke, .pauseAgreement, .pauseDataset, .review, .confirm: []
+        }
+    }
+
+    /// All members that a request may have. An administrator who decides for the owner cites its letter in `reference`.
+    package func allowedMembers(forAdministrator: Bool) -> [Member] {
+        let code: [Member] = takesCode ? [.code] : []
+        let letter: [Member] = forAdministrator && (self == .approve || isPause) ? [.reference] : []
+        return code + members + letter
+    }
+}
