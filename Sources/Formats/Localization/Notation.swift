@@ -1,3 +1,4 @@
+import Core
 import Glibc
 
 /// Numbers, sizes, durations and times as a Vietnamese office writes them.
@@ -72,8 +73,7 @@ enum Notation {
     /// Whether a text with letters may be a figure.
     static func isFigure(_ text: String) -> Bool { (time(text) ?? measure(text) ?? duration(text)) != nil }
 
-    /// Vietnam has one time zone and no summer time.
-    private static let hoursAheadOfUTC: Int32 = 7
+    private static let hoursAheadOfUTC: Int32 = Int32(LocalDay.zoneMilliseconds / 3_600_000)
 
     private static let durationUnits = ["ms": "ms", "s": "giây", "m": "phút", "h": "giờ", "d": "ngày"]
 

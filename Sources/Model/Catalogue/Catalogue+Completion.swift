@@ -268,7 +268,7 @@ extension Catalogue {
     /// A day as a time: its beginning, or its end, in Vietnam (UTC+7). Nil for what is no day.
     static func momentInVietnam(_ text: String, isEnd: Bool) -> String? {
         guard let date = CalendarDate(text: text) else { return nil }
-        let milliseconds = (Int64(date.day) + (isEnd ? 1 : 0)) * 86_400_000 - 7 * 3_600_000
+        let day = LocalDay(rawValue: date.day), milliseconds = isEnd ? day.end : day.start
         let time = TimestampText.write(milliseconds)
         return TimestampText.parse(time) == milliseconds ? time : nil
     }

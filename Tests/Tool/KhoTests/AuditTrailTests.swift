@@ -111,7 +111,7 @@ import Testing
 
     @Test func aDayIsOneInVietnam() throws {
         func moment(_ text: String, isEnd: Bool = false) throws -> String? {
-            try AuditCommand.moment(text, of: "--since", isEnd: isEnd, now: 864_000_000).map { TimestampText.write($0) }
+            try TimeOption.moment(text, of: "--since", isEnd: isEnd, now: 864_000_000).map { TimestampText.write($0) }
         }
         #expect(try moment("2026-12-01") == "2026-11-30T17:00:00Z")
         #expect(try moment("2026-12-01", isEnd: true) == "2026-12-01T17:00:00Z")

@@ -22,7 +22,7 @@ import Testing
 
     @Test func anApprovalSendsWhatItsOptionsSayAndNothingElse() throws {
         func members(_ options: String...) throws -> Document {
-            .object(try AgreementCommand.Approve.parse(["g"] + options).verb.members)
+            .object(try AgreementCommand.Approve.parse(["g"] + options).request().members)
         }
         #expect(try members() == [:])
         #expect(
@@ -34,10 +34,10 @@ import Testing
 
     @Test(arguments: [
         ("31/01/2027", "2027-01-31"), ("7/1/2027", "2027-01-07"), ("2027-01-20T05:00:00+07:00", "2027-01-19T22:00:00Z"),
-        ("2027-01-31", "2027-01-31"), ("01/31/2027", "01/31/2027"), ("", ""),
+        ("2027-01-31", "2027-01-31"), ("7d", "7d"), ("", ""),
     ])
-    func aDayIsTakenAsAnOfficeWritesIt(_ typed: String, _ sent: String) {
-        #expect(VerbRequest(.approve).with(.until, moment: typed).members.first?.value == .string(sent))
+    func aDayIsTakenAsAnOfficeWritesIt(_ typed: String, _ sent: String) throws {
+        #expect(try VerbRequest(.approve).with(.until, moment: typed).members.first?.value == .string(sent))
     }
 
     @Test func anApprovalSaysWhatStillKeepsTheConsumerOut() {

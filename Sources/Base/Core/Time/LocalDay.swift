@@ -3,7 +3,8 @@ package struct LocalDay: Hashable, Comparable, Sendable {
     package let rawValue: Int32
 
     private static let milliseconds: Int64 = 86_400_000
-    private static let zoneMilliseconds: Int64 = 7 * 3_600_000
+    /// How far clocks in Vietnam are ahead of UTC. The country has one time zone and no summer time.
+    package static let zoneMilliseconds: Int64 = 7 * 3_600_000
 
     package init(rawValue: Int32) { self.rawValue = rawValue }
 

@@ -1,3 +1,4 @@
+import Core
 import Records
 import Tabular
 
@@ -72,8 +73,8 @@ package struct Reading: Equatable, Sendable {
 }
 
 enum ReadingDefaults {
-    /// Viet Nam has one time zone, without summer time.
-    static let zone = 7 * 60
+    /// The zone of Vietnam, in minutes east of UTC.
+    static let zone: Int = Int(LocalDay.zoneMilliseconds / 60_000)
 
     /// As in `+07:00`.
     static func text(zone: Int) -> String {

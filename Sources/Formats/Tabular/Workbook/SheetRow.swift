@@ -90,7 +90,7 @@ struct SheetRow {
 
     /// Milliseconds since 1970, as the clock shows them in Vietnam.
     mutating func write(time: Int64, _ texts: inout SharedTexts) {
-        let local = time.addingReportingOverflow(7 * 3_600_000).partialValue
+        let local = time.addingReportingOverflow(LocalDay.zoneMilliseconds).partialValue
         let rest = ((local % 86_400_000) + 86_400_000) % 86_400_000
         let day = (local - rest) / 86_400_000 + Self.dayOf1970
         guard Self.days.contains(day) else { return write(text: texts.number(of: TimestampText.write(time))) }

@@ -1,3 +1,4 @@
+import Core
 import Records
 
 /// What the pages say in each language, but for the data.
@@ -126,7 +127,7 @@ enum Readable {
 
     /// The time in Vietnam (UTC+7), to the minute.
     static func time(_ milliseconds: Int64, in language: Language) -> String {
-        let local = milliseconds + 7 * 3_600_000
+        let local = milliseconds + LocalDay.zoneMilliseconds
         let day = local.flooredDivision(by: 86_400_000)
         let minutes = (local - day * 86_400_000) / 60_000
         let clock = "\(minutes / 600)\(minutes / 60 % 10):\(minutes % 60 / 10)\(minutes % 10)"

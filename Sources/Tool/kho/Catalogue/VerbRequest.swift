@@ -24,15 +24,9 @@ struct VerbRequest {
         with(member, text.map { .string(TextRules.isNFC($0) ? $0 : TextRules.normalised($0)) })
     }
 
-    /// The same with a day or a time, which may also be typed as Vietnamese tables show a day, or with `+07:00`.
-    func with(_ member: StewardVerb.Member, moment text: String?) -> VerbRequest {
-        guard let text else { return self }
-        let parts = text.split(separator: "/").reversed().map { $0.count == 1 ? "0" + $0 : String($0) }
-        if parts.count == 3, let day = CalendarDate(text: parts.joined(separator: "-")) {
-            return with(member, text: day.text)
-        }
-        let local = text.hasSuffix("+07:00") ? TimestampText.parse(text.dropLast(6) + "Z") : nil
-        return with(member, text: local.map { TimestampText.write($0 - 7 * 3_600_000) } ?? text)
+    /// The same with the day or moment of the option that has the member's name.
+    func with(_ member: StewardVerb.Member, moment text: String?) throws(CommandError) -> VerbRequest {
+        with(member, text: try TimeOption.catalogueText(text, of: "--" + member.rawValue))
     }
 
     /// Uses the verb on each object in turn, and prints what became of those before the first failure.
@@ -125,8 +119,8 @@ struct PauseOptions: ParsableArguments {
         throw ValidationError("a pause needs --until, --reason, and --from or --urgent")
     }
 
-    func verb(_ verb: StewardVerb) -> VerbRequest {
-        VerbRequest(verb).with(.from, moment: from).with(.until, moment: until).with(.reason, text: why.reason)
+    func request(_ verb: StewardVerb) throws(CommandError) -> VerbRequest {
+        try VerbRequest(verb).with(.from, moment: from).with(.until, moment: until).with(.reason, text: why.reason)
             .with(.urgent, urgent ? .bool(true) : nil).with(.cancel, cancel ? .bool(true) : nil)
             .with(.reference, text: letter.reference)
     }

@@ -37,7 +37,7 @@ struct BackupFolder {
 
     private static let end = ".kho", verifiedEnd = "-verified.kho", staleMark = "-stale-"
 
-    static func day(_ time: Int64) -> Int64 { (time + 7 * 3_600_000) / 86_400_000 }
+    static func day(_ time: Int64) -> Int64 { Int64(LocalDay(at: time).rawValue) }
 
     /// As `n2-2026-12-24T15-00-00Z-verified.kho`: some file systems take no colon.
     func name(at time: Int64, isVerified: Bool) -> String {

@@ -39,9 +39,9 @@ extension AgreementCommand {
         @OptionGroup var letter: ReferenceOption
         @OptionGroup var state: State
 
-        var verb: VerbRequest {
+        func request() throws(CommandError) -> VerbRequest {
             let names = fields?.split(separator: ",").map { Document.string(String($0.filter { $0 != " " })) }
-            return VerbRequest(.approve).with(.fields, names.map { .array($0) }).with(.condition, text: condition)
+            return try VerbRequest(.approve).with(.fields, names.map { .array($0) }).with(.condition, text: condition)
                 .with(.until, moment: until).with(.recordsADay, recordsADay.map { .int($0) })
                 .with(.reference, text: letter.reference)
         }
@@ -55,7 +55,7 @@ extension AgreementCommand {
                     remedy: "give each option once; join fields with commas, and conditions with AND")
             }
             let code = state.agreement.code
-            guard let answer = try await state.set(.approve, verb) else {
+            guard let answer = try await state.set(.approve, request()) else {
                 await Grants(administration: try state.agreement.cluster.administration()).tell(ofAgreement: code)
                 // Older nodes cannot tell, and have no pauses.
                 let seen = try? await state.agreement.cluster.stewardPort().agreements(code: code)
@@ -96,7 +96,7 @@ extension AgreementCommand {
         @OptionGroup var agreement: Subject
 
         func run() async throws {
-            let answer = try await agreement.use(pause.verb(.pauseAgreement))
+            let answer = try await agreement.use(pause.request(.pauseAgreement))
             StewardReports.pauses(of: answer["agreement"] ?? .null).forEach(StandardStreams.note)
         }
     }

@@ -29,8 +29,8 @@ struct AuditCommand: AsyncParsableCommand {
 
     func run() async throws {
         let request = AuditRequest(
-            since: try Self.moment(since, of: "--since", isEnd: false),
-            until: try Self.moment(until, of: "--until", isEnd: true))
+            since: try TimeOption.moment(since, of: "--since", isEnd: false),
+            until: try TimeOption.moment(until, of: "--until", isEnd: true))
         if let start = request.since, let end = request.until, end <= start {
             throw CommandError.usage("--until is before --since")
         }
@@ -52,30 +52,6 @@ struct AuditCommand: AsyncParsableCommand {
                 "the list lacks the acts of these nodes", details: silent,
                 remedy: "repeat the command when they answer, or read audit.jsonl in their data directories")
         }
-    }
-
-    /// Milliseconds since 1970. `isEnd`: a day means its end.
-    static func moment(
-        _ text: String?, of option: String, isEnd: Bool, now: Int64 = WallClock.now()
-    ) throws(CommandError) -> Int64? {
-        guard let text else { return nil }
-        let hour: Int64 = 3_600_000
-        // As tables show a day in Vietnamese.
-        let turned = text.split(separator: "/").reversed().joined(separator: "-")
-        if let day = CalendarDate(text: text)
-            ?? (text.split(separator: "/").last?.count == 4 ? CalendarDate(text: turned) : nil)
-        {
-            return (Int64(day.day) + (isEnd ? 1 : 0)) * 24 * hour - 7 * hour
-        }
-        if let moment = TimestampText.parse(text) { return moment + (isEnd ? 1 : 0) }
-        if text.hasSuffix("+07:00"), let moment = TimestampText.parse(text.dropLast(6) + "Z") {
-            return moment - 7 * hour + (isEnd ? 1 : 0)
-        }
-        let units: [Character?: Int64] = ["m": 60_000, "h": hour, "d": 24 * hour]
-        guard let unit = units[text.last], let count = UInt16(text.dropLast()) else {
-            throw .usage("\(option) must be a time such as 2026-12-01, 2026-12-01T08:30:00Z or 7d, not \"\(text)\"")
-        }
-        return now - Int64(count) * unit
     }
 }
 

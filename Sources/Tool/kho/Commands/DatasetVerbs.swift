@@ -35,7 +35,7 @@ extension DatasetCommand {
         @OptionGroup var datasets: Subjects
 
         func run() async throws {
-            let answers = try await datasets.use(pause.verb(.pauseDataset))
+            let answers = try await datasets.use(pause.request(.pauseDataset))
             guard pause.cancel, answers.contains(where: { $0["effect"] == "unchanged" }) else { return }
             StandardStreams.note("the pause of an agreement is ended by kho agreement pause --cancel")
         }

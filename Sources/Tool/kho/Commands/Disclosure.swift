@@ -159,7 +159,7 @@ struct DisclosureCommand: ParsableCommand {
             throw .usage(
                 "\(option) takes a day such as 2026-12-01, without a time", remedy: "kho disclosure search --help")
         }
-        return try AuditCommand.moment(text, of: option, isEnd: false).map {
+        return try TimeOption.moment(text, of: option, isEnd: false).map {
             CalendarDate(day: LocalDay(at: $0).rawValue).text
         }
     }
