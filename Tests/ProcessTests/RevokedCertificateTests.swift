@@ -68,7 +68,7 @@ extension ProcessTests {
         // Clients of every language know this refusal by its words, which docs/reference/protocol.md states.
         let refusal = await #expect(throws: KhoError.self) { _ = try await client("lost-s1").describe() }
         guard case .node(let wire)? = refusal else { throw Failure("\(String(describing: refusal))") }
-        #expect(wire.isRevocation && wire.code == .unauthenticated)
+        #expect(wire.cause == .certificateRevoked && wire.code == .unauthenticated)
         #expect(wire.detail.hasPrefix("this certificate of a1/s1 was revoked"))
         let again = try cluster.run(["cert", "revoke", "--older-than", "\(folder)/lost-s1.crt"])
         #expect(again.errors.contains("is revoked already") && !again.errors.contains("stays valid"), "\(again.errors)")

@@ -164,7 +164,7 @@ final class Connector: Sendable {
             identity.reload()
             if identity.context.current !== tls { return await tryEveryEndpoint() }
         }
-        if refusal?.isRevocation == true { refusal?.detail += note }
+        if refusal?.cause == .certificateRevoked { refusal?.detail += note }
         publish(.failure(refusal.map { .node($0) } ?? .unreachable(reasons)), next: first)
     }
 

@@ -13,7 +13,7 @@ extension KhoError {
     /// For `unreachable`, one element an endpoint: the number of the error with which its node refused the connection,
     /// or nil if no node spoke there. Empty for any other error.
     ///
-    /// The public case holds texts, `host:port: KHO-5001: …`. This is the only place that reads them.
+    /// The public case holds texts, `host:port: KHO-5001: …`.
     package var refusalNumbers: [UInt16?] {
         guard case .unreachable(let reasons) = self else { return [] }
         return reasons.map { reason in
@@ -42,12 +42,5 @@ extension WireError {
     var isFinal: Bool {
         [ErrorCode.conflict, .notFound, .schemaViolation, .invalidRequest].contains { $0.rawValue == number }
             || number == Self.catalogueChanged.number || number == Self.duplicate.number
-    }
-
-    /// Whether the node says that the caller's certificate was revoked. That has no number of its own: the client port
-    /// answers `UNAUTHENTICATED` and the administration port `DENIED`, both with this detail.
-    package var isRevocation: Bool {
-        (errorClass == .unauthenticated || errorClass == .denied) && detail.hasPrefix("this certificate of ")
-            && detail.contains(" was revoked")
     }
 }

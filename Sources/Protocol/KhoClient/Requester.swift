@@ -107,7 +107,7 @@ final class Requester: Sendable {
         // The caller's handle has ended. The next attempt asks for another, and hears if the caller's token has ended too.
         if caller != nil, error.code == .unknownHandle { return try await attempt.waitOrThrow(.node(error)) }
         // The administration port keeps the connection of a revoked certificate. Its successor may be on the disk.
-        if error.isRevocation {
+        if error.cause == .certificateRevoked {
             connector.identity.reload()
             if connector.isOutdated(connection) { return connector.leave(connection) }
         }

@@ -101,6 +101,19 @@ extension ClientTests {
             await node.stop()
         }
 
+        @Test(arguments: [ErrorCause.Handshake.clientUntrusted, .nodeUntrusted])
+        func aFailedHandshakeTellsWhoIsNotTrusted(_ cause: ErrorCause.Handshake) async throws {
+            let node = try await ScriptedNode.start(.init())
+            try install("foreign", authority: "other-authority")
+            if cause == .clientUntrusted { try files.copy("other-authority.pem", "authority.pem", to: "\(name).ca") }
+            let error = await failure { () throws(KhoError) in
+                try await KhoClient.connect(endpoints: [node.endpoint], tls: tls, settings: patient)
+            }
+            await node.stop()
+            let reasons: [String] = if case .unreachable(let reasons)? = error { reasons } else { [] }
+            #expect(reasons.map(ErrorCause.Handshake.init) == [cause], "\(reasons)")
+        }
+
         @Test func anAdministratorGoesOnWithTheSuccessorOfARevokedCertificate() async throws {
             let revoked = WireError(.denied, detail: "this certificate of a/b was revoked; use the later one")
             let node = try await ScriptedNode.start(

@@ -111,6 +111,7 @@ import Wire
         }
         #expect(try await refusal { try await other.count(Selection(filter: "owner = 'x'")) } == unavailable)
         #expect(try await other.scan().error?.number == unavailable)
+        #expect(try await other.scan().error?.cause == .disclosureLogUnwritable)
         try await othersGoOn(other)
         #expect(!owner.hasCanary && !other.hasCanary)
         await world.stop()

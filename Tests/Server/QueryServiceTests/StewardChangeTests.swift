@@ -143,6 +143,7 @@ import Transport
             try raw.send(StewardRequest(handle: handle, method: "agreement.revoke", body: ["code": "none"]), 11)
             let fault = try #require(try await raw.answer(10).error)
             #expect(fault.code == .internal && fault.detail.hasPrefix("the change was made"))
+            #expect(fault.cause == .changeNotAudited)
             #expect(try await raw.answer(11).error == WireError(.denied))
             #expect(try await all.stat.describe(code: "houses") == nil)
             raw.close()

@@ -127,7 +127,7 @@ extension Problem {
         switch error {
         case let .node(error):
             if error.errorClass == .unauthenticated {
-                self = hasToken && !error.isRevocation ? .tokenRefused : .serviceRefused
+                self = hasToken && error.cause != .certificateRevoked ? .tokenRefused : .serviceRefused
                 return
             }
             self.init(error.code ?? .internal, status: error.webStatus)
@@ -153,7 +153,7 @@ extension Problem {
                 detail = "the cluster's version cannot do this: ask the data centre to upgrade it"
             }
             // The title of this number speaks of the cluster. Nodes' other details are not for callers.
-            if error.code == .unavailable, error.detail.contains("disclosure log") {
+            if error.cause == .disclosureLogUnwritable {
                 self = saying(
                     "the node cannot write its disclosure log, and shows no personal data until it can: "
                         + "ask without personal fields, or tell the operator",

@@ -97,7 +97,7 @@ package final class ClusterProbe: Sendable {
             return "no query node answers: \(error)\n  try: kho cluster health"
         }
         let remedy =
-            refusal.isRevocation
+            refusal.cause == .certificateRevoked
             ? "copy the newer certificate and its key over the old ones, then systemctl reload kho-http"
             : "kho principal list shows whether its gateway is registered and active"
         return "the cluster refuses \(certificate): \(error)\n  try: \(remedy)"
@@ -107,10 +107,6 @@ package final class ClusterProbe: Sendable {
     private static func isOfOwnFiles(_ error: KhoError) -> Bool {
         if case .identity = error { return true }
         guard case .unreachable(let reasons) = error else { return false }
-        let signs = [
-            "does not trust this certificate", "the authority that is trusted here", "this side's certificate",
-            "ALERT_CERTIFICATE", "ALERT_BAD_CERTIFICATE",
-        ]
-        return reasons.contains { reason in signs.contains { reason.contains($0) } }
+        return reasons.compactMap(ErrorCause.Handshake.init).contains { $0 != .other }
     }
 }

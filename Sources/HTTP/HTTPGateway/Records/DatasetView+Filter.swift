@@ -22,8 +22,14 @@ extension DatasetView {
     func explained(_ problem: Problem, filter: String) -> Problem {
         guard problem.number == ErrorCode.invalidCondition.rawValue, !filter.isEmpty else { return problem }
         var problem = problem
-        do throws(ConditionError) { _ = try Condition.parse(filter: filter, resolve: visibleField) } catch {
-            let isKey = error.message == "unknown field \"\(description.keyName)\""
+        // The parser stops at the first unknown name.
+        var isKey: Bool = false
+        func resolve(_ name: String) -> FieldDefinition? {
+            let field: FieldDefinition? = visibleField(name)
+            isKey = field == nil && name == description.keyName
+            return field
+        }
+        do throws(ConditionError) { _ = try Condition.parse(filter: filter, resolve: resolve) } catch {
             let reason = isKey ? unknown(field: description.keyName) + ": use prefix, after or keys" : error.message
             problem.detail = "where: \(reason)"
             problem.position = error.position

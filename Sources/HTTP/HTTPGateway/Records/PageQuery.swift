@@ -108,7 +108,9 @@ enum RecordKey {
     /// Says why the cluster has refused a key. It is not refused here, because that depends on the cluster's level.
     static func explain(_ problem: inout Problem, key: [UInt8]) {
         // A node names the rule for keys as a whole, or nothing.
-        guard problem.number == Problem(.invalidRequest).number, problem.detail?.hasPrefix("a key is ") ?? true,
+        let mayBeOfKey: Bool =
+            problem.detail.map { ErrorCause(code: .invalidRequest, detail: $0) == .invalidKey } ?? true
+        guard problem.number == ErrorCode.invalidRequest.rawValue, mayBeOfKey,
             !TextRules.isStorable(String(decoding: key, as: UTF8.self), at: .newest)
         else { return }
         let (major, minor) = TextRules.newestCharacters

@@ -95,8 +95,7 @@ extension Problem {
             let detail = Message.relayed(refusal.detail)
             sentence = refusal.path.isEmpty ? detail : "\(refusal.path): \(detail)"
         // Other faults of a node may tell of its files.
-        case .node(let fault) where fault.code == .internal && fault.detail.hasPrefix("the change was made"):
-            sentence = .relayed(fault.detail)
+        case .node(let fault) where fault.cause == .changeNotAudited: sentence = .relayed(fault.detail)
         case .outcomeUnknown: sentence = "check whether the change took effect; send the request again if not"
         default: return self
         }

@@ -49,7 +49,7 @@ struct Lockouts {
         about authority: NodeDescription.Authority
     ) -> ClusterStatus? {
         guard case .failure(let error) = look else { return try? look.get() }
-        let isRefused = error.details.contains { $0.description.contains("does not trust this certificate") }
+        let isRefused = error.details.contains { ErrorCause.Handshake(reason: $0.description) == .clientUntrusted }
         if isRefused, caller.issuedBy == authority.fingerprint {
             reasons.append("the nodes refuse your certificate of the new authority: copy ca.crt there")
             awaitsNodes = true

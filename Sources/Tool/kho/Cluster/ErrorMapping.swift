@@ -78,7 +78,7 @@ extension CommandError {
     /// A refusal of the caller with a detail and no field is from the administration port, where other advice holds.
     private static func remedy(_ error: WireError) -> Message? {
         switch error.code {
-        case _ where error.isRevocation: "copy the newer certificate and its key over the files that kho context show names"
+        case _ where error.cause == .certificateRevoked: "copy the newer certificate and its key over the files that kho context show names"
         case .unauthenticated? where !error.detail.isEmpty: asAdministrator
         case .denied? where !error.detail.isEmpty && error.field == nil && error.endOfPause == nil: "kho context show"
         default: (ErrorGuide.entry(error.number) ?? error.code.flatMap { ErrorGuide.entry($0.rawValue) })?.hint.map(Message.relayed)

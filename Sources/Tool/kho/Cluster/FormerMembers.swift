@@ -67,7 +67,7 @@ struct FormerMembers {
             case _ where isConnected: return .running
             case .unreachable(let reasons):
                 let reason = reasons.first?.replacing(address + ": ", with: "") ?? ""
-                return reason.contains("certificate") || reason.hasPrefix("TLS") ? .untrusted(reason) : .silent(reason)
+                return ErrorCause.Handshake(reason: reason) != nil ? .untrusted(reason) : .silent(reason)
             case .timedOut: return .silent("no answer")
             default: return .silent(CommandError(error).headline.description)
             }
