@@ -45,10 +45,46 @@ let product: [Target] = [
     program(
         "Sources/Tool/kho",
         uses: [
-            "Console", "DemoData", "OpenAPI", "Imports", "Inference", "Reports", "Localization", "Tabular", "NodeFiles",
-            "Backup", "Disclosures", "AdminClient", "AdminWire", "KhoClient", "Wire", "Tokens", "Access", "Catalogue",
-            "Records", "Configuration", "Cryptography", "JSON", "Core", "CKhoPlatform", "Harness", arguments,
+            "Demo", "Standalone", "Inquiries", "Transfer", "ClusterAdmin", "Authority", "Console", "OpenAPI", "Imports",
+            "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Backup", "Disclosures", "AdminClient",
+            "AdminWire", "KhoClient", "Wire", "Tokens", "Catalogue", "Records", "Configuration", "Cryptography", "JSON",
+            "Core", arguments,
         ], settings: unoptimized),
+    module(
+        "Sources/Tool/Demo",
+        uses: [
+            "Transfer", "ClusterAdmin", "Authority", "LocalCluster", "Console", "DemoData", "Imports", "Inference",
+            "Localization", "Tabular", "AdminWire", "KhoClient", "Tokens", "Configuration", "Cryptography", "Core",
+        ], settings: unoptimized),
+    module(
+        "Sources/Tool/Standalone",
+        uses: [
+            "ClusterAdmin", "Authority", "LocalCluster", "Console", "Localization", "Tabular", "NodeFiles", "Backup",
+            "AdminWire", "KhoClient", "Records", "Configuration", "Cryptography", "Core",
+        ], settings: unoptimized),
+    module(
+        "Sources/Tool/Inquiries",
+        uses: [
+            "ClusterAdmin", "Console", "Reports", "Localization", "Disclosures", "AdminWire", "KhoClient", "Records",
+            "Core",
+        ], settings: unoptimized),
+    module(
+        "Sources/Tool/Transfer",
+        uses: [
+            "ClusterAdmin", "Console", "Imports", "Inference", "Localization", "Tabular", "Backup", "KhoClient", "Wire",
+            "Records", "Cryptography", "JSON", "Core", "CKhoPlatform",
+        ], settings: unoptimized),
+    module(
+        "Sources/Tool/ClusterAdmin",
+        uses: [
+            "Authority", "Console", "Inference", "Localization", "Tabular", "NodeFiles", "Backup", "Disclosures",
+            "AdminClient", "AdminWire", "KhoClient", "Access", "Catalogue", "Records", "Configuration", "Cryptography",
+            "JSON", "Core",
+        ], settings: unoptimized),
+    module(
+        "Sources/Tool/Authority",
+        uses: ["Console", "Localization", "Backup", "AdminWire", "Cryptography", "Core"], settings: unoptimized),
+    module("Sources/Tool/LocalCluster", uses: ["Core"]),
     module(
         "Sources/Tool/Console",
         uses: [
@@ -203,7 +239,7 @@ let tools: [Target] = [
         ], exclude: ["Files"]),
     module("Cluster/Faults", uses: ["Core", "Harness"]),
     module("Cluster/Checks", uses: ["JSON", "Core"]),
-    module("Cluster/Harness", uses: ["Core"]),
+    module("Cluster/Harness", uses: ["LocalCluster"]),
 
     // The simulator, the exhaustive search and the crash rig.
     program("Tests/Simulator/kho-sim", uses: ["Core", "Simulation"]),
@@ -234,9 +270,9 @@ let testTargets: [Target] = [
     tests(
         "Tests/ProcessTests",
         uses: [
-            "kho", "Console", "DemoData", "Imports", "Inference", "Localization", "Tabular", "AdminClient", "AdminWire",
-            "KhoClient", "Wire", "Transport", "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport",
-            "TestSeed",
+            "kho", "Demo", "Standalone", "ClusterAdmin", "Authority", "Console", "DemoData", "Imports", "Inference",
+            "Localization", "Tabular", "AdminClient", "AdminWire", "KhoClient", "Wire", "Transport", "Records", "JSON",
+            "Core", "Faults", "Harness", "TestTLS", "TestSupport", "TestSeed",
         ]),
     tests(
         "Tests/ManualTests",
@@ -244,7 +280,8 @@ let testTargets: [Target] = [
     tests(
         "Tests/ConformanceTests",
         uses: [
-            "kho", "DemoData", "khod", "AdminClient", "AdminWire", "KhoClient", "JSON", "Core", "Harness", "kho-steps",
+            "kho", "Demo", "DemoData", "khod", "AdminClient", "AdminWire", "KhoClient", "JSON", "Core", "Harness",
+            "kho-steps",
         ], exclude: ["kho-steps"]),
     tests(
         "Tests/ReleasedTests",
@@ -264,8 +301,9 @@ let testTargets: [Target] = [
     tests(
         "Tests/Tool/KhoTests",
         uses: [
-            "kho", "Console", "Imports", "Inference", "Localization", "NodeFiles", "Disclosures", "AdminClient",
-            "AdminWire", "KhoClient", "Catalogue", "Records", "JSON", "Core", arguments,
+            "kho", "Inquiries", "Transfer", "ClusterAdmin", "Authority", "Console", "Imports", "Inference",
+            "Localization", "NodeFiles", "Disclosures", "AdminClient", "AdminWire", "KhoClient", "Catalogue", "Records",
+            "JSON", "Core", arguments,
         ]),
     tests(
         "Tests/Tool/ConsoleTests",

@@ -18,7 +18,7 @@ package enum Damage {
         in path: String, count: Int, runsOf isPart: (UInt8) -> Bool, atLeast length: Int, using random: inout SeededRandom
     ) throws(FaultError) -> [Flip] {
         let bytes: [UInt8]
-        do throws(HarnessError) { bytes = try Files.bytes(path) } catch { throw .command("read \(path)", output: "\(error)") }
+        do throws(ProcessError) { bytes = try Files.bytes(path) } catch { throw .command("read \(path)", output: "\(error)") }
         var runs: [Range<Int>] = []
         var start = 0
         for place in 0...bytes.count where place == bytes.count || !isPart(bytes[place]) {

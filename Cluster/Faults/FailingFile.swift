@@ -38,7 +38,7 @@ package final class FailingFile {
             "-f", "-qq", "-s", "0", "-o", trace, "-p", "\(process)", "-P", path, "-e", "signal=none",
             "-e", "trace=pwrite64,fdatasync", "-e", "inject=\(call):\(effect):when=\(Self.goodCalls + 1)+",
         ]
-        do throws(HarnessError) { tracer = try ChildProcess(strace, arguments, errors: trace + ".errors") } catch {
+        do throws(ProcessError) { tracer = try ChildProcess(strace, arguments, errors: trace + ".errors") } catch {
             throw .command("strace", output: "\(error)")
         }
     }

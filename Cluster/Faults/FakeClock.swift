@@ -30,7 +30,7 @@ package struct FakeClock {
     package func set(milliseconds: Int) throws(FaultError) {
         let sign = milliseconds < 0 ? "-" : "+"
         let rest = String(milliseconds.magnitude % 1_000 + 1_000).dropFirst()
-        do throws(HarnessError) {
+        do throws(ProcessError) {
             // Replaced at once, since a node may read it at any moment.
             try Files.write("\(sign)\(milliseconds.magnitude / 1_000).\(rest)\n", to: file + ".new")
         } catch { throw .command("write \(file)", output: "\(error)") }

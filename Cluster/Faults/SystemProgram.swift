@@ -11,9 +11,9 @@ enum SystemProgram {
     /// Runs it to its end, within 20 s. Throws `FaultError.command` with what it said if it does not end with 0.
     static func run(_ name: String, _ arguments: [String]) throws(FaultError) {
         let command = ([name] + arguments).joined(separator: " ")
-        do throws(HarnessError) {
+        do throws(ProcessError) {
             let result = try ChildProcess.run(path(name) ?? name, arguments, timeoutMilliseconds: 20_000)
-            guard result.status == 0 else { throw HarnessError.failed(command, status: result.status, output: result.errors) }
+            guard result.status == 0 else { throw ProcessError.failed(command, status: result.status, output: result.errors) }
         } catch { throw .command(command, output: "\(error)") }
     }
 }

@@ -1,10 +1,11 @@
 import Glibc
+@_exported import LocalCluster
 
-/// The programs `kho` and `khod` of the build that this process is of.
+/// The programs `kho` and `khod` of the build that this process belongs to.
 package enum BuiltPrograms {
-    /// Their folder: that of the running program. Throws if they are not there.
+    /// The folder that holds them and the running program. Throws if they are not there.
     package static var folder: String {
-        get throws(HarnessError) {
+        get throws(ProcessError) {
             var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
             let count = readlink("/proc/self/exe", &buffer, buffer.count)
             let own = String(decoding: buffer.prefix(max(0, count)).map { UInt8(bitPattern: $0) }, as: UTF8.self)

@@ -8,9 +8,9 @@ final class HistoryFile {
     let path: String
     private let file: Int32
     /// Why something could not be written: what is there is not the whole history then.
-    private(set) var failure: HarnessError?
+    private(set) var failure: ProcessError?
 
-    init(path: String) throws(HarnessError) {
+    init(path: String) throws(ProcessError) {
         self.path = path
         file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_APPEND | O_CLOEXEC, 0o644)
         guard file >= 0 else { throw .file(path, errno: errno) }
@@ -105,7 +105,7 @@ struct HistoryJudge {
             violations = ["\(program) is not there, so the history is not judged; swift build --product kho-check makes it"]
             return
         }
-        do throws(HarnessError) {
+        do throws(ProcessError) {
             let result = try ChildProcess.run(program, [path], timeoutMilliseconds: 600_000)
             let lines = result.output.split(separator: "\n").map(String.init)
             func figure(_ name: String) -> String { lines.first { $0.hasPrefix(name) }.map { String($0.dropFirst(name.utf8.count).drop { $0 == " " }) } ?? "" }

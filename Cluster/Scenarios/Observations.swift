@@ -74,7 +74,7 @@ package final class Observations: Sendable {
     ///   - path: of the file that the notes are written to as well.
     ///   - areReadsInOrder: a linearizable read shows no less than its client saw before, of whatever key: so without leases, under which what a node lacks may be about
     ///     others. Writes are in order in any case, and what may be stale never is.
-    package init(path: String, areReadsInOrder: Bool) throws(HarnessError) {
+    package init(path: String, areReadsInOrder: Bool) throws(ProcessError) {
         state = Mutex(State(file: try HistoryFile(path: path)))
         self.areReadsInOrder = areReadsInOrder
     }
@@ -123,7 +123,7 @@ package final class Observations: Sendable {
 
     package var calls: [Call] { state.withLock { $0.calls } }
     /// Why the file is not whole.
-    package var failure: HarnessError? { state.withLock { $0.file.failure } }
+    package var failure: ProcessError? { state.withLock { $0.file.failure } }
     package var oddities: [String] { state.withLock { $0.oddities } }
     /// Sorted by how often.
     package var refusals: [(reason: String, count: Int)] {

@@ -34,7 +34,7 @@ import Synchronization
         self.tell = tell
     }
 
-    /// Runs to the end. Throws `ScenarioFailure`, `HarnessError`, `FaultError` or `KhoError` where the run itself could not be made; what Kho did wrong is in the verdict.
+    /// Runs to the end. Throws `ScenarioFailure`, `ProcessError`, `FaultError` or `KhoError` where the run itself could not be made; what Kho did wrong is in the verdict.
     package func run() async throws -> Verdict {
         let schedule = Schedule(scenario, seconds: seconds, seed: seed)
         let stage = try Stage(scenario, Set(schedule.occurrences.map(\.kind)), folder: folder, programs: programs)

@@ -7,6 +7,7 @@ import Harness
 import JSON
 import KhoClient
 
+@testable import Demo
 @testable import kho
 
 struct ConformanceFailure: Error, CustomStringConvertible {

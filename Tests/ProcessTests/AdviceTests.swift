@@ -4,6 +4,7 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import Demo
 @testable import kho
 
 /// Errors say what is wrong and what to do, not what sends an administrator the wrong way.

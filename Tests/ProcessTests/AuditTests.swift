@@ -7,6 +7,8 @@ import JSON
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// Each administrative act and each denial leaves one line in the audit file of the node where it happened, and nothing that is secret.

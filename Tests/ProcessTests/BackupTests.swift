@@ -8,6 +8,8 @@ import KhoClient
 import Synchronization
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// A cluster's state goes into a file, and comes out of it on another day in another cluster, by the commands that an administrator uses.

@@ -7,6 +7,8 @@ import TestTLS
 import Testing
 import Wire
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// Nothing of what a consumer may not see is in what a query node sends it, whatever it asks.

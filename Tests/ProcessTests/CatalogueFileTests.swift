@@ -3,6 +3,7 @@ import DemoData
 import Harness
 import Testing
 
+@testable import Demo
 @testable import kho
 
 /// The catalogue from files, as an administrator keeps them in git.

@@ -5,6 +5,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// Errors as processes say them: number, what, why, and what to do. No cluster is needed.

@@ -5,6 +5,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// Disks without room, shown without the right to mount one: a node that takes its disk for full, and one whose files may not grow.

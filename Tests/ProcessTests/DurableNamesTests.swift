@@ -2,6 +2,7 @@ import DemoData
 import Harness
 import Testing
 
+@testable import Demo
 @testable import kho
 
 /// A file whose folder was not synced after it was made may be gone after a power cut, with everything in it.

@@ -5,6 +5,8 @@ import JSON
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 extension ProcessTests {

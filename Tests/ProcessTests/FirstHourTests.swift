@@ -7,6 +7,9 @@ import TestSupport
 import TestTLS
 import Testing
 
+@testable import Authority
+@testable import ClusterAdmin
+@testable import Standalone
 @testable import kho
 
 /// `kho start` and `kho stop`, with real processes.

@@ -6,6 +6,8 @@ import TestTLS
 import Testing
 import Wire
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// A query node's port takes anything, and only who sent it notices.

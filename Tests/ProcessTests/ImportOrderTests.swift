@@ -4,6 +4,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// Files that are right are imported, wherever they lie and whatever the order of their lines.

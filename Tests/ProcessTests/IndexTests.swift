@@ -5,6 +5,8 @@ import JSON
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// A dataset of its own in the shared cluster, with a canary in keys and values. The tax agency sees district `a`.

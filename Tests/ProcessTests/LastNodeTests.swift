@@ -4,6 +4,7 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// The worst days: what lies on one disk, or in one file, comes to life again.

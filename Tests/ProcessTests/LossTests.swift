@@ -5,6 +5,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// Nothing that was acknowledged is lost, whatever is killed.

@@ -5,6 +5,7 @@ import Tabular
 import TestSupport
 import Testing
 
+@testable import Demo
 @testable import kho
 
 extension World {

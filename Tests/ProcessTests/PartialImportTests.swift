@@ -4,6 +4,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// An import changes what its file speaks of, and nothing else.

@@ -5,6 +5,7 @@ import JSON
 import TestSupport
 import Testing
 
+@testable import Demo
 @testable import kho
 
 /// `kho report quality` and `kho dataset check`, on datasets of their own in the common cluster.

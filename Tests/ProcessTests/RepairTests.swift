@@ -5,6 +5,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// Records that rot on a disk: no client sees one, and the node makes itself whole.

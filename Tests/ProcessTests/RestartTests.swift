@@ -7,6 +7,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// `kho cluster restart`, with a service manager and without one.

@@ -3,6 +3,7 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 extension ProcessTests {

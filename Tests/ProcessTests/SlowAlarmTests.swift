@@ -6,6 +6,7 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import Demo
 @testable import kho
 
 /// Alarms that stay for minutes after their cause has ended. `KHO_SLOW_ALARMS=1` runs them.

@@ -5,6 +5,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// What is wrong with a node's files or a caller's certificate is said with an exit code and a remedy, and nothing is lost by it.

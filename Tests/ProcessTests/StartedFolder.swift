@@ -4,6 +4,7 @@ import Harness
 import TestSupport
 import Testing
 
+@testable import Standalone
 @testable import kho
 
 /// A user with an empty home directory who runs `kho start`. Whatever it has started is killed when this is released.

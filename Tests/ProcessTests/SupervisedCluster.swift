@@ -6,6 +6,7 @@ import Harness
 import KhoClient
 import TestSupport
 
+@testable import Demo
 @testable import kho
 
 /// Three storage nodes and some query nodes, run as systemd runs them: a process that ends is started again two seconds later.

@@ -6,6 +6,8 @@ import TestTLS
 import Testing
 import Wire
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// What a batch of pipelined requests costs a query node in calls of the system: one read, one write and one wait for the next, and not one of each for every request.

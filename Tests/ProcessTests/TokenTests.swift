@@ -4,6 +4,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// Signed tokens, as administrators and thieves of files see them.

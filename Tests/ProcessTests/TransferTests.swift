@@ -5,6 +5,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// Importing and exporting by the command line.

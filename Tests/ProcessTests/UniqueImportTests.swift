@@ -5,6 +5,8 @@ import KhoClient
 import Tabular
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import Imports
 @testable import kho
 

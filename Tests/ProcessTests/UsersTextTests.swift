@@ -2,6 +2,7 @@ import Core
 import Harness
 import Testing
 
+@testable import Demo
 @testable import Localization
 @testable import kho
 

@@ -3,6 +3,7 @@ import DemoData
 import Harness
 import Testing
 
+@testable import Demo
 @testable import kho
 
 /// What an administrator is warned of though it is done.

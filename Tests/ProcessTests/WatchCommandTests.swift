@@ -4,6 +4,8 @@ import Harness
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
+@testable import Demo
 @testable import kho
 
 /// A dataset of its own in the shared cluster, which the tax agency may follow in district `a`.

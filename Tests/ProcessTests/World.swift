@@ -7,6 +7,7 @@ import KhoClient
 import Synchronization
 import Testing
 
+@testable import Demo
 @testable import kho
 
 /// Everything with processes runs here, one after the other.

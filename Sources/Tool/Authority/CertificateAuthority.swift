@@ -12,6 +12,13 @@ package struct IssuedCertificate: Sendable {
     package let key: String
     /// Milliseconds since 1970.
     package let notAfter: Int64
+
+    /// Does not check that the two belong together.
+    package init(certificate: String, key: String, notAfter: Int64) {
+        self.certificate = certificate
+        self.key = key
+        self.notAfter = notAfter
+    }
 }
 
 /// The authority of one cluster: issues the certificates of its nodes and clients. P-256 with SHA-256, which every TLS 1.3 stack
@@ -26,7 +33,7 @@ package struct CertificateAuthority {
 
     private static let millisecondsPerDay: Int64 = 86_400_000
     /// A certificate is valid from a little before now: clocks differ.
-    static let toleratedClockDifference: Int64 = 3_600_000
+    package static let toleratedClockDifference: Int64 = 3_600_000
 
     /// Makes an authority for a new cluster. `now` in milliseconds since 1970.
     package static func make(cluster: String, days: Int, now: Int64 = WallClock.now()) throws(CommandError) -> IssuedCertificate {
@@ -99,7 +106,7 @@ package struct CertificateAuthority {
     package var certificateText: String { certificate.pem }
 
     /// As nodes list it.
-    var listed: NodeDescription.Authority { CertificateInfo(certificate).listed }
+    package var listed: NodeDescription.Authority { CertificateInfo(certificate).listed }
 
     // MARK: Parts
 
@@ -138,5 +145,15 @@ package struct CertificateAuthority {
             throw .certificate("ca.key is a kind of key that cannot sign")
         }
         return IssuedCertificate(certificate: certificate.pem, key: key.privatePEM, notAfter: certificate.notAfter)
+    }
+}
+
+extension CertificateName {
+    /// The name with these parts; throws if one of them is not allowed.
+    package static func checked(cluster: String, role: String, agency: String, system: String) throws(CommandError) -> CertificateName {
+        guard let name = CertificateName(cluster: cluster, role: role, agency: agency, system: system) else {
+            throw .usage("a name may contain only lower-case letters a–z, digits, '-', '_' and '.', at most \(Limits.nameBytes) characters")
+        }
+        return name
     }
 }

@@ -9,7 +9,7 @@ extension CertificateFolder {
     func expectReplaceable(_ name: String) throws(CommandError) {
         let isPair = FileAccess.exists(key(name)) && FileAccess.exists(certificate(name))
         for (file, label) in [(key(name), "PRIVATE KEY-----"), (certificate(name), "CERTIFICATE-----")] {
-            guard ProtectedFiles.hasContents(file), let bytes = try? FileAccess.bytes(file),
+            guard Paths.hasContents(file), let bytes = try? FileAccess.bytes(file),
                 !bytes.contains(label.utf8)
             else { continue }
             let elsewhere: Message = "issue the certificate with another --name or --dir"
@@ -29,7 +29,7 @@ extension CertificateFolder {
 
     /// Whether `NAME.key` may be something other than the key of `NAME.crt`, such as a key that signs tokens.
     func hasStrayKey(_ name: String) -> Bool {
-        guard !FileAccess.isMissing(certificate(name)) else { return ProtectedFiles.hasContents(key(name)) }
+        guard !FileAccess.isMissing(certificate(name)) else { return Paths.hasContents(key(name)) }
         // The key may have been given to the user of a service.
         guard let pem = try? FileAccess.bytes(key(name)), !pem.isEmpty else { return false }
         guard let key = Self.readKey(key(name)),

@@ -7,7 +7,7 @@ import Localization
 /// Changes of the folder. One that fails leaves the earlier files as they were.
 extension CertificateFolder {
     /// Waits for other commands that change the folder. It is taken before the authority is read.
-    func lock() -> ChangeLock.Held? { ChangeLock.take(of: certificate("ca")) }
+    package func lock() -> ChangeLock.Held? { ChangeLock.take(of: certificate("ca")) }
 
     /// Writes both files, the key readable by its owner only. Files that exist are replaced only with `force`.
     package func write(_ issued: IssuedCertificate, name: String, force: Bool) throws(CommandError) {
@@ -22,7 +22,7 @@ extension CertificateFolder {
     }
 
     /// Replaces certificates and their keys, all or none. A key that is not that of the earlier certificate is kept.
-    func write(renewed: [(name: String, issued: IssuedCertificate)]) throws(CommandError) {
+    package func write(renewed: [(name: String, issued: IssuedCertificate)]) throws(CommandError) {
         var files = FileReplacement(), copies: [(name: String, path: String?)] = []
         var done: Set<String> = []
         for (name, issued) in renewed {
@@ -38,7 +38,7 @@ extension CertificateFolder {
 
     /// Writes the next authority: its certificate before those of `kept`, which are still trusted. The earlier key is
     /// kept. The certificate comes before the key, so that `ca.key` belongs to `ca.crt` at each moment.
-    func write(authority issued: IssuedCertificate, keeping kept: [String]) throws(CommandError) {
+    package func write(authority issued: IssuedCertificate, keeping kept: [String]) throws(CommandError) {
         try expectReplaceable("ca")
         var files = FileReplacement()
         let copy = try keepKey(of: "ca", in: &files)
@@ -49,21 +49,21 @@ extension CertificateFolder {
     }
 
     /// Leaves one authority's certificate in `ca.crt`.
-    func write(onlyAuthority text: String) throws(CommandError) {
+    package func write(onlyAuthority text: String) throws(CommandError) {
         var files = FileReplacement()
         files.add(certificate("ca"), Array(text.utf8), mode: 0o644)
         try write(files)
     }
 
     /// Whether `write(authority:keeping:)` has died between the certificate and the key.
-    var hasUnfinishedAuthority: Bool {
+    package var hasUnfinishedAuthority: Bool {
         guard let key = Self.readKey(FileReplacement.part(of: key("ca"))), let first = try? authorities().first
         else { return false }
         return first.certificate.belongs(to: key)
     }
 
     /// Gives the key of an unfinished authority its name.
-    func finishAuthority() throws(CommandError) {
+    package func finishAuthority() throws(CommandError) {
         let target = SymbolicLinks.file(at: key("ca"))
         guard rename(FileReplacement.part(of: target), target) == 0 else {
             throw .file(FileError(operation: "rename", path: key("ca"), code: errno))
@@ -72,11 +72,11 @@ extension CertificateFolder {
     }
 
     /// Nil if the file is missing, encrypted or no key.
-    static func readKey(_ path: String) -> KeyPair? { try? KeyPair(pem: FileAccess.bytes(path)) }
+    package static func readKey(_ path: String) -> KeyPair? { try? KeyPair(pem: FileAccess.bytes(path)) }
 
     /// The way on when a file is in the way.
-    static func moveAside(_ file: String) -> Message {
-        "mv \(shell: file) \(shell: ProtectedFiles.unusedName(file + ".old", "")), then repeat the command"
+    package static func moveAside(_ file: String) -> Message {
+        "mv \(shell: file) \(shell: Paths.unusedName(file + ".old", "")), then repeat the command"
     }
 
     private func expectUnused(_ name: String) throws(CommandError) {
@@ -100,7 +100,7 @@ extension CertificateFolder {
     /// Adds a copy of the key under an unused name, and returns that name; nil if there is no key.
     private func keepKey(of name: String, in files: inout FileReplacement) throws(CommandError) -> String? {
         guard !FileAccess.isMissing(key(name)) else { return nil }
-        let copy = ProtectedFiles.unusedName(SymbolicLinks.file(at: key(name)) + ".old", "")
+        let copy = Paths.unusedName(SymbolicLinks.file(at: key(name)) + ".old", "")
         do throws(FileError) { files.add(copy, try FileAccess.bytes(key(name)), mode: 0o600) } catch {
             throw .file(error)
         }

@@ -7,7 +7,7 @@ import Localization
 package struct CertificateFolder {
     package let path: String
     /// The default of `--dir`.
-    static let usualPath = "certificates"
+    package static let usualPath = "certificates"
 
     package init(_ path: String) { self.path = path }
 
@@ -15,12 +15,12 @@ package struct CertificateFolder {
     package func key(_ name: String) -> String { "\(path)/\(name).key" }
 
     /// A command of `kho cert` for this folder, to paste.
-    func command(_ words: String) -> String {
+    package func command(_ words: String) -> String {
         path == Self.usualPath ? "kho cert \(words)" : Message("kho cert \(words) --dir \(shell: path)").description
     }
 
     /// The certificates in `ca.crt`.
-    func authorities() throws(CommandError) -> [CertificateInfo] {
+    package func authorities() throws(CommandError) -> [CertificateInfo] {
         guard !FileAccess.isMissing(certificate("ca")) else { throw noAuthority }
         var all: [CertificateInfo] = []
         for block in CertificateInfo.blocks(try text(certificate("ca"))) { all.append(try CertificateInfo(pem: block, file: certificate("ca"))) }
@@ -68,7 +68,7 @@ package struct CertificateFolder {
     }
 
     /// The certificates that can be read.
-    func readable() -> [CertificateInfo] {
+    package func readable() -> [CertificateInfo] {
         ((try? names()) ?? []).compactMap { try? CertificateInfo(pem: text(certificate($0)), file: $0) }
     }
 

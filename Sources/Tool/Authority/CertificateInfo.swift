@@ -5,7 +5,7 @@ import Cryptography
 
 /// What a certificate says.
 package struct CertificateInfo {
-    let certificate: Certificate
+    package let certificate: Certificate
     /// The name in the SAN URI; nil for an authority and for a certificate that is not of Kho.
     package let name: CertificateName?
     /// The cluster of an authority.
@@ -29,7 +29,7 @@ package struct CertificateInfo {
         self.init(certificate)
     }
 
-    init(_ certificate: Certificate) {
+    package init(_ certificate: Certificate) {
         self.certificate = certificate
         (notBefore, notAfter, isAuthority) = (certificate.notBefore, certificate.notAfter, certificate.isAuthority)
         var uris: [String] = []
@@ -48,18 +48,18 @@ package struct CertificateInfo {
     }
 
     /// The certificate in the PEM text `authorities` that issued this one, directly or through those in `chain`.
-    func authority(among authorities: String, chain: String) -> CertificateInfo? {
+    package func authority(among authorities: String, chain: String) -> CertificateInfo? {
         certificate.authority(among: Certificate.all(pem: authorities), chain: Certificate.all(pem: chain)).map { CertificateInfo($0) }
     }
 
     /// An authority as nodes list it.
-    var listed: NodeDescription.Authority { .init(fingerprint: certificate.fingerprint, start: notBefore, end: notAfter) }
+    package var listed: NodeDescription.Authority { .init(fingerprint: certificate.fingerprint, start: notBefore, end: notAfter) }
 
     /// When `kho cert` issued it, in milliseconds since 1970, rounded down to a second.
-    var issuedAt: Int64 { notBefore + CertificateAuthority.toleratedClockDifference }
+    package var issuedAt: Int64 { notBefore + CertificateAuthority.toleratedClockDifference }
 
     /// Whole days between two times in milliseconds; rounded down, also below zero.
-    static func days(until end: Int64, from now: Int64) -> Int64 {
+    package static func days(until end: Int64, from now: Int64) -> Int64 {
         let (days, rest) = (end - now).quotientAndRemainder(dividingBy: 86_400_000)
         return rest < 0 ? days - 1 : days
     }

@@ -1,11 +1,10 @@
-import Console
 import Core
 import Dispatch
 import Glibc
 import Synchronization
 
 /// What must go when a command ends, however it ends: processes and a folder.
-final class CommandStage: Sendable {
+package final class CommandStage: Sendable {
     private struct State {
         var pids: [Int32] = []
         var folder: String?
@@ -16,7 +15,7 @@ final class CommandStage: Sendable {
     private let state = Mutex(State())
 
     /// Takes Ctrl-C and its like from now on.
-    init() {
+    package init() {
         for number in [SIGINT, SIGTERM, SIGHUP] {
             let before = signal(number, SIG_IGN)
             // Under nohup a hangup ends nothing.
@@ -32,13 +31,13 @@ final class CommandStage: Sendable {
         }
     }
 
-    func clears(folder: String) { state.withLock { $0.folder = folder } }
-    func clears(process pid: Int32) { state.withLock { $0.pids.append(pid) } }
+    package func clears(folder: String) { state.withLock { $0.folder = folder } }
+    package func clears(process pid: Int32) { state.withLock { $0.pids.append(pid) } }
     /// From now on Ctrl-C is how the command is meant to end.
-    func mayBeInterrupted() { state.withLock { $0.signalStatus = 0 } }
+    package func mayBeInterrupted() { state.withLock { $0.signalStatus = 0 } }
 
     /// Kills the processes, removes the folder, ends the process.
-    func end(_ status: Int32) -> Never {
+    package func end(_ status: Int32) -> Never {
         let (pids, folder) = state.withLock { ($0.pids, $0.folder) }
         for pid in pids { kill(pid, SIGKILL) }
         // A process that still writes would keep its folder from going.

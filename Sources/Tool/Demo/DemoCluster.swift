@@ -1,11 +1,13 @@
 import AdminWire
+import Authority
+import ClusterAdmin
 import Console
 import Core
 import Glibc
-import Harness
 import KhoClient
+import LocalCluster
 
-/// The demonstration's cluster: its processes by the harness, its administration and its clients in this process.
+/// The demonstration's cluster: its processes in a `LocalCluster`, its administration and its clients in this process.
 final class DemoCluster {
     let local: LocalCluster
     let folder: String
@@ -34,8 +36,8 @@ final class DemoCluster {
         folder = String(decoding: template.dropLast().map { UInt8(bitPattern: $0) }, as: UTF8.self)
         if !keeps { stage.clears(folder: folder) }
         self.stage = stage
-        let authority = Authority()
-        local = LocalCluster(name: "demo", folder: folder, programs: InstalledPrograms.folder) { (request, folder) throws(HarnessError) in
+        let authority = Issuer()
+        local = LocalCluster(name: "demo", folder: folder, programs: InstalledPrograms.folder) { (request, folder) throws(ProcessError) in
             try authority.issue(request, in: folder)
         }
         local.extraConfiguration = Self.configuration
@@ -100,11 +102,11 @@ final class DemoCluster {
 
     // MARK: Certificates
 
-    /// Issues the harness's certificates without a process for each.
-    private final class Authority {
+    /// Issues the cluster's certificates without a process for each.
+    private final class Issuer {
         private var authority: CertificateAuthority?
 
-        func issue(_ request: CertificateRequest, in folder: String) throws(HarnessError) {
+        func issue(_ request: CertificateRequest, in folder: String) throws(ProcessError) {
             do throws(CommandError) { try write(request, CertificateFolder(folder)) } catch {
                 throw .failed("kho cert", status: error.status.rawValue, output: error.description)
             }
@@ -121,10 +123,10 @@ final class DemoCluster {
             switch request {
             case .authority: break
             case let .node(name, host):
-                let subject = try CertCommand.name(cluster: authority.cluster, role: "node", agency: "-", system: name)
+                let subject = try CertificateName.checked(cluster: authority.cluster, role: "node", agency: "-", system: name)
                 try folder.write(try authority.issue(subject, hosts: [host], days: 30), name: name, force: false)
             case let .client(role, agency, system, name):
-                let subject = try CertCommand.name(cluster: authority.cluster, role: role, agency: agency, system: system)
+                let subject = try CertificateName.checked(cluster: authority.cluster, role: role, agency: agency, system: system)
                 try folder.write(try authority.issue(subject, days: 30), name: name, force: false)
             }
         }

@@ -1,4 +1,5 @@
 import AdminWire
+import ClusterAdmin
 import Configuration
 import Console
 import Core

@@ -1,6 +1,6 @@
 import Console
 import DemoData
-import Harness
+import LocalCluster
 
 /// What to try while the demonstration's cluster is there: commands that can be pasted into another terminal.
 struct DemoPrompt {

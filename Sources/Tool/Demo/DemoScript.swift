@@ -1,59 +1,15 @@
 import AdminWire
-import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import DemoData
-import Harness
 import Imports
 import Inference
 import KhoClient
+import LocalCluster
 import Localization
 import Tabular
-
-/// `kho demo`
-struct DemoCommand: AsyncParsableCommand {
-    static let configuration = CommandConfiguration(
-        commandName: "demo", abstract: "Run a demonstration cluster on this machine.",
-        discussion: """
-            Starts three storage nodes and a query node with TLS, loads a code list and generated business households, queries them for several agencies over \
-            one connection, kills the leader, lets a copy follow a change, and has a commune ask for data. The cluster then runs until Ctrl-C; its files are deleted at the end. Exit status 1 if a check fails.
-            """)
-
-    @Flag(help: "Exit after the checks instead of waiting for Ctrl-C.")
-    var once = false
-    @Flag(help: "Keep the directory with the nodes' files.")
-    var keep = false
-    @Option(help: ArgumentHelp("Number of business households to generate.", valueName: "n"))
-    var households = 20_000
-
-    mutating func validate() throws {
-        guard (1_000...1_000_000).contains(households) else { throw ValidationError("--households must be from 1000 to 1000000") }
-    }
-
-    func run() async throws {
-        let stage = CommandStage()
-        let report = DemoReport()
-        do {
-            let cluster = try DemoCluster(stage: stage, keeps: keep)
-            let script = try DemoScript(cluster: cluster, report: report, count: households)
-            let web = try await script.run()
-            if !once {
-                stage.mayBeInterrupted()
-                try DemoPrompt(
-                    cluster: cluster, report: report, key: script.own.taxCode, otherKey: script.other.taxCode, person: script.own.personalID,
-                    district: script.catalogue.district.code, moved: script.moving, web: web
-                ).show()
-                while true { try await Task.sleep(nanoseconds: 3_600_000_000_000) }
-            }
-            stage.end(0)
-        } catch {
-            let text = (error as? DemoFailure)?.text ?? (error as? CommandError)?.description ?? "\(error)"
-            report.say()
-            report.show(Emphasis.bad.applied(to: "✘", report.colours) + " " + Localization.current.sentence(HumanText.escaped(text)))
-            stage.end(ExitStatus.failure.rawValue)
-        }
-    }
-}
+import Transfer
 
 /// The steps of the demonstration.
 struct DemoScript {

@@ -1,8 +1,10 @@
 import AdminWire
+import ClusterAdmin
+import Console
 import Core
 import Glibc
-import Harness
 import KhoClient
+import LocalCluster
 
 /// The repository over HTTP: one `kho-http` for everybody, and one that takes the bus's tokens.
 struct DemoWeb {

@@ -6,18 +6,31 @@ import Records
 import Reports
 
 /// What `kho dataset check` writes: keys, and no values.
-struct FaultReport {
-    var dataset: DatasetDescription
-    var search: FaultSearch
+package struct FaultReport {
+    package var dataset: DatasetDescription
+    package var search: FaultSearch
     /// Whether anything could be checked.
     var hasRules: Bool
     /// Fields whose code list the caller knows of, and does not see whole.
     var unchecked: [String]
     var time: Int64
-    var index: UInt64?
+    package var index: UInt64?
+
+    /// The report as of this time (milliseconds since 1970) and log index.
+    package init(
+        dataset: DatasetDescription, search: FaultSearch, hasRules: Bool, unchecked: [String], time: Int64,
+        index: UInt64? = nil
+    ) {
+        self.dataset = dataset
+        self.search = search
+        self.hasRules = hasRules
+        self.unchecked = unchecked
+        self.time = time
+        self.index = index
+    }
 
     /// What the list leaves out.
-    var gaps: [Message] {
+    package var gaps: [Message] {
         var gaps: [Message] = []
         if !hasRules { gaps.append("No field that you may read is required or has a code list that you may read.") }
         if !seesAll { gaps.append("Only the records and fields that you may see were checked.") }
@@ -30,7 +43,7 @@ struct FaultReport {
         return gaps
     }
 
-    var document: ReportDocument {
+    package var document: ReportDocument {
         let (records, faults) = (HumanText.grouped(search.records), HumanText.grouped(search.faultCount))
         // A list that the caller does not see at all is not named to it, so this is always said.
         let notes: [Message] = [
@@ -46,7 +59,7 @@ struct FaultReport {
         ).lacking(gaps)
     }
 
-    var data: Report {
+    package var data: Report {
         let rows = search.faults.map { fault -> Document in
             [
                 "key": .string(RecordRows.text(of: fault.key)), "field": .string(name(of: fault)),

@@ -40,7 +40,7 @@ extension HeldData.Gap {
 
 extension HeldData {
     /// The answer to the person. Its first section says of each dataset whether it was read in full.
-    func document(at time: Int64) -> ReportDocument {
+    package func document(at time: Int64) -> ReportDocument {
         let notes: [Message] = [
             "Person's number: \(person.text)", "Case number: \(caseNumber)",
             "This answer covers the datasets below. Data that is kept elsewhere is not in it.",
@@ -68,7 +68,7 @@ extension HeldData {
     }
 
     /// The same for programs. CSV has the datasets without their records.
-    var report: Report {
+    package var report: Report {
         let body: Document = [
             "person": .string(person.text), "case": .string(caseNumber), "complete": .bool(isComplete),
             "datasets": .array(sources.map(\.document)), "doubtful": .array(doubtful.map(Document.string)),
@@ -79,10 +79,10 @@ extension HeldData {
     }
 
     /// Whether something was searched, and nothing found.
-    var isUnmatched: Bool { sources.contains { $0.found == 0 } && sources.allSatisfy(\.records.isEmpty) }
+    package var isUnmatched: Bool { sources.contains { $0.found == 0 } && sources.allSatisfy(\.records.isEmpty) }
 
     /// The command's end if the answer is incomplete.
-    var failure: CommandError? {
+    package var failure: CommandError? {
         guard !isComplete else { return nil }
         var details = sources.compactMap { source -> Message? in
             if case .failed(_, let reason) = source.gap { return "\(source.code): \(reason)" }

@@ -1,3 +1,4 @@
+import ClusterAdmin
 import Console
 import Core
 import KhoClient
@@ -9,7 +10,7 @@ extension Limits {
 }
 
 /// What the datasets hold on one person, as far as one caller's rights show it.
-struct HeldData {
+package struct HeldData {
     /// Why a dataset was not read in full.
     enum Gap: Equatable {
         case noRight
@@ -64,7 +65,7 @@ struct HeldData {
     /// - Parameters:
     ///   - visible: the datasets that the caller sees.
     ///   - listed: the listed datasets, as the method `catalogue` has them.
-    init(person: PersonNumber, caseNumber: String, visible: [DatasetDescription], listed: [Document]) {
+    package init(person: PersonNumber, caseNumber: String, visible: [DatasetDescription], listed: [Document]) {
         (self.person, self.caseNumber) = (person, caseNumber)
         var sources: [String: Source] = [:]
         for entry in listed where entry["person"]?.string != nil {
@@ -92,7 +93,7 @@ struct HeldData {
     }
 
     /// Reads the person's records, one dataset after the other. A failure is a gap, and keeps what was read before it.
-    mutating func read(by client: KhoClient, _ options: ReadOptions) async {
+    package mutating func read(by client: KhoClient, _ options: ReadOptions) async {
         for place in sources.indices {
             guard let dataset = sources[place].description, dataset.summary?.person != nil else { continue }
             do throws(KhoError) {

@@ -4,11 +4,11 @@ import Disclosures
 import Records
 
 /// The number of a person as records have it: in NFC, and without the blanks that pasting leaves at its ends.
-struct PersonNumber {
-    let text: String
+package struct PersonNumber {
+    package let text: String
 
     /// Throws if it is empty or longer than a key.
-    init(_ typed: String) throws(CommandError) {
+    package init(_ typed: String) throws(CommandError) {
         text = TextRules.normalised(LogQuery.bare(typed))
         guard (1...Limits.recordKeyBytes).contains(text.utf8.count) else {
             throw .usage("a person's number has 1 to \(Limits.recordKeyBytes) bytes")
@@ -16,7 +16,7 @@ struct PersonNumber {
     }
 
     /// A number that was copied from a form or a spreadsheet must not pass for a person on whom nothing is held.
-    static func warnOfNoMatch() {
+    package static func warnOfNoMatch() {
         StandardStreams.warn(
             "nothing has this number: check that it is written as in the records, with leading zeros and without blanks"
         )

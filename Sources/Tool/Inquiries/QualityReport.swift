@@ -6,20 +6,27 @@ import Localization
 import Reports
 
 /// What `kho report quality` writes.
-struct QualityReport {
+package struct QualityReport {
     /// Those of one owner follow each other.
     var datasets: [DatasetQuality]
     var time: Int64
     var index: Int64
 
-    var document: ReportDocument {
+    /// The report as of this time (milliseconds since 1970) and log index.
+    package init(datasets: [DatasetQuality], time: Int64, index: Int64) {
+        self.datasets = datasets
+        self.time = time
+        self.index = index
+    }
+
+    package var document: ReportDocument {
         ReportDocument(
             title: "Quality of data", time: time, logIndex: UInt64(clamping: index),
             sections: [overview, fields, years])
     }
 
     /// CSV has a row for each field, and JSON has the fields within their datasets.
-    func data(as format: OutputFormat) -> Report {
+    package func data(as format: OutputFormat) -> Report {
         let stamp: [Document.Member] = [.init("time", .int(time)), .init("index", .int(index))]
         guard format == .csv else {
             return Report(schema: Self.schema, body: .object(stamp + [.init("datasets", datasets.document)]))

@@ -1,3 +1,4 @@
+import ClusterAdmin
 import Console
 import Core
 import Localization
@@ -7,10 +8,10 @@ import Reports
 /// Who was shown one person's data, as that person may be told.
 ///
 /// Lines that are alike for the person are one entry, so memory grows with days and readers, and not with reads.
-struct ShownData {
+package struct ShownData {
     /// What the person is told of a line. It has nothing else, so that neither the number nor the order of the entries
     /// tells unnamed agencies apart.
-    struct Entry: Hashable {
+    package struct Entry: Hashable {
         /// False if somebody only searched by the number, or found nothing under it.
         var isShown: Bool
         var day: Int32
@@ -32,10 +33,12 @@ struct ShownData {
     private var names: [String: String] = [:]
     private var found: Set<Entry> = []
     /// Lines that stay out of the answer, counted by the codes of their unlisted or deleted datasets.
-    private(set) var unlisted: [String: Int] = [:]
+    package private(set) var unlisted: [String: Int] = [:]
 
     /// Takes the catalogue's documents of each kind.
-    init(person: PersonNumber, datasets: [Document], agencies: [Document], principals: [Document], rules: [Document]) {
+    package init(
+        person: PersonNumber, datasets: [Document], agencies: [Document], principals: [Document], rules: [Document]
+    ) {
         self.person = person
         for dataset in datasets where dataset["listed"] == true {
             self.datasets[dataset["code"]?.string ?? ""] = dataset
@@ -48,7 +51,7 @@ struct ShownData {
     }
 
     /// Takes rows of a search for the person. Administrators' searches and explanations are left out.
-    mutating func take(_ rows: [Document]) {
+    package mutating func take(_ rows: [Document]) {
         for row in rows where row["event"] == "read" || row["event"] == "asked" {
             let code = row["dataset"]?.string ?? ""
             guard let dataset = datasets[code], let time = row["time"]?.string.flatMap(TimestampText.parse) else {
@@ -77,7 +80,7 @@ struct ShownData {
     }
 
     /// By day, then by what they say.
-    var entries: [Entry] {
+    package var entries: [Entry] {
         found.map { ($0.order + [$0.isShown ? "1" : "0"], $0) }.sorted { $0.0.lexicographicallyPrecedes($1.0) }.map(\.1)
     }
 
@@ -87,7 +90,7 @@ struct ShownData {
     ///   - period: the first and the last day that were asked for.
     ///   - unsearched: the nodes whose logs were not searched in full.
     ///   - isOfCopy: only a copy of one node's log was searched.
-    func document(
+    package func document(
         period: (since: CalendarDate?, until: CalendarDate?), unsearched: [String], isOfCopy: Bool, at time: Int64
     ) -> ReportDocument {
         var notes: [Message] = ["Person's number: \(person.text)"]
@@ -114,7 +117,7 @@ struct ShownData {
     }
 
     /// The same for programs.
-    func report(gaps: [LogGap]) -> Report {
+    package func report(gaps: [LogGap]) -> Report {
         let members: [Document.Member] = [
             .init("person", .string(person.text)), .init("lines", .array(entries.map(\.document))),
         ]

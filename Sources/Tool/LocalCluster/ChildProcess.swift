@@ -3,7 +3,7 @@ import Glibc
 import Synchronization
 
 /// What goes wrong with a child process.
-package enum HarnessError: Error, CustomStringConvertible {
+package enum ProcessError: Error, CustomStringConvertible {
     case cannotStart(String, errno: Int32)
     case failed(String, status: Int32, output: String)
     case file(String, errno: Int32)
@@ -37,7 +37,7 @@ package final class ChildProcess {
     package init(
         _ program: String, _ arguments: [String], environment: [String: String] = [:], output: String? = nil,
         errors: String? = nil, descriptors: [(own: Int32, child: Int32)] = [], hasOwnSession: Bool = false
-    ) throws(HarnessError) {
+    ) throws(ProcessError) {
         command = ([program] + arguments).joined(separator: " ")
         var actions = posix_spawn_file_actions_t()
         posix_spawn_file_actions_init(&actions)
@@ -162,7 +162,7 @@ extension ChildProcess {
     /// Runs a command to its end with its output in temporary files.
     package static func run(
         _ program: String, _ arguments: [String], environment: [String: String] = [:], timeoutMilliseconds: UInt64 = 120_000
-    ) throws(HarnessError) -> CommandResult {
+    ) throws(ProcessError) -> CommandResult {
         let folder: TemporaryFolder
         do throws(FileError) { folder = try TemporaryFolder(prefix: "kho-command") } catch {
             throw .file(error.path, errno: error.code)

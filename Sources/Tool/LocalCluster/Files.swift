@@ -1,11 +1,11 @@
 import Core
 import Glibc
 
-/// The few file calls that the harness needs.
+/// The few file calls that a local cluster needs.
 package enum Files {
-    package static func text(_ path: String) throws(HarnessError) -> String { String(decoding: try bytes(path), as: UTF8.self) }
+    package static func text(_ path: String) throws(ProcessError) -> String { String(decoding: try bytes(path), as: UTF8.self) }
 
-    package static func bytes(_ path: String) throws(HarnessError) -> [UInt8] {
+    package static func bytes(_ path: String) throws(ProcessError) -> [UInt8] {
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { throw .file(path, errno: errno) }
         defer { close(file) }
@@ -19,9 +19,9 @@ package enum Files {
         }
     }
 
-    package static func write(_ text: String, to path: String) throws(HarnessError) { try write(Array(text.utf8), to: path) }
+    package static func write(_ text: String, to path: String) throws(ProcessError) { try write(Array(text.utf8), to: path) }
 
-    package static func write(_ bytes: [UInt8], to path: String) throws(HarnessError) {
+    package static func write(_ bytes: [UInt8], to path: String) throws(ProcessError) {
         let file = open(path, O_WRONLY | O_CREAT | O_TRUNC | O_CLOEXEC, 0o644)
         guard file >= 0 else { throw .file(path, errno: errno) }
         defer { close(file) }
@@ -33,7 +33,7 @@ package enum Files {
         }
     }
 
-    package static func makeFolder(_ path: String) throws(HarnessError) {
+    package static func makeFolder(_ path: String) throws(ProcessError) {
         guard mkdir(path, 0o755) == 0 || errno == EEXIST else { throw .file(path, errno: errno) }
     }
 

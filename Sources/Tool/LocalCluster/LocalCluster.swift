@@ -16,7 +16,7 @@ package enum CertificateRequest: Sendable {
 /// Everything is done with the same commands that an administrator types. Owned by one thread.
 package final class LocalCluster {
     /// Writes a certificate and its key into the folder of certificates.
-    package typealias Issuer = (_ request: CertificateRequest, _ folder: String) throws(HarnessError) -> Void
+    package typealias Issuer = (_ request: CertificateRequest, _ folder: String) throws(ProcessError) -> Void
 
     /// Where a node stands and how its process is started.
     package struct Placement {
@@ -89,18 +89,18 @@ package final class LocalCluster {
     // MARK: Certificates
 
     /// Makes the authority and the first administrator's certificate (`admin.crt`, `admin.key`).
-    package func makeAuthority() throws(HarnessError) {
+    package func makeAuthority() throws(ProcessError) {
         try Files.makeFolder(certificates)
         try issue(.authority(cluster: name))
         try issue(.client(role: "administrator", agency: "operations", system: "admin", name: "admin"))
     }
 
     /// A consumer's certificate `NAME.crt`, `NAME.key`.
-    package func makeConsumer(agency: String, system: String, name: String) throws(HarnessError) {
+    package func makeConsumer(agency: String, system: String, name: String) throws(ProcessError) {
         try issue(.client(role: "consumer", agency: agency, system: system, name: name))
     }
 
-    package func issue(_ request: CertificateRequest) throws(HarnessError) {
+    package func issue(_ request: CertificateRequest) throws(ProcessError) {
         if let issuer { return try issuer(request, certificates) }
         let arguments =
             switch request {
@@ -115,7 +115,7 @@ package final class LocalCluster {
     // MARK: Nodes
 
     /// Writes the certificates and the configurations of so many storage and query nodes; starts nothing.
-    package func makeNodes(storage: Int = 3, query: Int = 1) throws(HarnessError) {
+    package func makeNodes(storage: Int = 3, query: Int = 1) throws(ProcessError) {
         let ports = HeldPort.forGood((storage + query) * 3)
         for number in 1...(storage + query) {
             let role = number <= storage ? "storage" : "query"
@@ -151,7 +151,7 @@ package final class LocalCluster {
     /// - Parameters:
     ///   - program: another `khod` than the cluster's.
     ///   - arguments: behind the configuration.
-    package func start(_ name: String, program: String? = nil, arguments: [String] = []) throws(HarnessError) {
+    package func start(_ name: String, program: String? = nil, arguments: [String] = []) throws(ProcessError) {
         guard let i = nodes.firstIndex(where: { $0.name == name }), nodes[i].process?.isRunning != true else { return }
         let placement = nodes[i].placement
         let command = placement.launcher + [program ?? khod, "--config", nodes[i].configuration] + arguments
@@ -159,7 +159,7 @@ package final class LocalCluster {
             command[0], Array(command.dropFirst()), environment: placement.environment, output: nodes[i].logFile, errors: nodes[i].logFile)
     }
 
-    package func startAll() throws(HarnessError) {
+    package func startAll() throws(ProcessError) {
         for node in nodes { try start(node.name) }
     }
 
@@ -195,13 +195,13 @@ package final class LocalCluster {
     }
 
     /// Runs `kho` to its end, whatever it answers.
-    package func run(_ arguments: [String], as identity: String = "admin") throws(HarnessError) -> CommandResult {
+    package func run(_ arguments: [String], as identity: String = "admin") throws(ProcessError) -> CommandResult {
         try ChildProcess.run(kho, arguments, environment: environment(as: identity))
     }
 
     /// Runs `kho` and gives what it printed; throws if it did not succeed.
     @discardableResult
-    package func command(_ arguments: [String], as identity: String = "admin") throws(HarnessError) -> String {
+    package func command(_ arguments: [String], as identity: String = "admin") throws(ProcessError) -> String {
         let result = try run(arguments, as: identity)
         guard result.status == 0 else {
             throw .failed("kho " + arguments.joined(separator: " "), status: result.status, output: result.errors)
@@ -213,7 +213,7 @@ package final class LocalCluster {
     @discardableResult
     package func commandWhenReady(
         _ arguments: [String], as identity: String = "admin", withinMilliseconds limit: UInt64 = 20_000
-    ) throws(HarnessError) -> String {
+    ) throws(ProcessError) -> String {
         let end = MonotonicTime.now().adding(milliseconds: limit)
         while true {
             do {
@@ -227,8 +227,8 @@ package final class LocalCluster {
 
     /// Waits for a condition; throws when the time is over.
     package func wait(
-        for what: String, withinMilliseconds limit: UInt64 = 20_000, _ condition: () throws(HarnessError) -> Bool
-    ) throws(HarnessError) {
+        for what: String, withinMilliseconds limit: UInt64 = 20_000, _ condition: () throws(ProcessError) -> Bool
+    ) throws(ProcessError) {
         let end = MonotonicTime.now().adding(milliseconds: limit)
         while try !condition() {
             guard MonotonicTime.now() < end else { throw .timedOut(what) }

@@ -1,21 +1,21 @@
 import Console
 import Core
 import Glibc
-import Harness
+import LocalCluster
 
 /// `kho start --background`: a second `kho start` in a session of its own writes to the caller's terminal until it is
 /// ready. It then turns to its log, and sends the caller its exit status through a pipe.
-enum Background {
+package enum Background {
     /// The pipe in the second process.
     private static let descriptor: Int32 = 3
 
     /// Starts the second process and waits for it to be ready or to end. The exit status.
-    static func launch(_ arguments: [String]) throws(CommandError) -> Int32 {
+    package static func launch(_ arguments: [String]) throws(CommandError) -> Int32 {
         let ends = try Tether.pipe(), child: ChildProcess
         var environment = Tether.environment
         // The harness would choose English.
         environment["KHO_LANG"] = environment["KHO_LANG"] ?? ""
-        do throws(HarnessError) {
+        do throws(ProcessError) {
             child = try ChildProcess(
                 InstalledPrograms.own, arguments, environment: environment,
                 descriptors: [(1, 1), (2, 2), (ends.write, descriptor)], hasOwnSession: true)

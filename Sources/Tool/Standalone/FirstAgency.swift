@@ -1,6 +1,6 @@
 /// The agency that `kho start` registers, with its one system.
-enum FirstAgency {
-    static let code = "my-agency"
+package enum FirstAgency {
+    package static let code = "my-agency"
     static let system = "owner"
     static let name = "My agency"
 }

@@ -4,11 +4,11 @@ import Core
 
 /// What the first start writes: keys, certificates, and configurations whose paths are relative, so that the folder
 /// can be moved.
-struct FirstFiles {
+package struct FirstFiles {
     static let usualHost = "127.0.0.1"
     static let usualPort = 7_400
     /// Ports in a row: clients; peer, admin and metrics of n1; the same of q1; pages and their monitor.
-    static let portCount = 9
+    package static let portCount = 9
 
     let host: String
     let port: Int

@@ -1,3 +1,4 @@
+import Authority
 import Console
 import Core
 import Cryptography
@@ -39,7 +40,7 @@ struct StartCertificates {
         try folder.write(root, name: "ca", force: false)
         let authority = try folder.authority()
         for (file, role, agency, system) in identities {
-            let name = try CertCommand.name(cluster: Self.cluster, role: role, agency: agency, system: system)
+            let name = try CertificateName.checked(cluster: Self.cluster, role: role, agency: agency, system: system)
             let issued = try authority.issue(name, hosts: role == "node" ? [host] : [], days: Self.days)
             try folder.write(issued, name: file, force: false)
             guard servesHTTPS, file == "n1" else { continue }

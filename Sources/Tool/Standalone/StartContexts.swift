@@ -1,3 +1,4 @@
+import Authority
 import Console
 import Core
 import Localization
@@ -20,7 +21,7 @@ struct StartContexts {
     /// Saves them. If the user's contexts file cannot be used, the folder gets one.
     init(saving layout: StartLayout, clusterID: String) throws(CommandError) {
         (self.layout, self.clusterID) = (layout, clusterID)
-        do throws(CommandError) { try save(in: ContextCommand.path()) } catch {
+        do throws(CommandError) { try save(in: Settings.requiredContextFile()) } catch {
             let path = layout.folder.file("contexts.toml")
             StandardStreams.warn("the contexts are saved in \(path) instead: \(error.headline)")
             try save(in: path)

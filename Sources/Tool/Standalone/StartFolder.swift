@@ -1,11 +1,12 @@
+import Authority
 import Console
 import Core
 import Glibc
-import Harness
+import LocalCluster
 import Localization
 
 /// The folder of `kho start`: where its files are, and how far its first start has come.
-struct StartFolder: Sendable {
+package struct StartFolder: Sendable {
     /// The step of the first start that comes next. Each can be repeated until the next is recorded.
     enum Stage: String {
         /// Keys and configurations are being written; no process has used them.
@@ -18,7 +19,7 @@ struct StartFolder: Sendable {
         case done
     }
 
-    static let usualPath = "kho-data"
+    package static let usualPath = "kho-data"
 
     /// Absolute.
     let path: String
@@ -41,7 +42,7 @@ struct StartFolder: Sendable {
     func stage() throws(CommandError) -> Stage? {
         let stageFile = file(Self.stageName)
         // Listed first: another start records its stage before it writes anything else.
-        let other = Harness.Files.names(in: path).first { !Self.harmless.contains($0) }
+        let other = Files.names(in: path).first { !Self.harmless.contains($0) }
         guard !FileAccess.isMissing(stageFile) else {
             guard let other else { return nil }
             throw .file(

@@ -1,3 +1,4 @@
+import ClusterAdmin
 import Configuration
 import Console
 import Core
@@ -16,8 +17,8 @@ struct StartLayout: Sendable {
 
     init(_ folder: StartFolder) throws(CommandError) {
         self.folder = folder
-        storage = try ConfigCommand.load(folder.file("n1.toml"))
-        query = try ConfigCommand.load(folder.file("q1.toml"))
+        storage = try NodeConfiguration.loadForCommand(folder.file("n1.toml"))
+        query = try NodeConfiguration.loadForCommand(folder.file("q1.toml"))
         let path = folder.file("http.toml"), text: String
         do throws(FileError) { text = try FileAccess.text(path) } catch { throw .file(error) }
         do throws(ConfigurationError) {

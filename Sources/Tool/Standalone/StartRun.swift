@@ -1,3 +1,5 @@
+import Authority
+import ClusterAdmin
 import Console
 import Core
 import KhoClient

@@ -1,4 +1,6 @@
 import AdminWire
+import Authority
+import ClusterAdmin
 import Console
 import Core
 import KhoClient

@@ -1,14 +1,14 @@
 import Console
 import Core
 import Glibc
-import Harness
 import KhoClient
+import LocalCluster
 import Localization
 import NodeFiles
 import Synchronization
 
 /// Counts Ctrl-C, SIGTERM and SIGHUP.
-enum StopRequests: Error {
+package enum StopRequests: Error {
     /// Thrown by a wait that such a signal has ended.
     case received
 
@@ -17,7 +17,7 @@ enum StopRequests: Error {
     static var count: Int { counter.load(ordering: .relaxed) }
 
     /// From now on these signals only count. Children begin with the default actions, as handlers end at `exec`.
-    static func listen() {
+    package static func listen() {
         // A handler must not be the first to use the counter.
         _ = count
         for number in [SIGINT, SIGTERM, SIGHUP] {

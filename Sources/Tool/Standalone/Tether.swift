@@ -2,14 +2,14 @@ import Configuration
 import Console
 import Core
 import Glibc
-import Harness
+import LocalCluster
 
 /// Starts a program that the kernel kills when this process ends, however it ends.
 ///
 /// The child's standard input is a pipe whose other end only this process has. The child begins as `kho`, asks for
 /// SIGKILL when that pipe closes (`O_ASYNC`, fcntl(2)), and becomes the program. `PR_SET_PDEATHSIG` would not do: it
 /// fires when the starting thread ends, and Swift's threads come and go.
-enum Tether {
+package enum Tether {
     /// The first argument of a `kho` that is to become another program.
     private static let word = "--tethered"
     /// `F_SETSIG`, which Glibc does not export.
@@ -31,7 +31,7 @@ enum Tether {
     static func start(_ words: [String], log: String, keeping lock: Int32) throws(CommandError) -> ChildProcess {
         let ends = try pipe()
         defer { close(ends.read) }
-        do throws(HarnessError) {
+        do throws(ProcessError) {
             return try ChildProcess(
                 InstalledPrograms.own, [word] + words, environment: environment, output: log, errors: log,
                 descriptors: [(ends.read, 0), (lock, 3)])
@@ -45,7 +45,7 @@ enum Tether {
     }
 
     /// In a process of `start`, becomes its program. Returns in any other.
-    static func becomeProgram() {
+    package static func becomeProgram() throws(CommandError) {
         let arguments = ProgramArguments.all
         guard arguments.count > 2, arguments[1] == word else { return }
         // The parent may have ended before the signal was asked for.
@@ -54,6 +54,6 @@ enum Tether {
             poll(&parent, 1, 0) == 0
         else { exit(ExitStatus.failure.rawValue) }
         execv(arguments[2], arguments.dropFirst(2).map { strdup($0) } + [nil])
-        Ending.end(with: CommandError.file(FileError(operation: "open", path: arguments[2], code: errno)))
+        throw .file(FileError(operation: "open", path: arguments[2], code: errno))
     }
 }

@@ -1,25 +1,33 @@
+import ClusterAdmin
 import Console
 import KhoClient
 
 /// Deletes the records of a dataset that its caller may see, batch by batch: an entry of the log for all of them would
 /// hold up every read while it is applied.
-struct DatasetClearing: Sendable {
+package struct DatasetClearing: Sendable {
     let client: KhoClient
     let dataset: DatasetDescription
     let context: RequestContext
+
+    /// Deletes nothing until `run`.
+    package init(client: KhoClient, dataset: DatasetDescription, context: RequestContext) {
+        self.client = client
+        self.dataset = dataset
+        self.context = context
+    }
 
     /// Deletions of one batch. Each node applies a batch in a few milliseconds.
     private static let batchRecords = 1_000
 
     /// Records that would be deleted.
-    func count() async throws(CommandError) -> Int {
+    package func count() async throws(CommandError) -> Int {
         do throws(KhoError) {
             return Int(clamping: try await client.count(dataset.id, Selection(), ReadOptions(context: context)).value)
         } catch { throw CommandError(error) }
     }
 
     /// Deletes them in the order of their keys. How many are deleted, and why the rest is not.
-    func run(progress: (Int) -> Void) async -> (deleted: Int, failure: CommandError?) {
+    package func run(progress: (Int) -> Void) async -> (deleted: Int, failure: CommandError?) {
         var deleted = 0
         var batch: [WriteOperation] = []
         do throws(KhoError) {

@@ -1,3 +1,4 @@
+import ClusterAdmin
 import Console
 import Core
 import Glibc
@@ -7,13 +8,21 @@ import Wire
 
 /// Where an export goes: the standard output, or a file with its state beside it (`FILE.kho-export`), so that an interrupted export can go on behind the
 /// last record that is surely in the file. An earlier file is replaced only by `finish`.
-struct ExportFile: ~Copyable {
+package struct ExportFile: ~Copyable {
     /// What must be the same for an export to go on.
-    struct Question: Equatable, Sendable {
+    package struct Question: Equatable, Sendable {
         var dataset: String
         var format: String
         var filter: String
         var fields: String
+
+        /// Takes the texts as the state file has them.
+        package init(dataset: String, format: String, filter: String, fields: String) {
+            self.dataset = dataset
+            self.format = format
+            self.filter = filter
+            self.fields = fields
+        }
     }
 
     /// Nil for the standard output.
@@ -21,12 +30,12 @@ struct ExportFile: ~Copyable {
     /// Nil where the file cannot go on.
     private let question: Question?
     /// What is not in the file yet: whoever writes records appends here, and then says `wrote`.
-    var pending: [UInt8] = []
+    package var pending: [UInt8] = []
     private var bytes: Int
     /// The last record's key; nil before the first.
-    private(set) var lastKey: [UInt8]?
+    package private(set) var lastKey: [UInt8]?
     /// Records in the file, those of earlier runs included.
-    private(set) var records: Int
+    package private(set) var records: Int
     private var savedAt = MonotonicTime.now()
     /// A write failed, so the file may end with a part of `pending`.
     private var isTorn = false
@@ -52,7 +61,7 @@ struct ExportFile: ~Copyable {
     ///   - path: nil for the standard output.
     ///   - question: nil for a file that cannot go on, and begins anew.
     ///   - isPrivate: only the owner may read the file.
-    static func open(_ path: String?, _ question: Question?, resuming: Bool, isPrivate: Bool = false) throws(CommandError) -> ExportFile {
+    package static func open(_ path: String?, _ question: Question?, resuming: Bool, isPrivate: Bool = false) throws(CommandError) -> ExportFile {
         guard let path else { return ExportFile(nil, nil) }
         guard resuming, let question else {
             let file = try OutputFile(path, isPrivate: isPrivate)
@@ -69,10 +78,10 @@ struct ExportFile: ~Copyable {
     }
 
     /// Whether a state was saved, from which `--resume` continues.
-    var isResumable: Bool { file?.keepsPart == true }
+    package var isResumable: Bool { file?.keepsPart == true }
 
     /// Whether the reader gets the records as they are written, also those of an export that fails.
-    var isStream: Bool { file == nil || file?.way == .stream }
+    package var isStream: Bool { file == nil || file?.way == .stream }
 
     private static func state(_ path: String, _ question: Question) throws(CommandError) -> Document {
         let statePath = statePath(for: path)
@@ -93,7 +102,7 @@ struct ExportFile: ~Copyable {
     }
 
     /// Writes the records of a scan's batch. The loop over records is in `Files`, since this module is not optimised.
-    mutating func write(_ rows: ArraySlice<ScanBatch.Row>, by writer: inout RecordWriter) throws(CommandError) {
+    package mutating func write(_ rows: ArraySlice<ScanBatch.Row>, by writer: inout RecordWriter) throws(CommandError) {
         var rest = rows
         while !rest.isEmpty {
             let first = rest.startIndex
@@ -106,14 +115,14 @@ struct ExportFile: ~Copyable {
     }
 
     /// Whole records were appended to `pending`, the last one with this key.
-    mutating func wrote(key: [UInt8], count: Int = 1) throws(CommandError) {
+    package mutating func wrote(key: [UInt8], count: Int = 1) throws(CommandError) {
         lastKey = key
         records += count
         if try flushMany(), MonotonicTime.now() > savedAt.adding(milliseconds: Self.saveMilliseconds) { try save() }
     }
 
     /// Writes what is pending if it is much; whether it was.
-    @discardableResult mutating func flushMany() throws(CommandError) -> Bool {
+    @discardableResult package mutating func flushMany() throws(CommandError) -> Bool {
         guard pending.count >= Self.pendingMax else { return false }
         try flush()
         return true
@@ -133,7 +142,7 @@ struct ExportFile: ~Copyable {
     }
 
     /// Makes what is written durable, then notes how far that is.
-    mutating func save() throws(CommandError) {
+    package mutating func save() throws(CommandError) {
         guard !isTorn else { return }
         try flush()
         guard let file, let lastKey, let question else { return }
@@ -150,7 +159,7 @@ struct ExportFile: ~Copyable {
     }
 
     /// Everything is written, durable, and in the place of the earlier file.
-    mutating func finish() throws(CommandError) {
+    package mutating func finish() throws(CommandError) {
         try flush()
         guard let file else { return }
         try file.finish()

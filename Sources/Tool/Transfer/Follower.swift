@@ -1,3 +1,4 @@
+import ClusterAdmin
 import Console
 import Core
 import Glibc
@@ -7,20 +8,46 @@ import Localization
 import Tabular
 
 /// The loop of `kho watch`: asks, prints the answer, and then saves its position.
-struct Follower {
+package struct Follower {
+    /// What the command line asks for.
+    package struct Options {
+        let dataset: String
+        let prefix: String?
+        let fields: String?
+        let follow: Bool
+        let fromNow: Bool
+        let context: RequestContext
+        /// The remedy that begins a new copy.
+        let anew: Message
+
+        /// Takes the options of `kho watch` as they were typed.
+        package init(
+            dataset: String, prefix: String?, fields: String?, follow: Bool, fromNow: Bool, context: RequestContext,
+            anew: Message
+        ) {
+            self.dataset = dataset
+            self.prefix = prefix
+            self.fields = fields
+            self.follow = follow
+            self.fromNow = fromNow
+            self.context = context
+            self.anew = anew
+        }
+    }
+
     /// The dataset as it was last described, and what a position in it is bound to.
-    private struct Look {
+    private struct View {
         let dataset: DatasetDescription
         let fields: [FieldDefinition]
         let subject: PositionFile.Subject
 
-        func hasNames(of other: Look) -> Bool {
+        func hasNames(of other: View) -> Bool {
             dataset.id == other.dataset.id
                 && fields.elementsEqual(other.fields) { $0.id == $1.id && $0.name.utf8.elementsEqual($1.name.utf8) }
         }
     }
 
-    private let command: WatchCommand
+    private let options: Options
     private var output: ConfirmedOutput
     private let interruption: Interruption
     private var file: PositionFile
@@ -29,7 +56,7 @@ struct Follower {
     private var client: KhoClient?
     /// The cluster that the last check of the addresses has led to.
     private var cluster: ClusterID?
-    private var look: Look?
+    private var view: View?
     /// The number of the error that was last told, until an answer comes.
     private var trouble: UInt16?
     /// Doubles with each try during a pause of sharing: that may last seconds or weeks, and each refusal is audited.
@@ -39,21 +66,20 @@ struct Follower {
     private static let pause = Duration.seconds(1), pauseAtLimit = Duration.seconds(60)
 
     /// Closes the file when the command ends, however it ends.
-    init(command: WatchCommand, output: ConfirmedOutput, file: PositionFile) {
-        (self.command, self.output, self.file) = (command, output, file)
-        access = command.cluster.access
+    package init(_ options: Options, access: ClusterAccess, output: ConfirmedOutput, file: PositionFile) {
+        (self.options, self.access, self.output, self.file) = (options, access, output, file)
         interruption = Interruption { file.close() }
     }
 
-    mutating func run() async throws(CommandError) {
+    package mutating func run() async throws(CommandError) {
         defer {
             client?.close()
             interruption.cleanUp()
         }
-        while command.follow || !lines.endsWhole {
+        while options.follow || !lines.endsWhole {
             do throws(CommandError) { try await step() } catch {
                 let isPaused = error.number == WireError.paused.number
-                guard command.follow, isPaused || [.unreachable, .tryAgain].contains(error.status) else { throw error }
+                guard options.follow, isPaused || [.unreachable, .tryAgain].contains(error.status) else { throw error }
                 patience = isPaused && trouble == error.number ? min(patience * 2, Self.pauseAtLimit) : Self.pause
                 if trouble != error.number {
                     StandardStreams.warn("\(error.headline); kho watch keeps trying")
@@ -70,41 +96,41 @@ struct Follower {
     private mutating func step() async throws(CommandError) {
         if client == nil { try await connect() }
         guard let client else { return }
-        if look == nil { look = try await described(client) }
-        guard let before = look else { return }
+        if view == nil { view = try await described(client) }
+        guard let before = view else { return }
         let position = try file.position(for: before.subject)
         // A node that falls silent is noticed only after the wait and the time limit.
-        let longest = min(Int(command.cluster.timeout.milliseconds), Limits.watchWaitMilliseconds)
+        let longest = min(Int(access.timeout.milliseconds), Limits.watchWaitMilliseconds)
         let answer: Changes
         do throws(KhoError) {
             answer = try await client.changeBytes(
                 of: before.dataset.id, since: position,
                 waitMilliseconds: lines.endsWhole && trouble == nil ? longest : 0,
-                prefix: KeyText.typed(command.prefix ?? ""), fromNow: command.fromNow, rows: Limits.scanBatchRecords,
+                prefix: KeyText.typed(options.prefix ?? ""), fromNow: options.fromNow, rows: Limits.scanBatchRecords,
                 ReadOptions(
-                    fields: command.fields == nil ? nil : before.fields.map(\.id), context: command.disclosure.context))
+                    fields: options.fields == nil ? nil : before.fields.map(\.id), context: options.context))
         } catch {
             let failure = explained(error, before.dataset)
             // A dataset that was deleted and made again has another number.
             guard failure.number == ErrorCode.denied.rawValue, let now = try? await described(client),
                 now.dataset.id != before.dataset.id
             else { throw failure }
-            look = now
+            view = now
             return
         }
-        if answer.begins, command.follow {
+        if answer.begins, options.follow {
             // The client takes any address that answers, and another cluster always begins anew.
             let source = try await identity(client).clusterID
             try await connect()
             guard source == cluster else {
-                look = nil
+                view = nil
                 return
             }
         }
         if answer.info.policyIndex != before.dataset.describedAt || answer.begins {
-            look = try await described(self.client ?? client)
+            view = try await described(self.client ?? client)
             // It is not known under which of the two the answer was made, so it is asked for again.
-            guard look?.hasNames(of: before) == true else { return }
+            guard view?.hasNames(of: before) == true else { return }
         }
         if trouble != nil { StandardStreams.note("kho watch goes on") }
         trouble = nil
@@ -130,9 +156,9 @@ struct Follower {
         do throws(KhoError) { return try await client.identity() } catch { throw CommandError(error) }
     }
 
-    private mutating func take(_ answer: Changes, _ look: Look) throws(CommandError) {
+    private mutating func take(_ answer: Changes, _ view: View) throws(CommandError) {
         let bytes: [UInt8]
-        do throws(RecordError) { bytes = try lines.lines(of: answer, fields: look.fields) } catch {
+        do throws(RecordError) { bytes = try lines.lines(of: answer, fields: view.fields) } catch {
             throw RecordWriterError.record(error).commandError
         }
         interruption.hold()
@@ -141,28 +167,28 @@ struct Follower {
             StandardStreams.end(STDOUT_FILENO, error.code)
         }
         defer { interruption.allow() }
-        try file.save(answer.position, of: look.subject)
+        try file.save(answer.position, of: view.subject)
     }
 
-    private func described(_ client: KhoClient) async throws(CommandError) -> Look {
+    private func described(_ client: KhoClient) async throws(CommandError) -> View {
         let identity = try await identity(client)
         let dataset: DatasetDescription
-        do throws(CommandError) { dataset = try await client.dataset(named: command.dataset) } catch {
+        do throws(CommandError) { dataset = try await client.dataset(named: options.dataset) } catch {
             guard error.number == ErrorCode.notFound.rawValue, let old = file.subject,
-                (old.cluster, old.principal, old.dataset) == (identity.clusterName, identity.principal, command.dataset)
+                (old.cluster, old.principal, old.dataset) == (identity.clusterName, identity.principal, options.dataset)
             else { throw error }
             throw CommandError(
                 error.number, "you no longer see dataset \(old.dataset), or it was deleted",
                 details: ["your copy is no longer kept up to date"],
                 remedy: "ask the owner of the dataset for an agreement")
         }
-        let fields = try dataset.fields(named: command.fields)
+        let fields = try dataset.fields(named: options.fields)
         let subject = PositionFile.Subject(
             cluster: identity.clusterName, principal: identity.principal, dataset: dataset.code,
-            prefix: RecordRows.text(of: KeyText.typed(command.prefix ?? "")),
-            fields: command.fields == nil ? nil : fields.map { ($0.name, Int64($0.id.rawValue)) },
-            fromNow: command.fromNow)
-        return Look(dataset: dataset, fields: fields, subject: subject)
+            prefix: RecordRows.text(of: KeyText.typed(options.prefix ?? "")),
+            fields: options.fields == nil ? nil : fields.map { ($0.name, Int64($0.id.rawValue)) },
+            fromNow: options.fromNow)
+        return View(dataset: dataset, fields: fields, subject: subject)
     }
 
     private func explained(_ error: KhoError, _ dataset: DatasetDescription) -> CommandError {
@@ -181,7 +207,7 @@ struct Follower {
             (failure.message, failure.remedy) = (older.message, older.remedy)
         case ErrorCode.invalidToken.rawValue:
             failure.message = "the position in \(file.path) is damaged, or of an earlier cluster or principal"
-            (failure.details, failure.remedy) = ([], command.anew)
+            (failure.details, failure.remedy) = ([], options.anew)
         case WireError.limitReached.number:
             failure.details.append("\(file.path) has the position after the last line; nothing is lost")
         default: break

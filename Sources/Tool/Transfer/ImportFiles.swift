@@ -9,9 +9,9 @@ import Inference
 ///
 /// The list begins with the first reject, as `FILE.kho-part`. It gets its name when the import ends, also with an
 /// error, unless the list itself could not be written.
-final class ImportFiles: ImportJournal {
+package final class ImportFiles: ImportJournal {
     /// Why the list could not be written. Nothing is saved after that.
-    private(set) var failure: CommandError?
+    package private(set) var failure: CommandError?
     private var state: ImportState
     private let statePath: String?
     private let rejectsPath: String?
@@ -19,12 +19,12 @@ final class ImportFiles: ImportJournal {
     private var listBytes = 0
 
     /// - Parameter state: a new one, or that of an interrupted import, whose list is continued if it is still there.
-    init(_ state: ImportState, at statePath: String?, rejects path: String?) throws(CommandError) {
+    package init(_ state: ImportState, at statePath: String?, rejects path: String?) throws(CommandError) {
         (self.state, self.statePath, rejectsPath) = (state, statePath, path)
         guard let path, state.rejectsBytes > 0 else { return }
         // An import that was killed has left the part.
         let begun = [OutputFile.part(of: path), path].first {
-            ProtectedFiles.hasContents($0, bytes: state.rejectsBytes) && !Self.isOtherFile($0)
+            Paths.hasContents($0, bytes: state.rejectsBytes) && !Self.isOtherFile($0)
         }
         guard let begun else { return }
         list = try OutputFile(resuming: path, at: state.rejectsBytes, inPlace: begun == path)
@@ -32,11 +32,11 @@ final class ImportFiles: ImportJournal {
     }
 
     /// Whether the file holds something other than a list of rejects.
-    static func isOtherFile(_ path: String) -> Bool {
-        ProtectedFiles.hasContents(path) && !ProtectedFiles.start(of: path).starts(with: RejectsFile.header)
+    package static func isOtherFile(_ path: String) -> Bool {
+        Paths.hasContents(path) && !ProtectedFiles.start(of: path).starts(with: RejectsFile.header)
     }
 
-    func write(_ rejects: [Reject]) throws(FileError) {
+    package func write(_ rejects: [Reject]) throws(FileError) {
         try withList { path throws(CommandError) in
             let bytes = (list == nil ? RejectsFile.header : []) + RejectsFile.lines(rejects)
             if list == nil { list = try OutputFile(path) }
@@ -45,7 +45,7 @@ final class ImportFiles: ImportJournal {
         }
     }
 
-    func save(_ progress: ImportProgress, isLast: Bool) throws(FileError) {
+    package func save(_ progress: ImportProgress, isLast: Bool) throws(FileError) {
         try withList { path throws(CommandError) in
             guard let list, isLast || listBytes != state.rejectsBytes else { return }
             guard isLast else { return try list.sync() }

@@ -5,13 +5,13 @@ import KhoClient
 import Records
 
 /// The first records of a dry run, with the values that an import would store.
-struct ImportSample {
+package struct ImportSample {
     /// A list of `{line, key, fields}`. A field that keeps its value is not among the fields.
-    let document: Document
+    package let document: Document
     private let columns: [Table.Column]
 
     /// - Parameter cleared: fields that the file does not name and that become null.
-    init(_ records: [MappedRecord], of dataset: DatasetDescription, cleared: [FieldDefinition]) {
+    package init(_ records: [MappedRecord], of dataset: DatasetDescription, cleared: [FieldDefinition]) {
         func value(of field: FieldDefinition, in record: MappedRecord) -> Value? {
             record.values.first { $0.0 == field.id }?.1 ?? (cleared.contains { $0.id == field.id } ? Value.null : nil)
         }
@@ -30,5 +30,7 @@ struct ImportSample {
     }
 
     /// The table for people, as `kho scan` would show the records.
-    var report: Report { Report(schema: "kho.import/1", body: ["sample": document], rows: "sample", columns: columns) }
+    package var report: Report {
+        Report(schema: "kho.import/1", body: ["sample": document], rows: "sample", columns: columns)
+    }
 }

@@ -10,19 +10,19 @@ import Localization
 ///
 /// A line, and no place in the file: the import that goes on reads the file from its beginning, since only so does it find a key that comes
 /// twice; what is settled is not sent again.
-struct ImportState: Equatable, Sendable {
-    var dataset: String
-    var file: FileFingerprint
-    var options = ReadingHints()
+package struct ImportState: Equatable, Sendable {
+    package var dataset: String
+    package var file: FileFingerprint
+    package var options = ReadingHints()
     /// Fields that the file does not name become null.
-    var isWhole = false
+    package var isWhole = false
     /// It was to remove the records that the file does not have, which an import that is resumed does not do.
-    var isMirror = false
-    var progress = ImportProgress()
+    package var isMirror = false
+    package var progress = ImportProgress()
     /// Bytes of the file of rejects that belong to what is settled.
     var rejectsBytes = 0
 
-    init(dataset: String, file: FileFingerprint) {
+    package init(dataset: String, file: FileFingerprint) {
         self.dataset = dataset
         self.file = file
     }
@@ -43,7 +43,7 @@ struct ImportState: Equatable, Sendable {
     }
 
     /// Reads the state of an earlier import of the same file into the same dataset; throws if it is of another.
-    init(_ path: String, dataset: String, file: FileFingerprint) throws(CommandError) {
+    package init(_ path: String, dataset: String, file: FileFingerprint) throws(CommandError) {
         let anew: Message = "repeat the command without --resume"
         let bytes: [UInt8]
         do throws(FileError) {

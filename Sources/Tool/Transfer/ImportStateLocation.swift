@@ -4,9 +4,9 @@ import Glibc
 
 /// Where the state of an import stands: beside its file or, where nobody can write there, in the folder that the user's
 /// programs have for such things.
-enum ImportStateLocation {
+package enum ImportStateLocation {
     /// Where to keep it; nil if it can stand nowhere, with the reason.
-    static func path(for file: String) -> (path: String?, obstacle: FileError?) {
+    package static func path(for file: String) -> (path: String?, obstacle: FileError?) {
         let beside = file + ".kho-import"
         guard let obstacle = obstacle(toWritingBeside: file) else { return (beside, nil) }
         guard let own = ownPath(for: file) else { return (nil, obstacle) }
@@ -14,7 +14,7 @@ enum ImportStateLocation {
     }
 
     /// The one that there is.
-    static func existing(for file: String) -> String? {
+    package static func existing(for file: String) -> String? {
         [file + ".kho-import", ownPath(for: file, creating: false)].compactMap { $0 }.first { isRegular($0) }
     }
 

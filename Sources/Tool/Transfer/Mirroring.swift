@@ -1,3 +1,4 @@
+import ClusterAdmin
 import Console
 import Core
 import Imports
@@ -7,26 +8,29 @@ import Tabular
 
 /// `kho import --mirror`: removes the records that the file does not have. Half a file is the usual accident, so somebody has to say
 /// how many records may go, before anything is written.
-struct Mirroring {
-    let plan: MirrorPlan
+package struct Mirroring {
+    package let plan: MirrorPlan
     private let dataset: DatasetDescription
     private let client: KhoClient
     private let timeout: Duration
 
     private static let shownMax = 10
 
-    init(_ input: OpenedFile, _ dataset: DatasetDescription, _ client: KhoClient, _ command: ImportCommand)
+    package init(
+        _ input: OpenedFile, _ dataset: DatasetDescription, _ client: KhoClient, file: String, timeout: Duration,
+        isDryRun: Bool, removeAtMost: Int?
+    )
         async throws
     {
-        (self.dataset, self.client, timeout) = (dataset, client, command.transfer.timeout.duration)
+        (self.dataset, self.client, self.timeout) = (dataset, client, timeout)
         if let omission = input.records.omission {
-            var error = CommandError(omission, file: command.file)
+            var error = CommandError(omission, file: file)
             error.details.append("--mirror would remove the records that are not read; nothing was written")
             throw error
         }
         guard let keys = input.keys, keys.count > 0 else {
             throw CommandError.badData(
-                "\(command.file) has no records: --mirror would remove all of \(dataset.code)",
+                "\(file) has no records: --mirror would remove all of \(dataset.code)",
                 remedy: "kho delete \(dataset.code) --all, if that is meant")
         }
         do throws(KhoError) {
@@ -42,8 +46,8 @@ struct Mirroring {
         if count > Self.shownMax {
             StandardStreams.tell("  \(Message("and \(HumanText.grouped(count - Self.shownMax)) more"))")
         }
-        if command.dryRun { return }
-        if let most = command.removeAtMost {
+        if isDryRun { return }
+        if let most = removeAtMost {
             guard count <= most else {
                 throw CommandError.badData(
                     "\(records) records would be removed, and --remove-at-most allows \(HumanText.grouped(most)); nothing was written"
@@ -63,10 +67,10 @@ struct Mirroring {
     }
 
     /// The keys that the file does not have.
-    var keys: Document { plan.keys }
+    package var keys: Document { plan.keys }
 
     /// Removes them, if every record of the file was taken. Gives how many went.
-    func finish(_ summary: ImportSummary, isDryRun: Bool) async throws -> Int? {
+    package func finish(_ summary: ImportSummary, isDryRun: Bool) async throws -> Int? {
         guard !isDryRun else { return nil }
         guard summary.progress.rejected == 0 else {
             StandardStreams.note("no record was removed, since some of the file were rejected")

@@ -9,7 +9,7 @@ import Tabular
 
 extension OpenedFile {
     /// Opens the file that `kho import` was given; `-` is the standard input.
-    static func at(
+    package static func at(
         _ path: String, _ state: ImportState, _ dataset: DatasetDescription, _ client: KhoClient, needsKeys: Bool
     ) async throws(CommandError) -> OpenedFile {
         do throws(FileRefusal) {
@@ -27,7 +27,7 @@ extension OpenedFile {
     }
 
     /// Tells a person how the file is read, if that is not as an own export.
-    func say(isWhole: Bool) {
+    package func say(isWhole: Bool) {
         if !assumptions.isEmpty {
             StandardStreams.note("read with \(assumptions.map(\.commandLine).joined(separator: ", "))")
         }
@@ -70,7 +70,7 @@ extension OpenedFile {
 }
 
 extension CommandError {
-    init(_ refusal: FileRefusal, file: String) {
+    package init(_ refusal: FileRefusal, file: String) {
         if let cause = refusal.cause {
             self = .file(cause)
             return

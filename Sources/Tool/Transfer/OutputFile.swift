@@ -7,7 +7,7 @@ import Glibc
 ///
 /// The bytes go to `FILE.kho-part`, which is renamed at the end. Where that is not possible, they are copied over the
 /// earlier file at the end. Pipes and devices are written directly. Owned by one task.
-final class OutputFile {
+package final class OutputFile {
     enum Way {
         /// A pipe, a device, or a descriptor that the command was started with.
         case stream
@@ -20,7 +20,7 @@ final class OutputFile {
     }
 
     /// As the user gave it.
-    let path: String
+    package let path: String
     let way: Way
     /// Whether `FILE.kho-part` is left alone when the command ends. Set once its progress is saved.
     var keepsPart = false
@@ -35,7 +35,7 @@ final class OutputFile {
     /// Begins a new file.
     ///
     /// - Parameter isPrivate: the file gets mode 600. Otherwise it keeps the mode of the earlier file, or gets 640.
-    init(_ path: String, isPrivate: Bool = false) throws(CommandError) {
+    package init(_ path: String, isPrivate: Bool = false) throws(CommandError) {
         let target = Self.followingLinks(path)
         (descriptor, way) = try Self.begin(path, target, isPrivate: isPrivate)
         (self.path, self.target, self.isPrivate) = (path, target, isPrivate)
@@ -84,7 +84,7 @@ final class OutputFile {
     static func part(of path: String) -> String { followingLinks(path) + partSuffix }
 
     /// Whether `path` names a descriptor that the command was started with, as `/dev/stdout` does.
-    static func isInherited(_ path: String) -> Bool { ownDescriptor(followingLinks(path)) != nil }
+    package static func isInherited(_ path: String) -> Bool { ownDescriptor(followingLinks(path)) != nil }
 
     // MARK: Opening
 
@@ -159,19 +159,19 @@ final class OutputFile {
 
     // MARK: Writing
 
-    func write(_ bytes: [UInt8]) throws(CommandError) {
+    package func write(_ bytes: [UInt8]) throws(CommandError) {
         let name = way == .spool ? Self.spoolFolder : path
         do throws(FileError) { try FileAccess.writeAll(bytes, to: descriptor, path: name) } catch { throw .file(error) }
     }
 
     /// Makes what was written durable, where the file can be synced.
-    func sync() throws(CommandError) {
+    package func sync() throws(CommandError) {
         guard way != .spool, fdatasync(descriptor) != 0 else { return }
         guard way == .stream, errno == EINVAL || errno == EROFS else { throw Self.failure("sync", path) }
     }
 
     /// Puts the complete file in the place of the earlier one, durably.
-    func finish() throws(CommandError) {
+    package func finish() throws(CommandError) {
         try sync()
         guard way != .stream else { return }
         if hasPart, takeOverOwnerAndMode(), rename(target + Self.partSuffix, target) == 0 {
@@ -185,11 +185,11 @@ final class OutputFile {
     }
 
     /// As `finish`, but the earlier file is kept under an unused name, which is told.
-    func finishKeepingEarlier() throws(CommandError) {
+    package func finishKeepingEarlier() throws(CommandError) {
         guard way == .part || way == .spool else { return try finish() }
         try sync()
         _ = takeOverOwnerAndMode()
-        let kept = ProtectedFiles.unusedName(target + ".old", "")
+        let kept = Paths.unusedName(target + ".old", "")
         guard rename(target, kept) == 0 else { throw Self.failure("rename", path) }
         StandardStreams.warn("\(path) had other contents, which are kept as \(kept)")
         try finish()

@@ -5,13 +5,14 @@ import Glibc
 
 /// The files that no output replaces: those that the command reads, and any backup, backup key, certificate or private
 /// key.
-enum ProtectedFiles {
+package enum ProtectedFiles {
     /// Throws if `output` is such a file, under any name or link.
     ///
     /// - Parameters:
     ///   - inputs: the files that the command reads. The context files count without being named.
     ///   - settings: of the command's connection, if it has one.
-    static func check(_ output: String?, inputs: [String] = [], settings: Settings? = nil) throws(CommandError) {
+    package static func check(_ output: String?, inputs: [String] = [], settings: Settings? = nil) throws(CommandError)
+    {
         guard let output, let file = identity(output) else { return }
         let configured = [
             settings?.certificate?.value, settings?.key?.value, settings?.ca?.value, Settings.contextFile(),
@@ -27,23 +28,6 @@ enum ProtectedFiles {
         if start.starts(with: "-----BEGIN ".utf8) || BackupKey(text: start) != nil {
             throw .usage("\(output) is a key or a certificate and is not overwritten", remedy: "another file name")
         }
-    }
-
-    /// A name that no file has, for a remedy that writes one: `system.key`, else `system-2.key`, and so on.
-    static func unusedName(_ stem: String, _ suffix: String) -> String {
-        var status = stat()
-        var (name, number) = (stem + suffix, 1)
-        while lstat(name, &status) == 0 {
-            number += 1
-            name = "\(stem)-\(number)\(suffix)"
-        }
-        return name
-    }
-
-    /// Whether this is a regular file of at least so many bytes.
-    static func hasContents(_ path: String, bytes: Int = 1) -> Bool {
-        var status = stat()
-        return stat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFREG && status.st_size >= bytes
     }
 
     /// Device and inode of a regular file.

@@ -2,6 +2,7 @@ import ArgumentParser
 import Configuration
 import Console
 import Core
+import Standalone
 
 /// The command-line tool of administrators.
 struct Kho: ParsableCommand {
@@ -58,8 +59,8 @@ struct Kho: ParsableCommand {
 @main
 enum Main {
     static func main() async {
-        Tether.becomeProgram()
         do {
+            try Tether.becomeProgram()
             if let page = try ErrorHelp.page(for: Kho.words) { return StandardStreams.write(page) }
             var command = try Kho.parseAsRoot(Kho.words)
             if var asynchronous = command as? any AsyncParsableCommand {

@@ -29,7 +29,7 @@ import Testing
         try cluster.makeNodes(storage: 1, query: 0)
         try cluster.start("n1")
         defer { cluster.killAll() }
-        try cluster.wait(for: "n1 to wait for signals") { () throws(HarnessError) in cluster.node("n1")?.process?.blocks(SIGTERM) == true }
+        try cluster.wait(for: "n1 to wait for signals") { () throws(ProcessError) in cluster.node("n1")?.process?.blocks(SIGTERM) == true }
         // For good, and not only until it waits.
         for _ in 0..<20 {
             #expect(cluster.node("n1")?.process?.blocks(SIGTERM) == true)

@@ -10,10 +10,11 @@ import Testing
         "Access/", "Backup/", "Catalogue/", "Configuration/", "Console/", "Imports/", "KhoClient/", "Tokens/",
         "Transport/", "AdminClient/", "AdminService/", "NodeFiles/Logs/DisclosureReading", "NodeFiles/Configuration/",
         "NodeFiles/Restore/", "kho/",
+        "Authority/", "ClusterAdmin/", "Inquiries/", "Standalone/", "Transfer/",
     ]
     /// Sample data, and the part of the Swift client that `kho` does not call.
     private static let exceptions =
-        ["kho/Demo/", "kho/Start/ExampleWorkbook"]
+        ["Standalone/ExampleWorkbook"]
         + ["Descriptions", "KhoDataset", "KhoRecord", "KhoValue", "KhoWrite"].map { "KhoClient/" + $0 }
     /// Code before texts that only programmers and the log see.
     private static let unseen = [

@@ -3,6 +3,7 @@ import KhoClient
 import Localization
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// What `kho agreement list` says of an agreement's state.
@@ -11,7 +12,7 @@ import Testing
         .object([.init("code", .string(code)), .init("dataset", "d")] + (members.members ?? []))
     }
 
-    private static let agreements = AgreementNoun.withTerms(
+    private static let agreements = AgreementRows.withTerms(
         [
             agreement("over", ["state": "approved", "until": "2020-01-01T00:00:00Z"]),
             agreement("later", ["state": "approved", "from": "9000-01-01T00:00:00Z"]),
@@ -19,7 +20,7 @@ import Testing
             agreement("taken", ["state": "revoked", "until": "2020-01-01T00:00:00Z"]),
         ], at: 1_700_000_000_000)
 
-    private static let report = CatalogueReports.list(agreements, kind: .agreement, columns: AgreementNoun.columns)
+    private static let report = CatalogueReports.list(agreements, kind: .agreement, columns: AgreementRows.columns)
 
     /// After an outage the log's time is behind the caller's clock, and decides.
     @Test func termsGoByTheTimeOfTheLog() {
@@ -27,7 +28,7 @@ import Testing
         let day = Self.agreement(
             "g", ["state": "approved", "from": "1970-01-02T00:00:00Z", "until": "1970-01-03T00:00:00Z"])
         let times: [Int64] = [86_399_999, 86_400_000, 172_799_999, 172_800_000]
-        let terms = times.map { AgreementNoun.withTerms([day], at: $0)[0]["term"] }
+        let terms = times.map { AgreementRows.withTerms([day], at: $0)[0]["term"] }
         #expect(terms == ["future", "current", "current", "past"])
     }
 
@@ -48,7 +49,7 @@ import Testing
     }
 
     @Test func aTermOfWholeDaysIsListedByItsLastDay() {
-        var table = Table(columns: AgreementNoun.columns, rows: [["until": "2027-12-31T17:00:00Z"]])
+        var table = Table(columns: AgreementRows.columns, rows: [["until": "2027-12-31T17:00:00Z"]])
         table.localization = Localization(.english)
         #expect(table.rendered().contains(" 2027-12-31 "))
         table.localization = Localization(.vietnamese)

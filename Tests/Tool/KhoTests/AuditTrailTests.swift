@@ -5,6 +5,7 @@ import Localization
 import Records
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// The acts of several nodes in one order.

@@ -4,6 +4,7 @@ import Core
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// What `health`, `kho cert status` and the steps of a change of the authority make of what the nodes say.

@@ -3,6 +3,7 @@ import Core
 import Glibc
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 @Suite struct BackupFolderTests {

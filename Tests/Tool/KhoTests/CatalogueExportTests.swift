@@ -3,6 +3,7 @@ import Console
 import Core
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// The whole catalogue as files, and back.

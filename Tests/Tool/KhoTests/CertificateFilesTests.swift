@@ -3,6 +3,7 @@ import Core
 import Foundation
 import Testing
 
+@testable import Authority
 @testable import kho
 
 /// `kho cert` destroys no file that it was not asked to replace, and one that fails changes none.

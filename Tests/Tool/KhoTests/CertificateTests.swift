@@ -4,6 +4,7 @@ import Core
 import Foundation
 import Testing
 
+@testable import Authority
 @testable import kho
 
 /// What is issued is judged by OpenSSL, not by the library that made it.

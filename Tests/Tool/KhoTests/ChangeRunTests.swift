@@ -5,6 +5,7 @@ import KhoClient
 import Synchronization
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// What is asked of nodes for files of objects, and what is made of their answers.

@@ -2,6 +2,7 @@ import Console
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// What `kho cluster health` and `kho member remove` say of the query nodes.

@@ -6,6 +6,7 @@ import KhoClient
 import NodeFiles
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// What health and the upgrade make of the nodes' disclosure logs.

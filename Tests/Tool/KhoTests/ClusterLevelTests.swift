@@ -3,6 +3,7 @@ import Console
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// The cluster's level in `kho cluster status`, and to which one `kho cluster upgrade` raises it.

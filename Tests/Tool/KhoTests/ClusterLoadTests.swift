@@ -2,6 +2,7 @@ import Core
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// How full nodes are and what they do, as `status` and `health` tell it.

@@ -3,6 +3,7 @@ import Console
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// How a cluster looks from what its nodes say.

@@ -2,6 +2,7 @@ import Console
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// What health says, and what changes of the members are refused for, by what the nodes say of each other.

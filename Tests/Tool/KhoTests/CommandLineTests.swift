@@ -4,6 +4,7 @@ import Core
 import Foundation
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// What people type first works, or the error names the right command.

@@ -3,6 +3,7 @@ import Console
 import JSON
 import Testing
 
+@testable import Transfer
 @testable import kho
 
 @Suite struct EndingTests {

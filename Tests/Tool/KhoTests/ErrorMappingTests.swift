@@ -2,6 +2,7 @@ import Console
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 @Suite struct ErrorMappingTests {

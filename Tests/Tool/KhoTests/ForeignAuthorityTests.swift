@@ -3,6 +3,7 @@ import Core
 import Foundation
 import Testing
 
+@testable import Authority
 @testable import kho
 
 /// Authorities that this build did not make: those of releases, and those that openssl made.

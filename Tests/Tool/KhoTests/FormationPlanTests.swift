@@ -3,6 +3,7 @@ import Console
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 @Suite struct FormationPlanTests {

@@ -5,6 +5,7 @@ import KhoClient
 import NodeFiles
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// When `kho node recover` and `kho node restore` refuse to begin a new cluster on `n1`.

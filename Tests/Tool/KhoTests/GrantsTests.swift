@@ -1,6 +1,7 @@
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// What `kho agreement approve` and `kho principal activate` say of the rights that they give.

@@ -4,6 +4,7 @@ import Imports
 import Inference
 import Testing
 
+@testable import Transfer
 @testable import kho
 
 /// The list of rejects takes the place of an earlier file only when the import ends.

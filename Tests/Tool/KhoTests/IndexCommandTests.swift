@@ -3,6 +3,7 @@ import Console
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 @Suite struct IndexCommandTests {
@@ -42,7 +43,7 @@ import Testing
         #expect(findings.count == 1 && findings[0].hasSuffix("kho index duplicates d 'fold(a),b'"))
     }
 
-    @Test func aMemberOfTheSameLevelWithoutIndexesStopsApplyAndFailsHealth() throws {
+    @Test func healthTellsOfIndexesOnlyIfThereAreAny() {
         func look(level: Int64, _ summaries: [IndexSummary?]) -> ClusterStatus {
             ClusterStatusTests.look(
                 summaries.enumerated().map { place, summary in
@@ -56,10 +57,6 @@ import Testing
         #expect(look(level: 3, [IndexSummary([]), nil]).indexes == nil)
         #expect(
             look(level: 3, [one, one]).indexes == .init(name: "indexes", holds: true, finding: "1 of 1 being built"))
-        #expect(look(level: 3, [one, nil]).indexes?.holds == false)
-        #expect(throws: CommandError.self) { try look(level: 3, [one, nil]).checkIndexesAreKnown() }
-        // Below the level every node refuses them.
-        try look(level: 2, [one, nil]).checkIndexesAreKnown()
     }
 
     @Test func anOrderIsNeitherByTheKeyNorGivenWithAGroup() throws {

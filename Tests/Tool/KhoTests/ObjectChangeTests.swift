@@ -3,6 +3,7 @@ import Console
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// Files of catalogue objects as requests, and a node's refusal as a place in these files.

@@ -2,6 +2,7 @@ import Console
 import Core
 import Testing
 
+@testable import Authority
 @testable import kho
 
 /// A directory has both authorities in `ca.crt`, and the old one's `ca.key`.

@@ -3,6 +3,7 @@ import Core
 import Glibc
 import Testing
 
+@testable import Transfer
 @testable import kho
 
 @Suite struct OutputFileTests {
@@ -128,7 +129,7 @@ import Testing
     }
 
     @Test func aRemedyNamesNoFileThatExists() throws {
-        #expect(ProtectedFiles.unusedName(folder.path + "/out", ".csv") == folder.path + "/out-2.csv")
+        #expect(Paths.unusedName(folder.path + "/out", ".csv") == folder.path + "/out-2.csv")
         let command = try TokenCommand.Make.parse(["--key", path, "--issuer", "i", "--expires", "1h"])
         let error = try #require(throws: CommandError.self) { try command.run() }
         #expect(error.description.contains("-out system") && !error.description.contains("-out \(path)"))

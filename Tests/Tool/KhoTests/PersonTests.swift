@@ -3,6 +3,7 @@ import KhoClient
 import Localization
 import Testing
 
+@testable import Inquiries
 @testable import kho
 
 /// What the answers to a person say, given what the nodes have told. `ProcessTests` has them with a cluster.

@@ -3,6 +3,7 @@ import Console
 import KhoClient
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// Which node restarts next, and what keeps `kho cluster restart` from beginning.

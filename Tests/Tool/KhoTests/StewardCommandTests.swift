@@ -4,6 +4,7 @@ import KhoClient
 import Localization
 import Testing
 
+@testable import ClusterAdmin
 @testable import kho
 
 /// The command lines of stewards, and what they are shown.

@@ -3,6 +3,7 @@ import Core
 import KhoClient
 import Testing
 
+@testable import Authority
 @testable import kho
 
 /// `kho cert revoke` takes only a successor that the cluster trusts.

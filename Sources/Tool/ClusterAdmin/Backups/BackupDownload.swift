@@ -9,14 +9,14 @@ import Localization
 
 /// Draws a backup out of a node into a file. The file gets its name when everything is in it and on the disk; until then it has one that no other download has,
 /// `FILE.part-…`. Where the disk is full it calls `makeRoom`, and goes on if that says that something was deleted.
-struct BackupDownload: ~Copyable {
+package struct BackupDownload: ~Copyable {
     static let mark = ".part-"
 
     let part: String
     private let file: Int32
 
     /// - Parameter path: the file that it may become.
-    init(beside path: String, makeRoom: () -> Bool = { false }) throws(CommandError) {
+    package init(beside path: String, makeRoom: () -> Bool = { false }) throws(CommandError) {
         let part = path + Self.mark + Hex.encode(SystemRandom.bytes(8))
         let file = try Self.writing(makeRoom) { () throws(FileError) in
             let file = open(part, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
@@ -52,7 +52,7 @@ struct BackupDownload: ~Copyable {
     }
 
     /// What was written.
-    struct Outcome {
+    package struct Outcome {
         var bytes: UInt64
         var digest: String
     }
@@ -60,7 +60,7 @@ struct BackupDownload: ~Copyable {
     /// Takes everything; the file has no name yet. After a failure it is gone.
     ///
     /// - Parameter progress: called with the entries of the state that are in the file.
-    func run(_ backup: BegunBackup, makeRoom: () -> Bool = { false }, progress: (Int) -> Void) async throws(CommandError) -> Outcome {
+    package func run(_ backup: BegunBackup, makeRoom: () -> Bool = { false }, progress: (Int) -> Void) async throws(CommandError) -> Outcome {
         do throws(CommandError) {
             let outcome = try await pieces(of: backup.start.backup, from: backup.client, makeRoom, progress)
             if fsync(file) == 0 { return outcome }
@@ -75,10 +75,10 @@ struct BackupDownload: ~Copyable {
     }
 
     /// Removes what was written.
-    func discard() { unlink(part) }
+    package func discard() { unlink(part) }
 
     /// Gives the whole file its name. A file that came there meanwhile is somebody's: then this one keeps the name that it has.
-    func name(_ path: String) throws(CommandError) {
+    package func name(_ path: String) throws(CommandError) {
         if link(part, path) == 0 {
             unlink(part)
         } else if errno == EEXIST || FileAccess.exists(path) {

@@ -1,16 +1,16 @@
-import ArgumentParser
 import Console
 import Core
 import Glibc
 import Records
 
 /// Days on the command line: `30d`.
-struct DayCount: ExpressibleByArgument, Equatable {
+package struct DayCount: Sendable, Equatable {
     var days: Int
 
     init(days: Int) { self.days = days }
 
-    init?(argument: String) {
+    /// Nil unless the text is 1d to 36500d.
+    package init?(argument: String) {
         guard argument.hasSuffix("d"), let days = Int(argument.dropLast()), (1...36_500).contains(days) else {
             return nil
         }

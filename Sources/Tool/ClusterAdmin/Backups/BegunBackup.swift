@@ -7,11 +7,11 @@ import Localization
 import Records
 
 /// A backup that a node has begun. The node is told how it ends, since only a stored one counts.
-struct BegunBackup {
+package struct BegunBackup {
     let client: AdminClient
-    let start: BackupStart
+    package let start: BackupStart
 
-    init(_ client: AdminClient, node: String) async throws(CommandError) {
+    package init(_ client: AdminClient, node: String) async throws(CommandError) {
         self.client = client
         do throws(KhoError) {
             _ = try await client.node()
@@ -29,7 +29,7 @@ struct BegunBackup {
     }
 
     /// Why the backup lacks what the cluster has written since; nil if it does not, or the node is too old to say.
-    var staleness: Message? {
+    package var staleness: Message? {
         guard let origin = start.origin, !origin.isCurrent else { return nil }
         let time = TimestampText.write(origin.time)
         return origin.isMember
@@ -38,7 +38,7 @@ struct BegunBackup {
     }
 
     /// Tells the node that the file is on the disk under its name.
-    func confirm() async {
+    package func confirm() async {
         // An older node has counted the backup at its last piece.
         guard start.origin?.isCurrent == true else { return }
         let answer = try? await client.call(.nodeBackupEnd, BackupEndRequest(backup: start.backup, isStored: true))
@@ -47,13 +47,13 @@ struct BegunBackup {
     }
 
     /// Frees the node for the next backup, which it would otherwise refuse for 30 s.
-    func abandon() async {
+    package func abandon() async {
         guard start.origin != nil else { return }
         let request = BackupEndRequest(backup: start.backup, isStored: false)
         _ = try? await client.call(.nodeBackupEnd, request, deadline: .milliseconds(500))
     }
 
-    func report(_ outcome: BackupDownload.Outcome, file: String, _ more: [Document.Member] = []) -> Report {
+    package func report(_ outcome: BackupDownload.Outcome, file: String, _ more: [Document.Member] = []) -> Report {
         var members: [Document.Member] = [
             .init("name", .string(start.name)), .init("file", .string(file)),
             .init("appliedIndex", .int(start.appliedIndex)), .init("entries", .int(start.entries)),

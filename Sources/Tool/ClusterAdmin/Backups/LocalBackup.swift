@@ -9,7 +9,7 @@ import Records
 
 /// `kho node backup --local`: a timer's backup of the node on this machine. It asks by the node's own certificate,
 /// which allows this and nothing else, so that no administrator's key lies on the machine.
-final class LocalBackup {
+package final class LocalBackup {
     private let configuration: NodeConfiguration
     private let keyPath: String
     private let folder: BackupFolder
@@ -18,8 +18,8 @@ final class LocalBackup {
     /// The names of the backups that this run has deleted.
     private var deleted: [String] = []
 
-    init(folder: String, keep: DayCount?, config: String) throws {
-        configuration = try ConfigCommand.load(config)
+    package init(folder: String, keep: DayCount?, config: String) throws {
+        configuration = try NodeConfiguration.loadForCommand(config)
         guard let keyPath = configuration.backupKey else {
             throw CommandError.configuration(
                 "\(config) names no backup key ([backup] key)", remedy: "kho node backup-key FILE, then key = \"FILE\"")
@@ -29,7 +29,7 @@ final class LocalBackup {
         self.keep = keep
     }
 
-    func run(timeout: TimeSpan, output: OutputOptions) async throws {
+    package func run(timeout: TimeSpan, show: (Report) -> Void) async throws {
         // One at a time: what others have begun there is not to be taken for remains.
         let lock = try folder.lock()
         defer { close(lock) }
@@ -45,7 +45,7 @@ final class LocalBackup {
             await backup.abandon()
             throw error
         }
-        if let report { output.print(report) } else { await backup.abandon() }
+        if let report { show(report) } else { await backup.abandon() }
         // Nobody reads a timer's warnings.
         guard let staleness = backup.staleness else { return }
         throw CommandError.checkFailed(
@@ -159,7 +159,7 @@ final class LocalBackup {
         do throws(BackupError) { file = try BackupFile(path: path) } catch { throw .file("\(path): \(error)") }
         do throws(RestoreError) { _ = try BackupContent.verify(file, key: key, in: scratch.path + "/state") } catch {
             if case .diskFull = error { return false }
-            throw NodeCommand.failure(error, file: path, check: true)
+            throw CommandError.restoring(error, file: path, check: true)
         }
         return true
     }

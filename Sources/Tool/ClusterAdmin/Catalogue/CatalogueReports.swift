@@ -3,8 +3,8 @@ import Console
 import KhoClient
 
 /// How catalogue objects and changes of them are shown.
-enum CatalogueReports {
-    static func list(_ objects: [Document], kind: ObjectKind, columns: [Table.Column]) -> Report {
+package enum CatalogueReports {
+    package static func list(_ objects: [Document], kind: ObjectKind, columns: [Table.Column]) -> Report {
         let plural = kind.plural
         let rows = objects.map { object -> Document in
             var members = object.members ?? []
@@ -23,7 +23,7 @@ enum CatalogueReports {
     }
 
     /// One object; a dataset's fields as a table below its name.
-    static func show(_ document: Document, kind: ObjectKind) -> Report {
+    package static func show(_ document: Document, kind: ObjectKind) -> Report {
         guard kind == .dataset else {
             var report = Report(schema: "kho.\(kind.name)/1", body: document)
             report.listed = document
@@ -36,7 +36,7 @@ enum CatalogueReports {
         let care = document["listed"] == true ? "\nlisted: every registered system can find it" : ""
         let indexes = (document["indexes"]?.array ?? []).map { index in
             let (fields, unique) = (try? [String](document: index["fields"] ?? []), try? [String](document: index["unique"] ?? []))
-            return "\nwith the index " + IndexCommand.line(fields: fields ?? [], unique: unique ?? [])
+            return "\nwith the index " + indexLine(fields: fields ?? [], unique: unique ?? [])
         }
         let builds = indexes.isEmpty ? "" : indexes.joined() + "\nkho index list \(text("code")) shows whether they are built"
         var report = Report(
@@ -51,11 +51,21 @@ enum CatalogueReports {
     }
 
     /// What changes did: `{kind, code, effect, index}` each, with `place` where it came from a file.
-    static func applied(_ results: [Document]) -> Report {
+    package static func applied(_ results: [Document]) -> Report {
         var columns: [Table.Column] = [.init("KIND", "kind", .words), .init("CODE", "code"), .init("EFFECT", "effect", .words), .init("INDEX", "index", .count)]
         if results.contains(where: { $0["place"] != nil }) { columns.append(.init("FROM", "place")) }
         return Report(
             schema: "kho.apply/1", body: ["objects": .array(results)], rows: "objects", columns: columns,
             emphasis: { member, value in member == "effect" && value != "unchanged" ? .good : nil })
     }
+
+    /// An index as a dataset's file has it: `{fields: [licence_no, commune], unique: [licence_no]}`.
+    package static func indexLine(fields: [String], unique: [String] = []) -> String {
+        let more = unique.isEmpty ? "" : ", unique: [\(unique.joined(separator: ", "))]"
+        return "{fields: [\(fields.joined(separator: ", "))]\(more)}"
+    }
+}
+
+extension ObjectKind {
+    package var plural: String { self == .agency ? "agencies" : self == .rules ? name : name + "s" }
 }

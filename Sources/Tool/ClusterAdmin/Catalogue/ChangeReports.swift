@@ -43,7 +43,7 @@ extension ChangeOutcome {
     }
 
     /// What a node warns of: `objects` say it of themselves, and a warning that a line holds too names its object.
-    var warnings: [String] {
+    package var warnings: [String] {
         objects.map(\.result).flatMap { object -> [String] in
             let name = object.objectName
             let kept = lines.filter { $0.objectName == name }.map { "\($0.change.dropFirst(2)): \($0.detail)" }
@@ -52,7 +52,7 @@ extension ChangeOutcome {
     }
 
     /// `kho diff`.
-    var difference: Report {
+    package var difference: Report {
         Report(
             schema: "kho.diff/1",
             body: ["differs": .bool(differs), "objects": .array(objects.map(\.row)), "lines": differences.document],
@@ -61,14 +61,14 @@ extension ChangeOutcome {
     }
 
     /// The answer of a command that changes objects, for programs.
-    var applied: Report {
+    package var applied: Report {
         var report = CatalogueReports.applied(objects.map(\.row))
         report.body = .object((report.body.members ?? []) + [.init("lines", lines.document)])
         return report
     }
 
     /// The answer of a dry run, for programs: nothing is applied, and `planned` says what would be.
-    var planned: Report {
+    package var planned: Report {
         var planned = self
         planned.objects = objects.map { object in
             let members = (object.row.members ?? []).map { $0.name == "effect" ? .init("effect", "not applied") : $0 }
@@ -81,7 +81,7 @@ extension ChangeOutcome {
 
     /// The answer of a command that changed objects, for people: what changed, then what was lost by it or is shown to
     /// more. Objects that stay as they are only count.
-    func appliedText(colours: Bool) -> String {
+    package func appliedText(colours: Bool) -> String {
         var out = ""
         let changed = objects.filter(\.result.isChanged).map(\.row)
         if !changed.isEmpty { out += CatalogueReports.applied(changed).table(colours) }
@@ -98,7 +98,7 @@ extension ChangeOutcome {
     }
 
     /// The answer of a dry run, for people: the same lines as `kho diff`.
-    func plannedText(colours: Bool) -> String {
+    package func plannedText(colours: Bool) -> String {
         let differences = differences
         let count = ClusterStatus.counted(objects.count, "object")
         guard !differences.isEmpty else { return Localization.current.lines("\(count) unchanged\n") }
@@ -112,7 +112,7 @@ extension ChangeOutcome {
 }
 
 extension ChangeOutcome {
-    func tellUncompared() {
+    package func tellUncompared() {
         guard uncompared > 0 else { return }
         let count = ClusterStatus.counted(uncompared, "object")
         StandardStreams.warn(
@@ -123,7 +123,7 @@ extension ChangeOutcome {
     private var forgetsWithdrawals: Bool { level.map { $0 < Level.three.rawValue } ?? false }
 
     /// Warns that a deletion does not last, where that is so.
-    func tellDeletionIsForgotten() {
+    package func tellDeletionIsForgotten() {
         guard forgetsWithdrawals else { return }
         let needed = Int(Level.three.rawValue)
         StandardStreams.warn(
@@ -135,7 +135,7 @@ extension ChangeOutcome {
     }
 
     /// Warns of agreements to which `fields: "*"` gives further fields, where an unchanged file can do that.
-    func tellWidened(by changes: [ObjectChange]) {
+    package func tellWidened(by changes: [ObjectChange]) {
         guard forgetsWithdrawals else { return }
         let needed = Int(Level.three.rawValue)
         let widened = Set(lines.filter { $0.change.hasPrefix("~ fields ") }.map(\.objectName))
@@ -156,13 +156,14 @@ extension Report {
     }
 }
 
-extension OutputOptions {
-    /// Prints what changes did, or would do. Lines hold every warning of a dry run already.
-    func print(_ outcome: ChangeOutcome, isDryRun: Bool = false) {
-        if !isDryRun { for text in outcome.warnings { StandardStreams.warn(.relayed(text)) } }
-        outcome.tellUncompared()
-        guard output == .table else { return self.print(isDryRun ? outcome.planned : outcome.applied) }
-        let colours = Terminal.current().coloursOutput
-        StandardStreams.write(isDryRun ? outcome.plannedText(colours: colours) : outcome.appliedText(colours: colours))
+extension ChangeOutcome {
+    /// Says how to watch the build of the indexes that existing datasets have got.
+    package func tellBuilds() {
+        let updated = objects.map(\.result).filter { $0.kind == "dataset" && $0.effect == "updated" }
+        for dataset in updated
+        where lines.contains(where: { $0.objectName == dataset.objectName && $0.change.hasPrefix("+ index ") }) {
+            StandardStreams.note(
+                "new indexes are built in the background; kho index list \(dataset.code) shows how far")
+        }
     }
 }

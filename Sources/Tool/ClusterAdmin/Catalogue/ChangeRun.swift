@@ -6,7 +6,7 @@ import KhoClient
 import Localization
 
 /// What changes of the catalogue did, or would do.
-struct ChangeOutcome: Sendable {
+package struct ChangeOutcome: Sendable {
     /// What became of one object.
     struct Object: Sendable {
         var result: ChangedObject
@@ -16,7 +16,7 @@ struct ChangeOutcome: Sendable {
 
     /// One for each change, in the order of the requests.
     var objects: [Object] = []
-    var lines: [ChangeLine] = []
+    package var lines: [ChangeLine] = []
     /// Requests that took effect, each as a whole; 0 of nodes that take one object at a time.
     var requests = 0
     /// Changes that no node has compared, because too many before them differ.
@@ -24,14 +24,14 @@ struct ChangeOutcome: Sendable {
     /// The cluster's level; nil if no node has said it.
     var level: Int64?
     /// Why the rest was not done.
-    var failure: CommandError?
+    package var failure: CommandError?
 
     /// Whether anything is other than the files say. Older nodes make no remarks.
-    var differs: Bool { lines.contains { !$0.isRemark } || changed > 0 }
+    package var differs: Bool { lines.contains { !$0.isRemark } || changed > 0 }
 }
 
 /// Has nodes carry out changes of the catalogue.
-struct ChangeRun: Sendable {
+package struct ChangeRun: Sendable {
     /// Calls `catalogue.change` with a request that holds these changes.
     let change: @Sendable (ChangeRequest, [ObjectChange]) async throws(CommandError) -> ChangeAnswer
     /// Calls `catalogue.apply`.
@@ -42,7 +42,7 @@ struct ChangeRun: Sendable {
     private static let millisecondsOfChange = 60
 
     /// What the changes would do. Throws if the nodes would refuse one of them.
-    func preview(_ changes: [ObjectChange]) async throws(CommandError) -> ChangeOutcome {
+    package func preview(_ changes: [ObjectChange]) async throws(CommandError) -> ChangeOutcome {
         var outcome = ChangeOutcome()
         // What differs so far goes along each time: an object that is compared later may name it.
         var differing: [ObjectChange] = []
@@ -61,7 +61,7 @@ struct ChangeRun: Sendable {
 
     /// Carries the changes out: as one entry of the log, or as several if they are too many for one. Then only what
     /// differs is sent, and nothing if the nodes refuse something of what they could compare.
-    func apply(_ changes: [ObjectChange]) async -> ChangeOutcome {
+    package func apply(_ changes: [ObjectChange]) async -> ChangeOutcome {
         var outcome = ChangeOutcome()
         var rest = changes
         do throws(CommandError) {
@@ -112,7 +112,7 @@ struct ChangeRun: Sendable {
 
 extension ChangeRun {
     /// - Parameter told: says a node's refusal of some changes in the caller's words.
-    init(
+    package init(
         _ administration: Administration,
         told: @escaping @Sendable ([ObjectChange], WireError) -> CommandError? = { $0.told($1) }
     ) {
@@ -141,7 +141,7 @@ extension ChangeOutcome {
     }
 
     /// Objects that are other than before.
-    var changed: Int { objects.count { $0.result.isChanged } }
+    package var changed: Int { objects.count { $0.result.isChanged } }
 
     /// What is said of the objects that stay as they are.
     fileprivate var unchanged: ChangeOutcome {
@@ -168,14 +168,14 @@ extension Document {
 
 extension CommandError {
     /// 1010: the nodes are older than this program.
-    static func olderNodes(_ what: String) -> CommandError {
+    package static func olderNodes(_ what: String) -> CommandError {
         CommandError(
             ErrorCode.unsupported.rawValue, "the nodes run a release that cannot \(words: what)",
             remedy: "kho cluster status shows their versions; upgrade them first")
     }
 
     /// The same error with what was done before it, where there was more to do.
-    func after(_ applied: Int, of count: Int) -> CommandError {
+    package func after(_ applied: Int, of count: Int) -> CommandError {
         guard count > 1, number != ErrorCode.outcomeUnknown.rawValue else { return self }
         var error = self
         let before: Message =

@@ -8,11 +8,16 @@ import Localization
 ///
 /// It reads the catalogue after the change, which nodes of every release can answer. A failure to read is a warning:
 /// the change stands.
-struct Grants {
+package struct Grants {
     let administration: Administration
 
+    /// Reads the catalogue from these nodes.
+    package init(administration: Administration) {
+        self.administration = administration
+    }
+
     /// What this agreement grants while it is approved.
-    func tell(ofAgreement code: String) async {
+    package func tell(ofAgreement code: String) async {
         do throws(CommandError) {
             Self.lines(of: try await show(.agreement, code)).forEach(StandardStreams.note)
         } catch {
@@ -21,7 +26,7 @@ struct Grants {
     }
 
     /// What the approved agreements of this principal and of its agency grant while it is active.
-    func tell(ofPrincipal path: String) async {
+    package func tell(ofPrincipal path: String) async {
         do throws(CommandError) {
             let principal = try await show(.principal, path)
             let all = try await administration.call(.catalogueList, ListRequest(kind: ObjectKind.agreement.name))
@@ -47,7 +52,7 @@ struct Grants {
     }
 
     /// Who gets which actions on which fields and records, and for how long. A limit that is missing is said too.
-    static func lines(of agreement: Document) -> [Message] {
+    package static func lines(of agreement: Document) -> [Message] {
         func text(_ name: String) -> String? { agreement[name]?.string }
         func list(_ name: String) -> String {
             let names = agreement[name]?.array?.compactMap(\.string) ?? []

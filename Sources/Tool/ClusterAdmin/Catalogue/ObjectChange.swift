@@ -5,15 +5,15 @@ import KhoClient
 import Localization
 
 /// A change of one catalogue object, and where it was asked for.
-struct ObjectChange: Equatable, Sendable {
+package struct ObjectChange: Equatable, Sendable {
     /// What is done with the object that the document describes or, for all but `apply`, names.
-    enum Verb: String, Sendable { case apply, approve, suspend, revoke, activate, deactivate, delete }
+    package enum Verb: String, Sendable { case apply, approve, suspend, revoke, activate, deactivate, delete }
 
-    var kind: ObjectKind
+    package var kind: ObjectKind
     var verb = Verb.apply
-    var document: Document
+    package var document: Document
     /// `file:line`; nil if it was asked for on the command line.
-    var place: String?
+    package var place: String?
 
     /// The code by which a node answers: `agency/system` for a principal.
     var code: String {
@@ -26,12 +26,12 @@ struct ObjectChange: Equatable, Sendable {
     var objectName: String { "\(kind.name) \(code)" }
 
     /// As the node takes it.
-    var request: ApplyRequest {
+    package var request: ApplyRequest {
         ApplyRequest(kind: kind.name, verb: verb == .apply ? nil : verb.rawValue, object: document)
     }
 
     /// A change of the object with this code, which is `AGENCY/SYSTEM` for a principal.
-    static func named(_ code: String, _ kind: ObjectKind, _ verb: Verb) throws(CommandError) -> ObjectChange {
+    package static func named(_ code: String, _ kind: ObjectKind, _ verb: Verb) throws(CommandError) -> ObjectChange {
         guard kind == .principal else { return ObjectChange(kind: kind, verb: verb, document: ["code": .string(code)]) }
         let parts = code.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
         guard parts.count == 2, !parts.contains("") else {
@@ -44,7 +44,7 @@ struct ObjectChange: Equatable, Sendable {
 extension [ObjectChange] {
     /// The changes of files in an order in which each object comes after those that it can name: files of a folder come in
     /// the order of their names, which says nothing about their contents. Objects of the same rank keep their order.
-    init(_ objects: [WrittenObject]) {
+    package init(_ objects: [WrittenObject]) {
         func isRetired(_ principal: Document) -> Bool {
             principal["role"] == "administrator" && principal["active"] == false
         }
@@ -84,7 +84,7 @@ extension [ObjectChange] {
     }
 
     /// Throws if two places describe one object: the later would silently replace the earlier.
-    func expectEachOnce() throws(CommandError) {
+    package func expectEachOnce() throws(CommandError) {
         var places: [String: String] = [:]
         for change in self where change.document["code"] != nil {
             guard let place = change.place else { continue }

@@ -4,8 +4,8 @@ import KhoClient
 import Localization
 
 /// How listed datasets, and a steward's agreements, are shown.
-enum StewardReports {
-    static func found(_ datasets: [Document]) -> Report {
+package enum StewardReports {
+    package static func found(_ datasets: [Document]) -> Report {
         Report(
             schema: "kho.catalogue/1", body: ["datasets": .array(datasets)], rows: "datasets",
             columns: [
@@ -15,7 +15,7 @@ enum StewardReports {
     }
 
     /// The fields of a listed dataset, as a table.
-    static func fields(of dataset: Document) -> Report {
+    package static func fields(of dataset: Document) -> Report {
         Report(
             schema: "kho.catalogue/1", body: dataset, rows: "fields",
             columns: [
@@ -25,25 +25,25 @@ enum StewardReports {
     }
 
     /// As an administrator's list, with the `reason` for each agreement's present state.
-    static func list(_ agreements: [Document]) -> Report {
+    package static func list(_ agreements: [Document]) -> Report {
         let rows = agreements.map { agreement -> Document in
             let stamp = agreement[agreement["state"] == "suspended" ? "suspended" : "decided"]
             guard let reason = stamp?["reason"] else { return agreement }
             return .object((agreement.members ?? []) + [.init("reason", reason)])
         }
         return CatalogueReports.list(
-            rows, kind: .agreement, columns: AgreementNoun.columns + [.init("REASON", "reason")])
+            rows, kind: .agreement, columns: AgreementRows.columns + [.init("REASON", "reason")])
     }
 
     /// What an approval does not end: a term that is over, and pauses.
-    static func obstacles(to agreement: Document) -> [Message] {
+    package static func obstacles(to agreement: Document) -> [Message] {
         guard agreement["term"] != "past" else { return ["its term is over, so it grants nothing"] }
         let told = pauses(of: agreement)
         return told.isEmpty ? [] : told + ["an approval ends no pause; pause --cancel does"]
     }
 
     /// The same sentences as `pauses(of:in:)` for an administrator's list, whose objects keep a pause that is over.
-    static func pauses(among objects: [Document], of kind: ObjectKind, now: Int64) -> [Message] {
+    package static func pauses(among objects: [Document], of kind: ObjectKind, now: Int64) -> [Message] {
         objects.flatMap { object -> [Message] in
             guard let pause = object["meta"]?["pause"], let code = object["code"],
                 let end = pause["until"]?.string.flatMap({ TimestampText.parse($0) }), now < end
@@ -54,7 +54,7 @@ enum StewardReports {
     }
 
     /// A sentence for each pause that is announced or in force: the agreement's own, and its dataset's.
-    static func pauses(of agreement: Document, in localization: Localization = .current) -> [Message] {
+    package static func pauses(of agreement: Document, in localization: Localization = .current) -> [Message] {
         [("pause", "agreement", "code"), ("datasetPause", "dataset", "dataset")].compactMap { member, kind, code in
             guard let pause = agreement[member], let span = StewardshipLines.span(of: pause, localization) else {
                 return nil

@@ -17,7 +17,7 @@ struct StewardshipLines {
     var agreement: [Report.Line] {
         func text(_ name: String) -> String? { object[name]?.string }
         func list(_ name: String) -> String? { object[name]?.array?.compactMap(\.string).joined(separator: ", ") }
-        let state = AgreementNoun.term(object) ?? text("state")
+        let state = AgreementRows.term(object) ?? text("state")
         let terms: [(label: String, text: String?)] = [
             ("code", text("code")), ("dataset", text("dataset")), ("owner", text("owner")),
             ("consumer", text("consumer") ?? text("consumerAgency").map { $0 + "/*" }), ("actions", list("actions")),

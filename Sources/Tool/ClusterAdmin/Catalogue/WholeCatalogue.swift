@@ -4,12 +4,12 @@ import Console
 import KhoClient
 
 /// Every object of a cluster's catalogue, as the documents that `kho apply` takes.
-struct WholeCatalogue: Equatable, Sendable {
+package struct WholeCatalogue: Equatable, Sendable {
     /// By kind, and within a kind in the order of their making.
     var objects: [ObjectChange]
 
     /// A line for each object that none of the changes names.
-    func lines(notNamedBy changes: [ObjectChange]) -> [ChangeLine] {
+    package func lines(notNamedBy changes: [ObjectChange]) -> [ChangeLine] {
         let named = Set(changes.map(\.objectName))
         return objects.filter { !named.contains($0.objectName) }.map {
             ChangeLine(
@@ -18,7 +18,7 @@ struct WholeCatalogue: Equatable, Sendable {
     }
 
     /// The objects of a kind as the documents of a file.
-    func documents(of kind: ObjectKind) -> [Document] {
+    package func documents(of kind: ObjectKind) -> [Document] {
         let documents = objects.filter { $0.kind == kind }.map { ObjectFile.written($0.document, kind: kind) }
         guard kind == .dataset else { return documents }
         let agreements = Dictionary(grouping: self.documents(of: .agreement)) { $0["dataset"]?.string }
@@ -31,7 +31,7 @@ extension WholeCatalogue {
     private static let readingsMax = 5
 
     /// Reads one kind after the other.
-    init(_ administration: Administration) async throws(CommandError) {
+    package init(_ administration: Administration) async throws(CommandError) {
         var objects: [ObjectChange] = []
         for kind in ObjectKind.allCases {
             do throws(CommandError) {
@@ -47,7 +47,7 @@ extension WholeCatalogue {
     }
 
     /// Reads until two readings agree, so that no object names one that was made between two kinds.
-    static func atRest(_ administration: Administration) async throws(CommandError) -> WholeCatalogue {
+    package static func atRest(_ administration: Administration) async throws(CommandError) -> WholeCatalogue {
         var last = try await WholeCatalogue(administration)
         for _ in 1..<readingsMax {
             let next = try await WholeCatalogue(administration)

@@ -1,3 +1,4 @@
+import Authority
 import Console
 import Core
 import Cryptography
@@ -6,14 +7,14 @@ import Localization
 import Records
 
 /// A running cluster goes over to another authority: for a while both are trusted.
-struct AuthorityChange {
+package struct AuthorityChange {
     private let folder: CertificateFolder
     /// Those in `ca.crt`, and the first of them.
     private let authorities: [CertificateInfo], first: CertificateInfo
     private let cluster: String
 
     /// - Parameter expected: what the caller takes the cluster's name for; nil for whatever it is.
-    init(_ folder: CertificateFolder, cluster expected: String?) throws(CommandError) {
+    package init(_ folder: CertificateFolder, cluster expected: String?) throws(CommandError) {
         let authorities = try folder.authorities()
         guard let first = authorities.first, let cluster = first.authorityCluster else {
             throw .certificate("\(folder.certificate("ca")) is not the certificate of a cluster's authority")
@@ -25,7 +26,7 @@ struct AuthorityChange {
     }
 
     /// `kho cert ca --next`. It does not need the key of the present authority, which may be lost.
-    func begin(days: Int) throws(CommandError) {
+    package func begin(days: Int) throws(CommandError) {
         defer { clearEarlierFiles() }
         var end = first.notAfter
         if folder.hasUnfinishedAuthority {
@@ -59,7 +60,7 @@ struct AuthorityChange {
     }
 
     /// `kho cert ca --only-new`.
-    func finish(asking check: LockoutCheck) async throws(CommandError) {
+    package func finish(asking check: LockoutCheck) async throws(CommandError) {
         guard authorities.count > 1 else {
             throw .usage(
                 "ca.crt holds one authority alone", remedy: "kho cert status shows whether every node has this file")

@@ -1,4 +1,5 @@
 import AdminWire
+import Authority
 import Console
 import Core
 import Cryptography
@@ -7,18 +8,18 @@ import Records
 import Synchronization
 
 /// The certificate that this command connects with, and the authorities in its `ca.crt`.
-struct CallerCertificate: Sendable {
+package struct CallerCertificate: Sendable {
     var path: String
     var name: CertificateName
     /// Milliseconds since 1970.
-    var end: Int64
+    package var end: Int64
     /// The fingerprint of the one of `trusted` that issued it.
-    var issuedBy: String?
+    package var issuedBy: String?
     var authorityPath: String
-    var trusted: [NodeDescription.Authority]
+    package var trusted: [NodeDescription.Authority]
 
     /// As `agency/system`.
-    var principal: String { "\(name.agency)/\(name.system)" }
+    package var principal: String { "\(name.agency)/\(name.system)" }
 
     func trusts(_ authority: NodeDescription.Authority) -> Bool {
         trusted.contains { $0.fingerprint == authority.fingerprint }

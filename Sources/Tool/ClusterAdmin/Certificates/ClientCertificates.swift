@@ -3,14 +3,14 @@ import Console
 import KhoClient
 
 /// The certificates of clients and administrators, as far as the nodes have seen them since their start.
-struct ClientCertificates: Sendable {
+package struct ClientCertificates: Sendable {
     /// One for each principal, in the order of their names.
     private(set) var all: [ClientCertificate] = []
     /// The nodes that have told their state, but not their clients.
-    private(set) var unasked: [String] = []
+    package private(set) var unasked: [String] = []
 
     /// Those that the cluster accepts.
-    var active: [ClientCertificate] { all.filter { !$0.isLockedOut } }
+    package var active: [ClientCertificate] { all.filter { !$0.isLockedOut } }
 
     /// Joins what several nodes say: the newest certificate of each principal, and its latest connection.
     init(_ rows: [ClientCertificate] = [], unasked: [String] = []) {
@@ -26,7 +26,7 @@ struct ClientCertificates: Sendable {
         self.unasked = unasked
     }
 
-    static func ends(_ administration: Administration) async throws(CommandError) -> ClientCertificates {
+    package static func ends(_ administration: Administration) async throws(CommandError) -> ClientCertificates {
         await ask(try await ClusterStatus.take(administration), administration)
     }
 
@@ -41,25 +41,25 @@ struct ClientCertificates: Sendable {
     }
 
     /// What was seen of a principal of the catalogue; nil if it has not connected.
-    func of(_ principal: Document) -> ClientCertificate? {
+    package func of(_ principal: Document) -> ClientCertificate? {
         let name = Self.name(of: principal), role = principal["role"]?.string
         return all.first { $0.principal == name && $0.role == role }
     }
 
     /// As `agency/system`.
-    static func name(of principal: Document) -> String {
+    package static func name(of principal: Document) -> String {
         "\(principal["agency"]?.string ?? "")/\(principal["code"]?.string ?? "")"
     }
 
     /// The principals with another member; null of one that has not connected.
-    func added(to principals: [Document]) -> [Document] {
+    package func added(to principals: [Document]) -> [Document] {
         principals.map { .object(($0.members ?? []) + [.init("certificateEnd", (of($0)?.end).document)]) }
     }
 }
 
 /// Milliseconds since 1970; 0 where the node does not say.
 extension ClientCertificate {
-    var endTime: Int64 { Self.time(end) }
+    package var endTime: Int64 { Self.time(end) }
     fileprivate var startTime: Int64 { Self.time(start) }
     var seenTime: Int64 { Self.time(lastSeen) }
 

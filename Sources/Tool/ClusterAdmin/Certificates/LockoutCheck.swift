@@ -1,20 +1,27 @@
+import Authority
 import Console
 import Core
 import KhoClient
 import Localization
 
 /// Asks the cluster before its certificates are changed, if this machine can reach it.
-struct LockoutCheck {
+package struct LockoutCheck {
     let access: ClusterAccess
     /// `--yes`: lockouts are warnings.
     let isOverridden: Bool
+
+    /// Asks nothing until `run`.
+    package init(access: ClusterAccess, isOverridden: Bool) {
+        self.access = access
+        self.isOverridden = isOverridden
+    }
 
     /// A node reloads its files within 5 s, and they may have been copied a moment ago.
     private static let reloadTime = Duration.seconds(7)
 
     /// Throws if the change would lock somebody out. Warns and returns if the cluster cannot be asked. Takes at most
     /// the time limit.
-    func run(_ change: Lockouts.Change, in folder: CertificateFolder) async throws(CommandError) {
+    package func run(_ change: Lockouts.Change, in folder: CertificateFolder) async throws(CommandError) {
         // A context that was asked for by name must be usable.
         let configured = try access.contextName == nil ? try? access.administration() : access.administration()
         guard let administration = configured, let caller = CallerCertificate(administration.tls) else {

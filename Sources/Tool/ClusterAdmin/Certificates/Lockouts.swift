@@ -5,8 +5,8 @@ import KhoClient
 import Localization
 
 /// Who would be locked out by a change of certificates. A pure value.
-struct Lockouts {
-    enum Change {
+package struct Lockouts {
+    package enum Change {
         /// Certificates of another authority are replaced by those of this one.
         case renew(by: NodeDescription.Authority, includesNodes: Bool)
         /// All other authorities are removed. `successors`: its certificates in the folder, and when they were issued.

@@ -1,7 +1,7 @@
 import Synchronization
 
 /// Since when a command has been waiting for nodes. `--timeout` counts from then.
-enum CommandClock {
+package enum CommandClock {
     private static let start = Mutex<ContinuousClock.Instant?>(nil)
 
     /// The first call starts it.
@@ -14,7 +14,7 @@ enum CommandClock {
     }
 
     /// Gives the command its whole time again, after it has waited for a person.
-    static func restart() { start.withLock { $0 = nil } }
+    package static func restart() { start.withLock { $0 = nil } }
 }
 
 /// How long a command waits. A `--timeout` that was given bounds all its waits together; the default bounds each.
@@ -27,7 +27,7 @@ extension Administration {
     /// When a wait ends that begins now.
     ///
     /// - Parameter patience: what the wait usually needs, if that is more than the default limit.
-    func end(atLeast patience: Duration = .zero) -> ContinuousClock.Instant {
+    package func end(atLeast patience: Duration = .zero) -> ContinuousClock.Instant {
         isBounded ? CommandClock.began + settings.deadline : .now + max(settings.deadline, patience)
     }
 
@@ -46,5 +46,5 @@ extension Administration {
     var askLimit: Duration { min(Self.lookMax, settings.deadline) }
 
     /// The limit of a look at the cluster. A node that hangs must leave time for what the command does then.
-    var lookLimit: Duration { min(askLimit, max(timeLeft() / 2, Self.stepMin)) }
+    package var lookLimit: Duration { min(askLimit, max(timeLeft() / 2, Self.stepMin)) }
 }

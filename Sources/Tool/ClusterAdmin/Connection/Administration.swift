@@ -7,16 +7,16 @@ import KhoClient
 import Localization
 
 /// The administration ports of a cluster, or of nodes that belong to none yet. Owned by one command.
-struct Administration: Sendable {
-    private(set) var endpoints: [Endpoint]
-    let tls: KhoTLS
-    let settings: KhoSettings
+package struct Administration: Sendable {
+    package private(set) var endpoints: [Endpoint]
+    package let tls: KhoTLS
+    package let settings: KhoSettings
     /// Whether the settings' deadline bounds the whole command, and not each of its calls.
     let isBounded: Bool
     /// Every change must pass it. Nil where the addresses are not those of the settings.
-    let watch: ContextWatch?
+    package let watch: ContextWatch?
 
-    init(endpoints: [Endpoint], tls: KhoTLS, settings: KhoSettings, isBounded: Bool = false, watch: ContextWatch? = nil) {
+    package init(endpoints: [Endpoint], tls: KhoTLS, settings: KhoSettings, isBounded: Bool = false, watch: ContextWatch? = nil) {
         (self.endpoints, self.tls, self.settings, self.isBounded, self.watch) = (endpoints, tls, settings, isBounded, watch)
     }
 
@@ -24,10 +24,10 @@ struct Administration: Sendable {
     private var isNarrowed = false
 
     /// The same settings for one node.
-    func only(_ endpoint: Endpoint) -> Administration { only([endpoint]) }
+    package func only(_ endpoint: Endpoint) -> Administration { only([endpoint]) }
 
     /// The same settings for these nodes.
-    func only(_ endpoints: [Endpoint]) -> Administration {
+    package func only(_ endpoints: [Endpoint]) -> Administration {
         var narrowed = self
         (narrowed.endpoints, narrowed.isNarrowed) = (endpoints, true)
         return narrowed
@@ -45,7 +45,7 @@ struct Administration: Sendable {
     func unrecordedSurvey() async -> Survey { await only(endpoints).survey(isBrief: true) }
 
     /// The same with another limit for each call.
-    func limited(to deadline: Duration) -> Administration {
+    package func limited(to deadline: Duration) -> Administration {
         var settings = settings
         settings.deadline = deadline
         return Administration(endpoints: endpoints, tls: tls, settings: settings, watch: watch)
@@ -72,18 +72,18 @@ struct Administration: Sendable {
 
     /// Calls a method at whichever node can answer, until the deadline. When no node with a quorum answered, the error says what each
     /// node said. `patience`: the default limit is not shorter than that. `told`: says a node's error in the caller's words.
-    func call<Request, Answer>(
+    package func call<Request, Answer>(
         _ call: AdminCall<Request, Answer>, _ request: Request, target: Message? = nil, atLeast patience: Duration = .zero,
         told: (WireError) -> CommandError? = { _ in nil }
     ) async throws(CommandError) -> Answer { try await reply(call, request, target: target, atLeast: patience, told: told).answer }
 
     /// Calls a method that takes nothing.
-    func call<Answer>(_ call: AdminCall<NoBody, Answer>, target: Message? = nil) async throws(CommandError) -> Answer {
+    package func call<Answer>(_ call: AdminCall<NoBody, Answer>, target: Message? = nil) async throws(CommandError) -> Answer {
         try await self.call(call, NoBody(), target: target)
     }
 
     /// As `call`, with the answer's document. A command that prints the answer as it is prints that, and so shows what newer nodes add.
-    func reply<Request, Answer>(
+    package func reply<Request, Answer>(
         _ call: AdminCall<Request, Answer>, _ request: Request, target: Message? = nil, atLeast patience: Duration = .zero,
         told: (WireError) -> CommandError? = { _ in nil }
     ) async throws(CommandError) -> AdminClient.Reply<Answer> {
@@ -110,7 +110,7 @@ struct Administration: Sendable {
     }
 
     /// What one node answers, for a look at each of several. Bounded by `limit`, or else by `askLimit`.
-    func ask<Request, Answer>(
+    package func ask<Request, Answer>(
         _ endpoint: Endpoint, _ call: AdminCall<Request, Answer>, _ request: Request, within limit: Duration? = nil
     ) async -> Result<Answer, KhoError> {
         let settings = bounded(by: limit ?? askLimit)
@@ -142,7 +142,7 @@ struct Administration: Sendable {
     }
 
     /// What `ask` gives of several nodes at a time; answers in the order of the endpoints.
-    func askAll<Request, Answer>(_ endpoints: [Endpoint], _ call: AdminCall<Request, Answer>, _ request: Request) async -> [Result<Answer, KhoError>] {
+    package func askAll<Request, Answer>(_ endpoints: [Endpoint], _ call: AdminCall<Request, Answer>, _ request: Request) async -> [Result<Answer, KhoError>] {
         await withTaskGroup(of: (Int, Result<Answer, KhoError>).self) { group in
             for (place, endpoint) in endpoints.enumerated() { group.addTask { (place, await ask(endpoint, call, request)) } }
             var answers = [Result<Answer, KhoError>](repeating: .failure(.cancelled), count: endpoints.count)
@@ -152,7 +152,7 @@ struct Administration: Sendable {
     }
 
     /// The same for a method that takes nothing.
-    func askAll<Answer>(_ endpoints: [Endpoint], _ call: AdminCall<NoBody, Answer>) async -> [Result<Answer, KhoError>] {
+    package func askAll<Answer>(_ endpoints: [Endpoint], _ call: AdminCall<NoBody, Answer>) async -> [Result<Answer, KhoError>] {
         await askAll(endpoints, call, NoBody())
     }
 

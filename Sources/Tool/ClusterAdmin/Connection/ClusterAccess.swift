@@ -1,37 +1,29 @@
-import ArgumentParser
 import Configuration
 import Console
 import Core
 import KhoClient
 
-/// What every command takes that speaks to a cluster.
-struct ClusterOptions: ParsableArguments {
-    @OptionGroup var reach: ReachOptions
-    @OptionGroup var context: ContextOptions
-    @Option(help: ArgumentHelp("Time limit, such as 500ms, 10s or 2m.", valueName: "time"))
-    var timeout = TimeSpan(milliseconds: 10_000)
-
-    var access: ClusterAccess { ClusterAccess(reach: reach.reach, contextName: context.context, timeout: timeout) }
-
-    func settings() throws(CommandError) -> Settings { try access.settings() }
-    func client(toWrite: Bool = false) async throws(CommandError) -> KhoClient { try await access.client(toWrite: toWrite) }
-    func administration() throws(CommandError) -> Administration { try access.administration() }
-}
-
 /// How a command gets at a cluster: what the flags say, and how long it waits.
-struct ClusterAccess: Sendable {
-    var reach: Reach
-    var contextName: String?
-    var timeout: TimeSpan
+package struct ClusterAccess: Sendable {
+    package var reach: Reach
+    package var contextName: String?
+    package var timeout: TimeSpan
 
-    func settings() throws(CommandError) -> Settings { try Settings.current(reach, contextName: contextName) }
+    /// Reads no file and opens no connection.
+    package init(reach: Reach, contextName: String? = nil, timeout: TimeSpan) {
+        self.reach = reach
+        self.contextName = contextName
+        self.timeout = timeout
+    }
+
+    package func settings() throws(CommandError) -> Settings { try Settings.current(reach, contextName: contextName) }
 
     /// A client of the query nodes, connected: nobody there shows at once and not only at the deadline.
     ///
     /// - Parameters:
     ///   - toWrite: refuses unless the query nodes answer as one cluster.
     ///   - waitsForLeader: tries again until the time is up while nodes answer that have no leader.
-    func client(toWrite: Bool = false, waitsForLeader: Bool = false) async throws(CommandError) -> KhoClient {
+    package func client(toWrite: Bool = false, waitsForLeader: Bool = false) async throws(CommandError) -> KhoClient {
         let settings = try settings()
         guard let endpoints = settings.endpoints else { throw settings.missing("query nodes", flag: "--endpoints", variable: "KHO_ENDPOINTS") }
         let nodes = try administration(at: [], settings)
@@ -78,7 +70,7 @@ struct ClusterAccess: Sendable {
     }
 
     /// The administration ports that the settings name.
-    func administration() throws(CommandError) -> Administration {
+    package func administration() throws(CommandError) -> Administration {
         let settings = try settings()
         guard let endpoints = settings.adminEndpoints else {
             guard try !isConsumer() else {
@@ -96,7 +88,7 @@ struct ClusterAccess: Sendable {
     }
 
     /// Other administration ports than those of the settings.
-    func administration(
+    package func administration(
         at endpoints: [Endpoint], _ settings: Settings, watch: ContextWatch? = nil
     ) throws(CommandError) -> Administration {
         EventLoops.use(1)
@@ -120,26 +112,23 @@ extension Settings {
     }
 }
 
-/// A time span on the command line: `500ms`, `10s`, `2m`; digits alone are seconds.
-struct TimeSpan: ExpressibleByArgument, Equatable, CustomStringConvertible {
-    var milliseconds: UInt64
-    /// Whether somebody typed it, so that it is no default.
-    private(set) var isGiven = false
-
-    static func == (a: TimeSpan, b: TimeSpan) -> Bool { a.milliseconds == b.milliseconds }
-
-    init(milliseconds: UInt64) { self.milliseconds = milliseconds }
-
-    init?(argument: String) {
-        let units: [(String, UInt64)] = [("ms", 1), ("s", 1_000), ("m", 60_000), ("h", 3_600_000), ("", 1_000)]
-        guard let (unit, factor) = units.first(where: { argument.hasSuffix($0.0) }), let number = UInt64(argument.dropLast(unit.count)),
-            (1...86_400_000).contains(number), number * factor <= 86_400_000
-        else { return nil }
-        milliseconds = number * factor
-        isGiven = true
+extension ClusterAccess {
+    /// The administration port of one node, by its name in the cluster or by its address.
+    package func administration(of node: String) async throws -> Administration {
+        let administration = try self.administration()
+        if node.utf8.contains(UInt8(ascii: ":")) {
+            guard let endpoint = Endpoint(node, defaultPort: Reach.adminPort) else { throw CommandError.usage("\"\(node)\" is neither a member name nor HOST:PORT") }
+            return administration.only(endpoint)
+        }
+        guard let endpoint = try await ClusterStatus.take(administration, isBrief: true).warningOfOtherClusters().member(node).endpoint else { throw CommandError.bug("\(node) has no administration address") }
+        return administration.only(endpoint)
     }
 
-    var duration: Duration { .milliseconds(milliseconds) }
-    var description: String { milliseconds % 1_000 == 0 ? "\(milliseconds / 1_000)s" : "\(milliseconds)ms" }
-    var defaultValueDescription: String { description }
+    /// The status of one node's own cluster: with an address, that need not be the context's.
+    package func status(at node: Administration) async throws -> ClusterStatus {
+        let own = try await node.call(.nodeIdentify).place?.clusterID
+        let look = try? await ClusterStatus.take(try self.administration())
+        if let look, look.clusterID == own || look.sightings.objection != nil { return look }
+        return try await ClusterStatus.take(node)
+    }
 }

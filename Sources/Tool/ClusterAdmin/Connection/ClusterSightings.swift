@@ -4,7 +4,7 @@ import KhoClient
 import Localization
 
 /// Which cluster has answered at which address, and what follows from that for a command.
-struct ClusterSightings: Equatable, Sendable {
+package struct ClusterSightings: Equatable, Sendable {
     /// One answer of a node that belongs to a cluster.
     struct Sighting: Equatable, Sendable {
         var address: Endpoint
@@ -35,7 +35,7 @@ struct ClusterSightings: Equatable, Sendable {
     var lacksKnown: Bool { known.map { !clusters.contains($0.id) } ?? false }
 
     /// Why nothing may be changed; nil if nothing speaks against it.
-    var objection: CommandError? {
+    package var objection: CommandError? {
         let clusters = clusters
         if clusters.count > 1 {
             return CommandError(

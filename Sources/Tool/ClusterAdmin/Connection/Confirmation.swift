@@ -3,9 +3,9 @@ import Glibc
 import Localization
 
 /// The question before something that cannot be undone.
-enum Confirmation {
+package enum Confirmation {
     /// Whether there is somebody to ask.
-    static var isPossible: Bool { isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1 }
+    package static var isPossible: Bool { isatty(STDIN_FILENO) == 1 && isatty(STDERR_FILENO) == 1 }
 
     /// Returns if a person at the terminal says yes.
     ///
@@ -14,7 +14,7 @@ enum Confirmation {
     ///   - act: the same as a noun, as `deleting a dataset`.
     ///   - remedy: the flags that do without the question.
     ///   - refusal: what is so after a no, as `nothing was deleted`.
-    static func ask(_ question: Message, act: Message, remedy: Message, refusal: Message) throws(CommandError) {
+    package static func ask(_ question: Message, act: Message, remedy: Message, refusal: Message) throws(CommandError) {
         guard isPossible else {
             throw .usage("\(act) needs a confirmation, and there is no terminal to ask on", remedy: remedy)
         }

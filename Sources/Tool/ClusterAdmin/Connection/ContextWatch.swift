@@ -5,11 +5,11 @@ import Synchronization
 
 /// Holds a command to one cluster: it has the addresses of the settings, and what the context knows. Owned by one
 /// command, whose calls share the newest survey.
-final class ContextWatch: Sendable {
+package final class ContextWatch: Sendable {
     let adminAddresses: [Endpoint]
     let queryAddresses: [Endpoint]
     /// Nil unless the addresses are a context's.
-    let memory: ClusterMemory?
+    package let memory: ClusterMemory?
     private let newest = Mutex<Survey?>(nil)
 
     /// What this process has said, so that it says each thing once.
@@ -39,7 +39,7 @@ final class ContextWatch: Sendable {
     }
 
     /// Refuses a change if the answers speak against it. A read is only warned.
-    static func admit(_ sightings: ClusterSightings, isChange: Bool) throws(CommandError) {
+    package static func admit(_ sightings: ClusterSightings, isChange: Bool) throws(CommandError) {
         guard var objection = sightings.objection else { return }
         if isChange {
             objection.details.append("nothing was changed")

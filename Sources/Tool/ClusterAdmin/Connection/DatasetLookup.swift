@@ -9,7 +9,7 @@ import Tabular
 extension KhoClient {
     /// The dataset of this code as the caller sees it. One that there is not and one of which the caller sees nothing give the same error, which
     /// names the nearest code that the caller does see. Only a listed one is known to exist.
-    func dataset(named code: String) async throws(CommandError) -> DatasetDescription {
+    package func dataset(named code: String) async throws(CommandError) -> DatasetDescription {
         let codes: [String]
         do throws(KhoError) {
             if let dataset = try await describe(code: code) {
@@ -52,7 +52,7 @@ extension DatasetDescription {
     }
 
     /// The visible field of this name. A field that there is not and one that the caller never sees give the same error.
-    func field(named name: String) throws(CommandError) -> FieldDefinition {
+    package func field(named name: String) throws(CommandError) -> FieldDefinition {
         guard let field = schema.field(named: name) else {
             throw .badData(
                 Message("dataset \(code) has no field \"\(name)\"").suggesting(name, among: schema.fields.map(\.name)),
@@ -63,7 +63,7 @@ extension DatasetDescription {
     }
 
     /// The fields that `--fields a,b` names, in that order; every visible one without it.
-    func fields(named names: String?) throws(CommandError) -> [FieldDefinition] {
+    package func fields(named names: String?) throws(CommandError) -> [FieldDefinition] {
         guard let names else { return schema.fields }
         var fields: [FieldDefinition] = []
         for name in names.split(separator: ",") {
@@ -76,7 +76,7 @@ extension DatasetDescription {
 
     /// The filter as nodes take it. Somebody may write dates, times and truth values as in a file. Checked against the visible schema, so
     /// that a mistake is shown with its place before anything is sent.
-    func filter(_ text: String) throws(CommandError) -> String {
+    package func filter(_ text: String) throws(CommandError) -> String {
         let text = TextRules.isNFC(text) ? text : TextRules.normalised(text)
         let schema = schema
         func field(_ name: String) -> FieldDefinition? { schema.field(named: name) }
@@ -97,7 +97,7 @@ extension DatasetDescription {
 
 extension StringProtocol {
     /// Without spaces at both ends.
-    var trimmed: String {
+    package var trimmed: String {
         let start = drop { $0 == " " }
         var end = start[...]
         while end.last == " " { end.removeLast() }

@@ -1,6 +1,7 @@
 import Console
 import KhoClient
 import Localization
+import Tabular
 
 extension CommandError {
     static let unreachableNumber: UInt16 = 8007
@@ -8,12 +9,12 @@ extension CommandError {
     static let asAdministrator: Message = "--context, or --cert and --key, with an administrator's certificate; kho context show names the one in use"
 
     /// Nobody answers.
-    static func unreachable(_ message: Message, details: [Message], remedy: Message? = nil) -> CommandError {
+    package static func unreachable(_ message: Message, details: [Message], remedy: Message? = nil) -> CommandError {
         CommandError(unreachableNumber, message, details: details, remedy: remedy, status: .unreachable)
     }
 
     /// What a failed call means for who typed the command. `target` says what it was about, as a file's line or an object.
-    init(_ error: KhoError, target: Message? = nil) {
+    package init(_ error: KhoError, target: Message? = nil) {
         switch error {
         case let .node(error): self.init(error, target: target)
         // A query node greets nobody while it cannot know who may come.
@@ -41,7 +42,7 @@ extension CommandError {
     }
 
     /// A node's error. The texts are the table's; path and detail come on the administration port only.
-    init(_ error: WireError, target: Message? = nil) {
+    package init(_ error: WireError, target: Message? = nil) {
         let detail = Message.relayed(error.detail), located: Message = error.path.isEmpty ? detail : "\(error.path): \(detail)"
         // What is wrong says more than that something is.
         let isDetailed = [.refused, .invalidRequest, .notFound, .unauthenticated].contains(error.code) && !error.detail.isEmpty
@@ -82,6 +83,18 @@ extension CommandError {
         case .unauthenticated? where !error.detail.isEmpty: asAdministrator
         case .denied? where !error.detail.isEmpty && error.field == nil && error.endOfPause == nil: "kho context show"
         default: (ErrorGuide.entry(error.number) ?? error.code.flatMap { ErrorGuide.entry($0.rawValue) })?.hint.map(Message.relayed)
+        }
+    }
+}
+
+extension RecordWriterError {
+    /// The error with which a command ends.
+    package var commandError: CommandError {
+        switch self {
+        case .record: CommandError(.brokenAnswer(description))
+        case .limit:
+            .badData(.relayed(description), remedy: "write fewer records (--where) or fields (--fields), or CSV")
+        case let .temporaryFile(error): .file(error)
         }
     }
 }

@@ -1,4 +1,5 @@
 import AdminWire
+import Authority
 import Console
 import Core
 import Cryptography
@@ -7,15 +8,15 @@ import Localization
 
 /// Where the methods of stewardship are called: at the query nodes if the certificate is a consumer's, and at the
 /// administration ports otherwise. Each call has a connection of its own.
-struct StewardPort: Sendable {
+package struct StewardPort: Sendable {
     private let access: ClusterAccess
     /// Nil for a consumer.
-    let administration: Administration?
+    package let administration: Administration?
 
-    var isConsumer: Bool { administration == nil }
+    package var isConsumer: Bool { administration == nil }
 
     /// Reads the certificate and connects nothing. One that cannot be read is left to the first call to complain of.
-    init(_ access: ClusterAccess) throws(CommandError) {
+    package init(_ access: ClusterAccess) throws(CommandError) {
         self.access = access
         administration = try access.isConsumer() ? nil : try access.administration()
     }
@@ -25,7 +26,7 @@ struct StewardPort: Sendable {
     /// - Parameters:
     ///   - target: what an error is about.
     ///   - told: says a node's error in the caller's words.
-    func call(
+    package func call(
         _ method: StewardMethod, _ body: Document = .null, target: Message? = nil,
         told: (WireError) -> CommandError? = { _ in nil }
     ) async throws(CommandError) -> Document {
@@ -47,7 +48,7 @@ struct StewardPort: Sendable {
     }
 
     /// The same with the answer as its type.
-    func call<Answer: AdminValue>(
+    package func call<Answer: AdminValue>(
         _ method: StewardMethod, _ body: Document = .null, as type: Answer.Type, target: Message? = nil,
         told: (WireError) -> CommandError? = { _ in nil }
     ) async throws(CommandError) -> Answer {
@@ -58,12 +59,12 @@ struct StewardPort: Sendable {
     }
 
     /// The listed datasets that have all of these words.
-    func listed(words: String) async throws(CommandError) -> [Document] {
+    package func listed(words: String) async throws(CommandError) -> [Document] {
         try await all("datasets", of: .catalogue, words.isEmpty ? [] : [.init("words", .string(words))])
     }
 
     /// The agreements that the caller sees, or the one of them with this code.
-    func agreements(code: String? = nil) async throws(CommandError) -> [Document] {
+    package func agreements(code: String? = nil) async throws(CommandError) -> [Document] {
         try await all("agreements", of: .agreements, code.map { [.init("code", .string($0))] } ?? [])
     }
 
@@ -96,12 +97,8 @@ struct StewardPort: Sendable {
 
 extension ClusterAccess {
     /// Whether the certificate can be read, and is a consumer's.
-    func isConsumer() throws(CommandError) -> Bool {
+    package func isConsumer() throws(CommandError) -> Bool {
         guard let path = try settings().certificate?.value, let text = try? FileAccess.text(path) else { return false }
         return Certificate(pem: text).flatMap { CertificateInfo($0).name }?.role == "consumer"
     }
-}
-
-extension ClusterOptions {
-    func stewardPort() throws(CommandError) -> StewardPort { try StewardPort(access) }
 }

@@ -7,22 +7,22 @@ import KhoClient
 import Localization
 
 /// The administrative acts of a cluster. Each is in the audit file of the node that answered it.
-struct AuditTrail: Sendable {
+package struct AuditTrail: Sendable {
     /// What one member has told.
-    struct Part: Sendable {
-        var node: String
+    package struct Part: Sendable {
+        package var node: String
         /// In the order of its files.
         var acts: [AuditAct] = []
         /// Why acts may be missing.
-        var gaps: [String] = []
+        package var gaps: [String] = []
         /// Why it has not told all that it has.
-        var failure: String?
+        package var failure: String?
     }
 
-    var parts: [Part]
+    package var parts: [Part]
 
     /// Asks all members at the same time, and keeps the acts that `wanted` accepts.
-    static func take(
+    package static func take(
         _ administration: Administration, _ request: AuditRequest,
         keeping wanted: @escaping @Sendable (AuditAct) -> Bool
     ) async throws(CommandError) -> AuditTrail {
@@ -62,7 +62,7 @@ struct AuditTrail: Sendable {
 
     /// All acts by their time. Each node's own order is kept, and acts with an entry in the log come in the log's
     /// order, whatever the nodes' clocks say.
-    var acts: [AuditAct] {
+    package var acts: [AuditAct] {
         var queues = parts.map { Queue($0.acts) }
         var merged: [AuditAct] = []
         while true {

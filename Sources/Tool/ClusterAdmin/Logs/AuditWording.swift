@@ -8,14 +8,14 @@ import Localization
 ///
 /// An audit file joins Kho's English words and users' codes into one text (docs/reference/disk-format.md). The text is taken
 /// apart here, so that a code is never read as a word. What has no known form stays as it is.
-enum AuditWording {
+package enum AuditWording {
     /// The command, if it has a word that is not typed: `node backup (sent)`.
-    static let stepOfBackup: @Sendable (_ row: Document) -> String? = { row in
+    package static let stepOfBackup: @Sendable (_ row: Document) -> String? = { row in
         row["command"]?.string.flatMap { $0.hasPrefix("node backup (") ? $0 : nil }
     }
 
     /// `KIND CODE` or `6 objects` in the catalogue. Any other target is a name.
-    static let target: @Sendable (_ row: Document, Localization) -> String = { row, localization in
+    package static let target: @Sendable (_ row: Document, Localization) -> String = { row, localization in
         let text = row["target"]?.string ?? ""
         let method = row["method"]?.string ?? ""
         guard method.hasPrefix("catalogue.") || StewardMethod(rawValue: method) != nil else { return text }
@@ -26,7 +26,7 @@ enum AuditWording {
     }
 
     /// The differences in the words of `kho diff`, and the level of an upgrade.
-    static let changes: @Sendable (_ row: Document, Localization) -> String = { row, localization in
+    package static let changes: @Sendable (_ row: Document, Localization) -> String = { row, localization in
         var texts = (row["changes"]?.array ?? []).compactMap(\.string).map { change($0, localization) }
         if case .int(let level)? = row["level"] { texts.append(localization.text("level \(String(level))")) }
         if case .int(let count)? = row["count"] { texts.append(localization.text("repetitions: \(String(count))")) }

@@ -10,36 +10,43 @@ import NodeFiles
 import Records
 
 /// Why a search or a verification has not seen everything.
-struct LogGap: Sendable {
+package struct LogGap: Sendable {
     /// A node's name, or the folder of a copy.
-    var node: String
-    var reason: String
+    package var node: String
+    package var reason: String
     /// Nothing of the node's log was read, so the gap is in no other log.
     var isSilence = false
 
-    var message: Message { "\(node): \(Message.relayed(reason))" }
+    /// A gap in the log of this node.
+    package init(node: String, reason: String, isSilence: Bool = false) {
+        self.node = node
+        self.reason = reason
+        self.isSilence = isSilence
+    }
+
+    package var message: Message { "\(node): \(Message.relayed(reason))" }
 }
 
 extension [LogGap] {
     /// What a document says of them.
-    var members: [Document.Member] {
+    package var members: [Document.Member] {
         let gaps = map { ["node": .string($0.node), "reason": .string($0.reason)] as Document }
         return [.init("complete", .bool(isEmpty)), .init("gaps", .array(gaps))]
     }
 }
 
 /// The disclosure logs of a cluster's members, and their marks in its state.
-struct ClusterLogs {
+package struct ClusterLogs {
     private let administration: Administration
     private let nodes: [ClusterStatus.Node]
 
-    init(_ administration: Administration) async throws(CommandError) {
+    package init(_ administration: Administration) async throws(CommandError) {
         self.administration = administration
         nodes = try await ClusterStatus.take(administration).warningOfOtherClusters().nodes.sorted { $0.name < $1.name }
     }
 
     /// Asks whichever node answers.
-    func call<Request, Answer>(
+    package func call<Request, Answer>(
         _ call: AdminCall<Request, Answer>, _ request: Request
     ) async throws(CommandError) -> Answer {
         try await administration.call(call, request) { $0.code == .unsupported ? Self.noLog : nil }
@@ -63,7 +70,7 @@ struct ClusterLogs {
     ///
     /// - Returns: those warnings.
     @discardableResult
-    func markNow() async -> [Message] {
+    package func markNow() async -> [Message] {
         var marked: Set<String> = []
         await withTaskGroup(of: String?.self) { group in
             for node in nodes {
@@ -80,7 +87,8 @@ struct ClusterLogs {
     }
 
     /// Has one node mark what it has logged and counted. False if something may still lack its mark.
-    static func mark(_ node: ClusterStatus.Node, _ administration: Administration, within limit: Duration) async -> Bool
+    package static func mark(_ node: ClusterStatus.Node, _ administration: Administration, within limit: Duration) async
+        -> Bool
     {
         guard node.trouble == nil, let endpoint = node.endpoint else { return false }
         switch await administration.ask(endpoint, .disclosureMark, NoBody(), within: limit) {
@@ -114,7 +122,7 @@ struct ClusterLogs {
     /// or an outage, lines of any period may lack their marks.
     ///
     /// - Returns: the warnings, for the report itself.
-    func prepareStatistics(of period: Range<Int64>) async throws(CommandError) -> [Message] {
+    package func prepareStatistics(of period: Range<Int64>) async throws(CommandError) -> [Message] {
         let unmarked = await markNow()
         let last = try await call(.disclosureMarks, .lastOfEachLog).marks
         let absent = Self.absences(of: last, among: nodes, in: period)
@@ -128,7 +136,7 @@ struct ClusterLogs {
     ///
     /// - Parameter wereStorage: former members that the caller knows as storage nodes. Marks with reads overrule it.
     /// - Returns: also the other former members that may have been storage nodes.
-    func hidingReads(
+    package func hidingReads(
         _ gaps: [LogGap], wereStorage: [String]
     ) async throws(CommandError) -> (gaps: [LogGap], undecided: [String]) {
         let silent = Set(gaps.filter(\.isSilence).map(\.node)).subtracting(nodes.filter(\.servesClients).map(\.name))
@@ -167,7 +175,7 @@ struct ClusterLogs {
     }
 
     /// All pages as one.
-    func marks(_ request: MarksRequest) async throws(CommandError) -> MarksPage {
+    package func marks(_ request: MarksRequest) async throws(CommandError) -> MarksPage {
         var (request, whole) = (request, MarksPage())
         repeat {
             let page = try await call(.disclosureMarks, request)
@@ -177,7 +185,9 @@ struct ClusterLogs {
         return whole
     }
 
-    func search(_ request: LogSearchRequest, _ take: ([Document]) -> Void) async throws(CommandError) -> [LogGap] {
+    package func search(_ request: LogSearchRequest, _ take: ([Document]) -> Void) async throws(CommandError)
+        -> [LogGap]
+    {
         try await walk(.disclosureSearch, take) { place in
             var request = request
             request.from = place
@@ -185,7 +195,7 @@ struct ClusterLogs {
         }
     }
 
-    func verify(_ take: ([Document]) -> Void) async throws(CommandError) -> [LogGap] {
+    package func verify(_ take: ([Document]) -> Void) async throws(CommandError) -> [LogGap] {
         try await walk(.disclosureVerify, take) { LogVerifyRequest(from: $0) }
     }
 

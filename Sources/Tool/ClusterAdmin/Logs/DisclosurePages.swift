@@ -4,7 +4,7 @@ import JSON
 import Tabular
 
 /// The lines that a search finds as text, piece by piece, so that memory does not grow with their number.
-struct DisclosurePages {
+package struct DisclosurePages {
     private let format: OutputFormat
     private let columns: [Table.Column]
     private let terminal = Terminal.current()
@@ -13,7 +13,7 @@ struct DisclosurePages {
     /// CSV begins with a byte order mark, and no text in it is a formula.
     private let isForSpreadsheet: Bool
     /// Cells of other CSV that a spreadsheet would take for formulas.
-    private(set) var formulas = 0
+    package private(set) var formulas = 0
 
     private static let schema = "kho.disclosure.search/1"
 
@@ -23,7 +23,7 @@ struct DisclosurePages {
         "purpose", "case", "endUser", "signed", "selection", "records", "keysNotFound", "keys", "persons",
     ]
 
-    init(format: OutputFormat, showsKeys: Bool, isForSpreadsheet: Bool) {
+    package init(format: OutputFormat, showsKeys: Bool, isForSpreadsheet: Bool) {
         (self.format, self.isForSpreadsheet) = (format, isForSpreadsheet)
         let always: [Table.Column] = [
             .init("TIME", "time", .time), .init("NODE", "node"), .init("EVENT", "event"), .init("BY", "by"),
@@ -35,13 +35,13 @@ struct DisclosurePages {
     }
 
     /// The row with the members that only a table has.
-    static func shown(_ row: Document) -> Document {
+    package static func shown(_ row: Document) -> Document {
         .object(
-            (row.members ?? []) + [.init("by", .string(DisclosureCommand.consumer(row["principal"]?.string ?? "")))])
+            (row.members ?? []) + [.init("by", .string(consumer(row["principal"]?.string ?? "")))])
     }
 
     /// What is to be printed now.
-    mutating func take(_ rows: [Document]) -> String {
+    package mutating func take(_ rows: [Document]) -> String {
         guard !rows.isEmpty else { return "" }
         defer { isEmpty = false }
         switch format {
@@ -67,7 +67,7 @@ struct DisclosurePages {
     }
 
     /// What comes after the last line.
-    mutating func end(gaps: [LogGap]) -> String {
+    package mutating func end(gaps: [LogGap]) -> String {
         switch format {
         case .table:
             return isEmpty ? Table(columns: columns, rows: []).page(&widths, colours: terminal.coloursOutput) : ""
@@ -88,4 +88,7 @@ struct DisclosurePages {
         case .yaml: YAMLWriter.text(["schema": .string(Self.schema)])
         }
     }
+
+    /// `agency/system` of a consumer; any other principal as it is.
+    package static func consumer(_ principal: String) -> String { String(principal.trimmingPrefix("consumer/")) }
 }

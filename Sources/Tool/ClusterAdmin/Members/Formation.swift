@@ -5,23 +5,23 @@ import Core
 import KhoClient
 
 /// Forms clusters and adds members, with a line on the standard error for each step. Every step can be repeated: what is done already stays done.
-struct Formation {
+package struct Formation {
     let administration: Administration
     /// Shows a step.
-    let tell: @Sendable (String) -> Void
+    package let tell: @Sendable (String) -> Void
 
-    init(_ administration: Administration, tell: @escaping @Sendable (String) -> Void = { StandardStreams.tell(.relayed($0)) }) {
+    package init(_ administration: Administration, tell: @escaping @Sendable (String) -> Void = { StandardStreams.tell(.relayed($0)) }) {
         self.administration = administration
         self.tell = tell
     }
 
     /// The node at an administration port.
-    func identify(_ endpoint: Endpoint) async throws(CommandError) -> IdentifiedNode {
+    package func identify(_ endpoint: Endpoint) async throws(CommandError) -> IdentifiedNode {
         IdentifiedNode(endpoint: endpoint, identity: try await administration.only(endpoint).call(.nodeIdentify))
     }
 
     /// Gives each voter its place, begins the catalogue and waits for a leader. The cluster's id, and whether the catalogue was begun by this call.
-    func form(_ voters: [IdentifiedNode]) async throws(CommandError) -> (clusterID: String, begun: Bool) {
+    package func form(_ voters: [IdentifiedNode]) async throws(CommandError) -> (clusterID: String, begun: Bool) {
         for node in voters { tell("\(node.name)  \(node.endpoint)  \(node.role) node, version \(node.version)\(node.place == nil ? "" : ", already a member")") }
         var begun: [ClusterMember]?
         if let placed = voters.first(where: { $0.place != nil }) {
@@ -67,7 +67,7 @@ struct Formation {
 
     /// Adds a node without a vote to the cluster that `administration` reaches, and gives it its place. A node that was added before with the same data directory is
     /// left as it is; one with a new data directory takes the place of the old one. Its number, and whether it has got a vote since.
-    func add(learner node: IdentifiedNode) async throws(CommandError) -> (number: Int64, isVoter: Bool) {
+    package func add(learner node: IdentifiedNode) async throws(CommandError) -> (number: Int64, isVoter: Bool) {
         // Before anything changes: a member that never comes would count as one that is down.
         if let place = node.place, place.clusterID != (try await administration.call(.nodeStatus).identity.place?.clusterID) {
             throw CommandError(
@@ -107,7 +107,7 @@ struct Formation {
 
     /// Raises a cluster without datasets to the newest level that these nodes know. One that is in use keeps its way back to the release before. The
     /// cluster's level then.
-    func raiseLevel(for nodes: [IdentifiedNode]) async throws(CommandError) -> Int64 {
+    package func raiseLevel(for nodes: [IdentifiedNode]) async throws(CommandError) -> Int64 {
         let newest = nodes.map(\.newestLevel).min() ?? 0
         // Release 0.1.0 has level 0, and does not say so.
         let level = try await administration.call(.nodeStatus).identity.level ?? 0

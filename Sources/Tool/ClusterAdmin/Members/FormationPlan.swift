@@ -5,12 +5,18 @@ import KhoClient
 import Localization
 
 /// A node as it says of itself on its administration port (`node.identify`).
-@dynamicMemberLookup struct IdentifiedNode: Equatable, Sendable {
+@dynamicMemberLookup package struct IdentifiedNode: Equatable, Sendable {
     /// Where it was asked.
-    var endpoint: Endpoint
+    package var endpoint: Endpoint
     var identity: NodeDescription
 
-    subscript<Value>(dynamicMember member: KeyPath<NodeDescription, Value>) -> Value { identity[keyPath: member] }
+    /// The node that gave this description at this address.
+    package init(endpoint: Endpoint, identity: NodeDescription) {
+        self.endpoint = endpoint
+        self.identity = identity
+    }
+
+    package subscript<Value>(dynamicMember member: KeyPath<NodeDescription, Value>) -> Value { identity[keyPath: member] }
 
     /// As a first member of a cluster, with its number there.
     func member(number: Int64) -> FormRequest.Member {
@@ -19,14 +25,15 @@ import Localization
 }
 
 /// How a cluster is formed of nodes: its id, and the first membership, which every voter is given alike.
-struct FormationPlan: Equatable, Sendable {
+package struct FormationPlan: Equatable, Sendable {
     var clusterID: String
     /// As `cluster.form` takes them, by number.
     var members: [FormRequest.Member]
     /// Voters that have no place yet, with their numbers.
     var waiting: [(node: IdentifiedNode, number: Int64)]
 
-    static func == (a: FormationPlan, b: FormationPlan) -> Bool {
+    /// Compares all members; tuples keep the compiler from doing so.
+    package static func == (a: FormationPlan, b: FormationPlan) -> Bool {
         a.clusterID == b.clusterID && a.members == b.members && a.waiting.elementsEqual(b.waiting) { $0.node == $1.node && $0.number == $1.number }
     }
 
@@ -73,7 +80,7 @@ struct FormationPlan: Equatable, Sendable {
     /// Throws if a second cluster would begin among the nodes of another.
     ///
     /// - Parameter running: the cluster that answers at `addresses`, those of the settings, if no voter has a place yet.
-    static func checkAlone(
+    package static func checkAlone(
         _ voters: [IdentifiedNode], _ learners: [IdentifiedNode], running: ClusterStatus?, at addresses: [Endpoint]
     ) throws(CommandError) {
         for node in learners {

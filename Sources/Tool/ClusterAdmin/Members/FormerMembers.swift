@@ -7,7 +7,7 @@ import Localization
 import NodeFiles
 
 /// What is left of a cluster, as its members say before a node begins a new one with its data.
-struct FormerMembers {
+package struct FormerMembers {
     /// What is at a member's administration address.
     enum Finding: Equatable, Sendable {
         case answered(NodePosition)
@@ -34,7 +34,7 @@ struct FormerMembers {
     let members: [Member]
 
     /// Asks all members at a time, with the certificate of the node that is to begin the new cluster.
-    static func ask(
+    package static func ask(
         _ cluster: FormerCluster, as configuration: NodeConfiguration, timeout: TimeSpan
     ) async -> FormerMembers {
         EventLoops.use(1)
@@ -84,7 +84,7 @@ struct FormerMembers {
     private static func names(_ members: [Member]) -> String { members.map(\.name).joined(separator: ", ") }
 
     /// A line for each member.
-    var lines: [Message] {
+    package var lines: [Message] {
         members.map { "\($0.name)  \($0.member.adminAddress)  \(state(of: $0))" }
     }
 
@@ -120,7 +120,7 @@ struct FormerMembers {
     }
 
     /// Why this node, which is stopped, must not be recovered; nil if nothing speaks against it.
-    func obstacle(toRecovering node: String) -> CommandError? {
+    package func obstacle(toRecovering node: String) -> CommandError? {
         if let rival = rival(of: node) { return rival }
         let others = remaining.filter { !$0.name.utf8.elementsEqual(node.utf8) }
         let membership = cluster.membership
@@ -150,7 +150,7 @@ struct FormerMembers {
     /// Why a backup must not be restored to this node; nil if nothing speaks against it. Only a node that takes the
     /// name or the address of a member which is gone would be mistaken for a part of what still runs. Any other is a
     /// trial.
-    func obstacle(toRestoring node: String, at address: String) -> CommandError? {
+    package func obstacle(toRestoring node: String, at address: String) -> CommandError? {
         let replaces = members.contains {
             !$0.runs && ($0.name.utf8.elementsEqual(node.utf8) || $0.member.adminAddress == address)
         }
@@ -163,7 +163,7 @@ struct FormerMembers {
     }
 
     /// What must be known of the members that run, if the command goes on.
-    var warning: Message? {
+    package var warning: Message? {
         let running = members.filter(\.runs)
         guard !running.isEmpty else { return nil }
         return "khod still runs on \(Self.names(running)): stop it there before this node starts, except in a trial"

@@ -3,12 +3,12 @@ import Console
 import KhoClient
 
 /// Takes a node out of its offices for maintenance, and puts it back.
-enum NodeDraining {
+package enum NodeDraining {
     /// Tells the node, and waits until it leads no more and has no clients, as far as others can take them.
-    static func change(_ node: String, isOn: Bool, _ cluster: ClusterOptions) async throws -> Report {
-        let administration = try await NodeCommand.only(node, cluster)
+    package static func change(_ node: String, isOn: Bool, _ access: ClusterAccess) async throws -> Report {
+        let administration = try await access.administration(of: node)
         let name = try await administration.call(.nodeStatus, target: .verbatim(node)).identity.name
-        let look = isOn ? try? await NodeCommand.look(at: administration, cluster) : nil
+        let look = isOn ? try? await access.status(at: administration) : nil
         let member = look?.nodes.first { $0.name.utf8.elementsEqual(name.utf8) }
         try look?.checkOneCluster()
         if let member, let warning = try look?.checkDrain(of: member) { StandardStreams.warn(warning) }

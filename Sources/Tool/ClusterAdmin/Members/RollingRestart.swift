@@ -6,23 +6,30 @@ import KhoClient
 import Localization
 
 /// Has nodes restart one after the other, so that the cluster serves all the time.
-struct RollingRestart {
+package struct RollingRestart {
     let administration: Administration
     /// How long a node may take to come back, and a leader to hand over.
     let patience: TimeSpan
     /// Is given a line about each step.
     let tell: (String) -> Void
 
+    /// Restarts nothing until `run`.
+    package init(administration: Administration, patience: TimeSpan, tell: @escaping (String) -> Void) {
+        self.administration = administration
+        self.patience = patience
+        self.tell = tell
+    }
+
     private static let pollMilliseconds = 100
 
     /// What became of one node: `{name, role, from, version, seconds}`.
-    typealias Row = Document
+    package typealias Row = Document
 
     /// Restarts these members, all if none is named.
     ///
     /// - Throws: before anything has happened, if a voter does not follow or a node cannot be restarted this way; later, if a
     ///   node is not back in time. The others go on as they are then.
-    func run(_ names: [String]) async throws -> [Row] {
+    package func run(_ names: [String]) async throws -> [Row] {
         do { return try await round(names) } catch var error as CommandError {
             // The only node that was asked may be the one that another command restarts.
             if error.number == CommandError.unreachableNumber {

@@ -7,7 +7,7 @@ extension ClusterStatus {
     var statusReport: Report { statusReport(since: nil) }
 
     /// - Parameter before: a look at the same cluster some seconds ago, for what nodes do in a second.
-    func statusReport(since before: ClusterStatus?) -> Report {
+    package func statusReport(since before: ClusterStatus?) -> Report {
         let rows = nodes.map { row($0, since: before) }
         let queries = nodes.count { !$0.isVoter && $0.servesClients }
         let learners = nodes.count - voters.count - queries
@@ -99,21 +99,21 @@ extension ClusterStatus {
         (node.answer?.alarms ?? []).filter { $0 != "DEAF" } + (isDeaf(node) ? ["DEAF"] : [])
     }
 
-    static func counted(_ number: Int, _ noun: String) -> String { "\(number) \(noun)\(number == 1 ? "" : "s")" }
+    package static func counted(_ number: Int, _ noun: String) -> String { "\(number) \(noun)\(number == 1 ? "" : "s")" }
 
     // MARK: Health
 
     /// A question whose answer is yes in a healthy cluster.
-    struct Check: Equatable, Sendable {
-        var name: String
-        var holds: Bool
+    package struct Check: Equatable, Sendable {
+        package var name: String
+        package var holds: Bool
         /// It holds, and will not for long unless somebody does something.
-        var warns = false
+        package var warns = false
         /// What was found.
-        var finding: String
+        package var finding: String
     }
 
-    var checks: [Check] {
+    package var checks: [Check] {
         let lagging = nodes.filter { $0.answer != nil && lag(of: $0) > Self.lagEntries }
             .map { "\($0.name) by \(HumanText.grouped(lag(of: $0)))" }
             + nodes.filter(isStale).map { "\($0.name) by \(($0.replica?.stalenessMilliseconds ?? 0) / 1_000) s" }
@@ -169,7 +169,7 @@ extension ClusterStatus {
     }
 
     /// `kho cluster health`.
-    var healthReport: Report {
+    package var healthReport: Report {
         Report(
             schema: "kho.cluster.health/1",
             body: [
@@ -184,7 +184,7 @@ extension ClusterStatus {
 
 extension Table.Column {
     /// A member's number. Files have it as `n4`, which people would take for the name of another node.
-    static var memberNumber: Table.Column {
+    package static var memberNumber: Table.Column {
         Table.Column("NODE", "node", shown: { $0["node"]?.string.map { "#" + $0.dropFirst() } })
     }
 }

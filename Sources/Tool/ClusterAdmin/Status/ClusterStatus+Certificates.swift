@@ -1,20 +1,21 @@
+import Authority
 import Core
 import KhoClient
 
 /// Certificates that expire: without new ones their holders are cut off.
 extension ClusterStatus {
     /// The certificates besides those of the nodes.
-    struct Holders: Sendable {
-        var caller: CallerCertificate?
-        var clients = ClientCertificates()
+    package struct Holders: Sendable {
+        package var caller: CallerCertificate?
+        package var clients = ClientCertificates()
     }
 
     /// Days before an expiry from which it is a warning, and from which it is a failed check: what somebody needs who
     /// was away.
-    static let warningDays: Int64 = 30, urgentDays: Int64 = 7
+    package static let warningDays: Int64 = 30, urgentDays: Int64 = 7
 
     /// The same look with the caller's files and the clients that the nodes have seen.
-    func withHolders(_ administration: Administration) async -> ClusterStatus {
+    package func withHolders(_ administration: Administration) async -> ClusterStatus {
         var look = self
         look.holders.caller = CallerCertificate(administration.tls)
         look.holders.clients = await ClientCertificates.ask(self, administration)
@@ -22,21 +23,21 @@ extension ClusterStatus {
     }
 
     /// The median of the nodes' clocks, in milliseconds since 1970. Older nodes say only the time of their log.
-    var clusterTime: Int64 {
+    package var clusterTime: Int64 {
         let clocks = nodes.compactMap { $0.identity?.time }.sorted()
         return clocks.isEmpty ? newestReplica?.logTime ?? WallClock.now() : clocks[clocks.count / 2]
     }
 
     /// Whether the nodes' clocks can be within this time. The log's time, which older nodes say, may lag by any amount.
-    func mayBeValid(from start: Int64, until end: Int64) -> Bool {
+    package func mayBeValid(from start: Int64, until end: Int64) -> Bool {
         clusterTime < end && (start <= clusterTime || nodes.allSatisfy { $0.identity?.time == nil })
     }
 
     /// Whole days by the nodes' clocks; below 0 once the time has passed.
-    func days(until end: Int64) -> Int64 { CertificateInfo.days(until: end, from: clusterTime) }
+    package func days(until end: Int64) -> Int64 { CertificateInfo.days(until: end, from: clusterTime) }
 
     /// The check of `kho cluster health`.
-    func certificates() -> Check {
+    package func certificates() -> Check {
         let own = expiring(nodes.map { ($0.name, $0.identity?.certificateEnd) })
         let authorities = expiring(nodes.map { ($0.name, $0.identity?.authorityEnd) })
         let faults = nodes.compactMap { node in

@@ -25,7 +25,7 @@ extension ClusterStatus {
     }
 
     /// What the removal of this member means for clients; nil if another query node is in service.
-    func warning(ofRemoving node: Node) -> Message? {
+    package func warning(ofRemoving node: Node) -> Message? {
         guard isOnlyQueryNode(node) else { return nil }
         return
             "no other query node is in service: without \(node.name) no client is answered until you resume or add one"

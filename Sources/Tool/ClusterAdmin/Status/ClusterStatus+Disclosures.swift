@@ -8,7 +8,9 @@ extension ClusterStatus {
     /// Marks come every ten minutes.
     static let unmarkedSecondsMax: Int64 = 3_600
 
-    static func logsDisclosures(at level: Int64) -> Bool { Level(rawValue: UInt16(clamping: level)).logsDisclosures }
+    package static func logsDisclosures(at level: Int64) -> Bool {
+        Level(rawValue: UInt16(clamping: level)).logsDisclosures
+    }
 
     private var unwritableLogs: [String] {
         nodes.compactMap { node in
@@ -41,7 +43,7 @@ extension ClusterStatus {
 
     /// Whether the log begins with this level. Throws if it does and a node could not write it, since that node would
     /// refuse all reads of personal data.
-    func beginsDisclosures(at next: Int64) throws(CommandError) -> Bool {
+    package func beginsDisclosures(at next: Int64) throws(CommandError) -> Bool {
         guard !Self.logsDisclosures(at: level), Self.logsDisclosures(at: next) else { return false }
         guard unwritableLogs.isEmpty else {
             throw .checkFailed(

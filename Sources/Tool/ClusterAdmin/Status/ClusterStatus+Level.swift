@@ -5,7 +5,7 @@ import Localization
 /// The cluster's level: what entries of its log make, and so which releases can run its nodes.
 extension ClusterStatus {
     /// The highest that a member names, since no level falls. Nodes of the first release name none and have level 0.
-    var level: Int64 { nodes.compactMap { $0.identity?.level }.max() ?? 0 }
+    package var level: Int64 { nodes.compactMap { $0.identity?.level }.max() ?? 0 }
 
     /// The newest level that a member knows which answers.
     var newestLevel: Int64 { nodes.compactMap { $0.identity?.newestLevel }.max() ?? 0 }
@@ -24,7 +24,7 @@ extension ClusterStatus {
     }
 
     /// Throws if one of these members does not know the cluster's level: waiting for it is of no use.
-    func checkLevelIsKnown(by members: [Node]) throws(CommandError) {
+    package func checkLevelIsKnown(by members: [Node]) throws(CommandError) {
         let old = members.filter(lacksLevel), names = old.map(\.name).joined(separator: ", ")
         guard !old.isEmpty else { return }
         throw .checkFailed(
@@ -52,7 +52,7 @@ extension ClusterStatus {
 
     /// The level to which `kho cluster upgrade` raises the cluster; nil if it has it already. Throws if a member is known
     /// not to take part: what others have heard of those that do not answer, the leader knows.
-    func nextLevel(without: [String]) throws(CommandError) -> Int64? {
+    package func nextLevel(without: [String]) throws(CommandError) -> Int64? {
         for name in without { _ = try member(name) }
         guard newestLevel > level else { return nil }
         // Only a member that is down can be left out: one that runs would drop out of the cluster.

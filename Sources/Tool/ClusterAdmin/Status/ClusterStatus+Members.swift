@@ -4,7 +4,7 @@ import KhoClient
 import Localization
 
 /// Why a change of the members, or of their offices, is not made.
-struct Obstacle: Error {
+package struct Obstacle: Error {
     enum Kind {
         /// The command names the wrong member. A node would answer with this code.
         case mistake(ErrorCode)
@@ -36,7 +36,7 @@ struct Obstacle: Error {
 
 /// What is checked before the members change. The leader checks the quorum again when it makes the change.
 extension ClusterStatus {
-    func checkPromotion(of name: String) throws(Obstacle) {
+    package func checkPromotion(of name: String) throws(Obstacle) {
         let node = try named(name)
         if let refusal = refusal(ofDirectoryOf: node) { throw Obstacle(kind: .lasting, error: refusal) }
         guard !node.isVoter else { return }
@@ -46,17 +46,17 @@ extension ClusterStatus {
     }
 
     /// What to say of a member that has its vote already, and cannot use it.
-    func warning(ofPromoting node: Node) -> Message? {
+    package func warning(ofPromoting node: Node) -> Message? {
         guard node.isVoter, !takesPart(node), let reason = unfitness(of: node) else { return nil }
         return "\(node.name) cannot vote: \(reason)"
     }
 
     /// Whether the member leads, and another voter can take over.
-    func canHandOver(_ name: String) -> Bool {
+    package func canHandOver(_ name: String) -> Bool {
         leader?.name == name && successors.contains { unfitness(of: $0) == nil }
     }
 
-    func checkRemoval(of name: String) throws(Obstacle) {
+    package func checkRemoval(of name: String) throws(Obstacle) {
         let node = try named(name)
         let others = voters.filter { $0.name != node.name }
         guard !others.isEmpty else {
@@ -66,7 +66,7 @@ extension ClusterStatus {
         try checkRemaining(others, without: node)
     }
 
-    func checkReplacement(of name: String, by successor: String) throws(Obstacle) {
+    package func checkReplacement(of name: String, by successor: String) throws(Obstacle) {
         if (try? member(name)) == nil, (try? member(successor))?.isVoter == true {
             var obstacle = unknown(name)
             obstacle.error.details = ["\(successor) is a voter: if it has replaced \(name), nothing is left to do"]
@@ -88,7 +88,7 @@ extension ClusterStatus {
     }
 
     /// - Parameter name: nil for the most suitable voter.
-    func checkTransfer(to name: String?) throws(Obstacle) {
+    package func checkTransfer(to name: String?) throws(Obstacle) {
         guard let name else {
             try checkLeader()
             guard successors.isEmpty else { return }
@@ -117,7 +117,7 @@ extension ClusterStatus {
     }
 
     /// Throws if the leader does not hear a member that is not left out: only a member can say which levels it knows.
-    func checkAllAreHeard(without: [String]) throws(Obstacle) {
+    package func checkAllAreHeard(without: [String]) throws(Obstacle) {
         try checkLeader()
         guard let node = nodes.first(where: { !takesPart($0) && !without.contains($0.name) }) else { return }
         throw .unavailable(
@@ -131,7 +131,7 @@ extension ClusterStatus {
     /// - Parameters:
     ///   - addresses: the context's administration addresses.
     ///   - successor: a learner that gets the member's vote.
-    func checkContext(
+    package func checkContext(
         _ context: String, _ addresses: [Endpoint], without name: String, successor: String? = nil
     ) throws(Obstacle) {
         let named = nodes.filter { node in
@@ -226,13 +226,13 @@ extension ClusterStatus {
 
 extension Administration {
     /// How long a change of the members may take, and how long an obstacle gets to pass.
-    static let memberPatience = Duration.seconds(15)
+    package static let memberPatience = Duration.seconds(15)
 
     /// Looks at the cluster until `check` finds no obstacle, or one that will not pass in time.
     ///
     /// - Parameter isConfirmed: whether the change would be sent. A mistake then ends with the number and the exit
     ///   status of the node's refusal, and otherwise as wrong usage.
-    func look(
+    package func look(
         isConfirmed: Bool = true, passing check: (ClusterStatus) throws(Obstacle) -> Void
     ) async throws(CommandError) -> ClusterStatus {
         let end = self.end(atLeast: Self.memberPatience)

@@ -5,7 +5,7 @@ import Localization
 /// Whether a node's state may be replaced. Nothing takes back the mark that a state is damaged.
 extension ClusterStatus {
     /// Throws unless another member can send this one a state. A state that is marked already has nothing to lose.
-    func checkRebuild(of name: String) throws(CommandError) {
+    package func checkRebuild(of name: String) throws(CommandError) {
         let node = try member(name)
         if let refusal = refusal(ofDirectoryOf: node) { throw refusal }
         guard node.answer?.damage == nil else { return }
@@ -25,7 +25,7 @@ extension ClusterStatus {
     }
 
     /// Why the member cannot take part with the data directory that it has; no new state and no vote changes that.
-    func refusal(ofDirectoryOf node: Node) -> CommandError? {
+    package func refusal(ofDirectoryOf node: Node) -> CommandError? {
         if isRefusedAsCopy(node) {
             return CommandError(
                 ErrorCode.refused.rawValue, "\(node.name) is refused because its data directory was copied or put back",

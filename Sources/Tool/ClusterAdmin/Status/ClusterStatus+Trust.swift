@@ -22,12 +22,12 @@ extension NodeDescription {
 /// Which authorities the nodes and the caller trust.
 extension ClusterStatus {
     /// The members that are known not to trust the authority.
-    func distrusting(_ authority: NodeDescription.Authority) -> [Node] {
+    package func distrusting(_ authority: NodeDescription.Authority) -> [Node] {
         nodes.filter { $0.identity?.trusts(authority) == false }
     }
 
     /// Those that the caller or a node trusts, each once, the newest first.
-    var authorities: [NodeDescription.Authority] {
+    package var authorities: [NodeDescription.Authority] {
         var known: Set<String> = []
         return (callersAuthorities + nodes.flatMap { $0.identity?.trusted ?? [] })
             .filter { known.insert($0.fingerprint).inserted }.sorted { $0.start > $1.start }

@@ -6,27 +6,27 @@ import KhoClient
 import Localization
 
 /// How the members of a cluster are, as each says of itself at about the same moment.
-struct ClusterStatus: Sendable {
+package struct ClusterStatus: Sendable {
     /// One member.
-    struct Node: Sendable {
-        var member: ClusterMember
+    package struct Node: Sendable {
+        package var member: ClusterMember
         /// What it says of itself, or why it says nothing.
         var status: Result<NodeStatus, KhoError>
         /// It answers under its name, but has no place in any cluster. `status` is a failure then.
         var hasEmptyDirectory = false
 
-        var name: String { member.name }
-        var isVoter: Bool { member.isVoter }
-        var servesClients: Bool { member.servesClients }
+        package var name: String { member.name }
+        package var isVoter: Bool { member.isVoter }
+        package var servesClients: Bool { member.servesClients }
         /// Its administration port; nil if that is not `host:port`.
-        var endpoint: Endpoint? { Endpoint(member.admin) }
-        var answer: NodeStatus? { try? status.get() }
-        var identity: NodeDescription? { answer?.identity }
+        package var endpoint: Endpoint? { Endpoint(member.admin) }
+        package var answer: NodeStatus? { try? status.get() }
+        package var identity: NodeDescription? { answer?.identity }
         /// Nil if it does not answer, or has lost its state.
-        var replica: NodeStatus.Replica? { answer?.replica }
+        package var replica: NodeStatus.Replica? { answer?.replica }
 
         /// Why it does not answer, in a few words.
-        var trouble: String? {
+        package var trouble: String? {
             guard case let .failure(error) = status else { return nil }
             switch error {
             // The endpoint stands beside it anyway.
@@ -40,15 +40,15 @@ struct ClusterStatus: Sendable {
         }
     }
 
-    var nodes: [Node]
-    var clusterName: String
-    var clusterID: String
+    package var nodes: [Node]
+    package var clusterName: String
+    package var clusterID: String
     /// When the answers had come.
     var taken = MonotonicTime.now()
     /// Empty until `withHolders`.
-    var holders = Holders()
+    package var holders = Holders()
     /// Which cluster has answered at which address: the nodes above are the members of one of them.
-    var sightings = ClusterSightings()
+    package var sightings = ClusterSightings()
 
     /// Entries that a node may be behind the newest commit before it is called lagging. A storage node shows up to 16,384 at once, while others come.
     static let lagEntries: Int64 = 50_000
@@ -59,7 +59,7 @@ struct ClusterStatus: Sendable {
     /// Asks the nodes of the settings who belongs to the cluster, and each member how it is.
     ///
     /// - Parameter isBrief: for a caller that needs the membership alone. Slow members may then seem not to answer.
-    static func take(_ administration: Administration, isBrief: Bool = false) async throws(CommandError) -> ClusterStatus {
+    package static func take(_ administration: Administration, isBrief: Bool = false) async throws(CommandError) -> ClusterStatus {
         var survey = await administration.survey(isBrief: isBrief)
         var look = try ClusterStatus(survey, of: administration.endpoints)
         let end = ContinuousClock.now + min(settling, administration.lookLimit / 2)
@@ -72,10 +72,10 @@ struct ClusterStatus: Sendable {
     }
 
     /// Throws what a change would be refused with, for a command that looks before it asks or acts.
-    func checkOneCluster() throws(CommandError) { try ContextWatch.admit(sightings, isChange: true) }
+    package func checkOneCluster() throws(CommandError) { try ContextWatch.admit(sightings, isChange: true) }
 
     /// The same look, after a warning if the addresses answer as different clusters or as a former one.
-    func warningOfOtherClusters() -> ClusterStatus {
+    package func warningOfOtherClusters() -> ClusterStatus {
         try? ContextWatch.admit(sightings, isChange: false)
         return self
     }
@@ -115,7 +115,7 @@ struct ClusterStatus: Sendable {
     // MARK: What follows from it
 
     /// The member of this name.
-    func member(_ name: String) throws(CommandError) -> Node {
+    package func member(_ name: String) throws(CommandError) -> Node {
         guard let found = nodes.first(where: { $0.name.utf8.elementsEqual(name.utf8) }) else { throw noMember(name) }
         return found
     }
@@ -124,15 +124,15 @@ struct ClusterStatus: Sendable {
         .usage("there is no member \"\(name)\"; the members are \(nodes.map(\.name).joined(separator: ", "))", remedy: "kho member list")
     }
 
-    var voters: [Node] { nodes.filter(\.isVoter) }
+    package var voters: [Node] { nodes.filter(\.isVoter) }
     var answeringVoters: Int { voters.filter { $0.answer != nil }.count }
     var majority: Int { voters.count / 2 + 1 }
     /// Whether a majority of the voters answers the caller. `commits` says whether they work together.
     var hasQuorum: Bool { answeringVoters >= majority }
     /// As `1 of 3 voters answers`.
-    var answering: String { "\(answeringVoters) of \(voters.count) voters \(answeringVoters == 1 ? "answers" : "answer")" }
+    package var answering: String { "\(answeringVoters) of \(voters.count) voters \(answeringVoters == 1 ? "answers" : "answer")" }
     /// Who calls itself the leader in the newest term, if a majority answers at all.
-    var leader: Node? {
+    package var leader: Node? {
         nodes.filter { $0.answer?.isLeader == true }.max { $0.replica?.term ?? 0 < $1.replica?.term ?? 0 }
     }
     /// Who can go on with most if the others are lost (kho node recover): the log of the newest term counts, then the longer one.

@@ -4,26 +4,26 @@ import KhoClient
 
 /// Compares what nodes say of their datasets, which is comparable at equal log indexes only: answers are collected until there is an index that every
 /// node has spoken of. While writes go on no two nodes may ever be seen at the same one; then it is a mark, some ten seconds old.
-struct DigestComparison: Sendable {
+package struct DigestComparison: Sendable {
     /// The nodes' names.
     let nodes: [String]
     /// By node: what it said of what it was then, by index; and of marks before.
     private var answers: [String: [Int64: [Digests.Dataset]]] = [:]
     private var marks: [String: [Int64: [Digests.Dataset]]] = [:]
     /// Whether a mark will do, where the nodes were at no index at the same time.
-    var takesMarks = false
+    package var takesMarks = false
 
-    init(nodes: [String]) { self.nodes = nodes }
+    package init(nodes: [String]) { self.nodes = nodes }
 
     /// Takes a node's answer to `cluster.figures`: what it is now, and what it was at its last marks, which are the same indexes on all nodes. (A node of a version before
     /// them tells none.)
-    mutating func take(_ answer: NodeDigests, from node: String) {
+    package mutating func take(_ answer: NodeDigests, from node: String) {
         for mark in answer.marks ?? [] { marks[node, default: [:]][mark.appliedIndex] = mark.datasets }
         answers[node, default: [:]][answer.now.appliedIndex] = answer.now.datasets
     }
 
     /// The newest index at which every node was seen; otherwise, if that will do, the newest mark that all have passed.
-    var commonIndex: Int64? { common(answers) ?? (takesMarks ? common(marks) : nil) }
+    package var commonIndex: Int64? { common(answers) ?? (takesMarks ? common(marks) : nil) }
     /// Whether that is a mark.
     var isMark: Bool { common(answers) == nil && commonIndex != nil }
 
@@ -34,14 +34,14 @@ struct DigestComparison: Sendable {
     }
 
     /// One dataset on all nodes.
-    struct Row: Equatable, Sendable {
-        var code: String
+    package struct Row: Equatable, Sendable {
+        package var code: String
         /// What most nodes say; nil if most do not know the dataset.
-        var usual: Digests.Dataset?
+        package var usual: Digests.Dataset?
         /// The nodes that say something else.
         var different: [String]
 
-        var isEqual: Bool { different.isEmpty }
+        package var isEqual: Bool { different.isEmpty }
 
         var document: Document {
             [
@@ -52,7 +52,7 @@ struct DigestComparison: Sendable {
     }
 
     /// The datasets at that index. A dataset that a node does not know counts as a difference.
-    var rows: [Row] {
+    package var rows: [Row] {
         guard let index = commonIndex else { return [] }
         let answers = isMark ? marks : answers
         var codes: [String] = []

@@ -4,25 +4,25 @@ import KhoClient
 
 /// The rescans of all nodes that one `kho cluster verify` waits for: each node reads its stored records again and compares them with what it keeps
 /// of them. A difference is that node's own damage, whatever the others say.
-struct RescanRound: Sendable {
+package struct RescanRound: Sendable {
     /// The nodes' names.
     let nodes: [String]
     /// By node: what `cluster.rescan` said last.
     private var answers: [String: RescanStatus] = [:]
 
-    init(nodes: [String]) { self.nodes = nodes }
+    package init(nodes: [String]) { self.nodes = nodes }
 
     /// Takes a node's answer to `cluster.rescan`.
-    mutating func take(_ answer: RescanStatus, from node: String) { answers[node] = answer }
+    package mutating func take(_ answer: RescanStatus, from node: String) { answers[node] = answer }
 
     /// Whether no rescan is under way any more.
     var isOver: Bool { nodes.allSatisfy { answers[$0]?.state == .ended || answers[$0]?.state == .failed } }
 
     /// Nodes whose rescan is under way.
-    var running: [String] { nodes.filter { answers[$0]?.state == .running } }
+    package var running: [String] { nodes.filter { answers[$0]?.state == .running } }
 
     /// Records read so far, and in all, of every node together.
-    var examined: (done: Int, total: Int) {
+    package var examined: (done: Int, total: Int) {
         var done: Int64 = 0
         var total: Int64 = 0
         for node in nodes {

@@ -2,12 +2,18 @@ import Console
 import KhoClient
 
 /// What `kho cluster verify` found: the comparison of the nodes with each other, and of each with its own stored bytes.
-struct VerifyReport: Sendable {
+package struct VerifyReport: Sendable {
     var comparison: DigestComparison
     /// nil if it was not asked for.
-    var rescans: RescanRound?
+    package var rescans: RescanRound?
 
-    var report: Report {
+    /// The report on a finished comparison.
+    package init(comparison: DigestComparison, rescans: RescanRound? = nil) {
+        self.comparison = comparison
+        self.rescans = rescans
+    }
+
+    package var report: Report {
         let index = comparison.commonIndex
         let nodes = comparison.nodes
         let datasets = comparison.rows.map { row -> Document in
@@ -33,7 +39,7 @@ struct VerifyReport: Sendable {
     }
 
     /// What is wrong, a line each; empty if nothing is.
-    var findings: [String] {
+    package var findings: [String] {
         let different = comparison.rows.filter { !$0.isEqual }.map { row in
             "\(row.code)  differs on \(row.different.joined(separator: ", "))"
         }
@@ -41,14 +47,14 @@ struct VerifyReport: Sendable {
     }
 
     /// What is to be done about it: a node whose stored records are damaged rebuilds itself; one that only differs has to be told.
-    var remedy: String {
+    package var remedy: String {
         let different = comparison.rows.flatMap(\.different)
         guard let node = different.first, different.allSatisfy({ $0 == node }) else { return "kho cluster status" }
         return "kho node rebuild \(node) --yes"
     }
 
     /// In one sentence.
-    var verdict: String {
+    package var verdict: String {
         let count = comparison.rows.filter { !$0.isEqual }.count
         var parts: [String] = []
         if count > 0 { parts.append("\(ClusterStatus.counted(count, "dataset")) \(count == 1 ? "differs" : "differ") between nodes") }

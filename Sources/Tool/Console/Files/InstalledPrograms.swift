@@ -1,25 +1,24 @@
-import Console
 import Core
 import Glibc
 
 /// Kho's programs beside this one: in `/usr/lib/kho`, or in a build folder.
-enum InstalledPrograms {
+package enum InstalledPrograms {
     /// This program, without symbolic links.
-    static let own = SymbolicLinks.resolved("/proc/self/exe") ?? "./kho"
-    static let folder = String(SymbolicLinks.split(own).folder.dropLast())
+    package static let own = SymbolicLinks.resolved("/proc/self/exe") ?? "./kho"
+    package static let folder = String(SymbolicLinks.split(own).folder.dropLast())
 
     /// How a person calls this program: by its name if the shell finds it so.
-    static var command: String {
+    package static var command: String {
         let candidates = (Environment.value("PATH") ?? "").utf8.split(separator: UInt8(ascii: ":"))
             .map { String(Substring($0)) + "/kho" }
         return candidates.first { access($0, X_OK) == 0 }.flatMap(SymbolicLinks.resolved) == own ? "kho" : own
     }
 
-    static func path(_ name: String) -> String { "\(folder)/\(name)" }
-    static func has(_ name: String) -> Bool { access(path(name), X_OK) == 0 }
+    package static func path(_ name: String) -> String { "\(folder)/\(name)" }
+    package static func has(_ name: String) -> Bool { access(path(name), X_OK) == 0 }
 
     /// Throws unless all are there. Each is in the Debian package of its name.
-    static func expect(_ names: String...) throws(CommandError) {
+    package static func expect(_ names: String...) throws(CommandError) {
         let missing = names.filter { !has($0) }.joined(separator: ", ")
         guard missing.isEmpty else {
             throw .file(

@@ -140,3 +140,20 @@ package struct Settings: Equatable, Sendable {
         ])
     }
 }
+
+extension Settings {
+    /// The settings from these flags, the variables, the context and the system's file.
+    package static func current(_ reach: Reach, contextName: String?) throws(CommandError) -> Settings {
+        var contexts = ContextFile(path: "contexts.toml")
+        if let path = contextFile() { contexts = try ContextFile.load(path) }
+        return try resolve(flags: reach, contextName: contextName, contexts: contexts, system: try ContextFile.load(systemFile))
+    }
+
+    /// The path of the contexts file; throws if the user has no home.
+    package static func requiredContextFile() throws(CommandError) -> String {
+        guard let path = Settings.contextFile() else {
+            throw .configuration("HOME is not set, so there is no place for contexts", remedy: "export KHO_CONTEXT_FILE=FILE")
+        }
+        return path
+    }
+}

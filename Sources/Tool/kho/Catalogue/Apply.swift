@@ -1,5 +1,6 @@
 import ArgumentParser
 import Catalogue
+import ClusterAdmin
 import Console
 import KhoClient
 import Localization
@@ -57,7 +58,6 @@ struct ApplyOptions: ParsableArguments {
         let changes = try files.changes(only: kind)
         guard !dryRun else { return try await preview(changes, cluster, output) }
         let administration = try cluster.administration()
-        if changes.contains(where: \.needsIndexes), let look = try? await ClusterStatus.take(administration) { try look.checkIndexesAreKnown() }
         let outcome = await ChangeRun(administration).apply(changes)
         if outcome.failure == nil || outcome.changed > 0 { output.print(outcome) }
         outcome.tellWidened(by: changes)

@@ -1,9 +1,11 @@
 import ArgumentParser
 import Catalogue
+import ClusterAdmin
 import Console
 import Core
 import Glibc
 import KhoClient
+import Transfer
 
 /// `kho catalogue`
 struct CatalogueCommand: ParsableCommand {
@@ -60,7 +62,7 @@ struct CatalogueFolder {
             guard lstat(file, &status) == 0 else { continue }
             try ProtectedFiles.check(file, settings: settings)
             guard !replacing else { continue }
-            let other = ProtectedFiles.unusedName("catalogue", "")
+            let other = Paths.unusedName("catalogue", "")
             throw .usage(
                 "\(file) exists; only --force replaces it", remedy: "kho catalogue export --to \(shell: other)")
         }
@@ -73,7 +75,7 @@ struct CatalogueFolder {
 
     /// Whether the file is as an export wrote it.
     private static func isExported(_ file: String) -> Bool {
-        guard ProtectedFiles.hasContents(file), let bytes = try? FileAccess.bytes(file),
+        guard Paths.hasContents(file), let bytes = try? FileAccess.bytes(file),
             let end = bytes.firstIndex(of: UInt8(ascii: "\n"))
         else { return false }
         return bytes[...end].elementsEqual(mark(of: Array(bytes[(end + 1)...])))
@@ -103,7 +105,7 @@ struct CatalogueFolder {
             ])
         }
         for output in files {
-            let isByHand = ProtectedFiles.hasContents(output.path) && !Self.isExported(output.path)
+            let isByHand = Paths.hasContents(output.path) && !Self.isExported(output.path)
             if isByHand { try output.finishKeepingEarlier() } else { try output.finish() }
         }
         for file in outdated {

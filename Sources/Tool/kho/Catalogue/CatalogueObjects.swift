@@ -1,6 +1,7 @@
 import AdminWire
 import ArgumentParser
 import Catalogue
+import ClusterAdmin
 import Console
 import Core
 import KhoClient
@@ -14,10 +15,6 @@ protocol CatalogueNoun {
 
 extension CatalogueNoun {
     static var plural: String { kind.plural }
-}
-
-extension ObjectKind {
-    var plural: String { self == .agency ? "agencies" : self == .rules ? name : name + "s" }
 }
 
 enum AgencyNoun: CatalogueNoun {
@@ -42,39 +39,7 @@ enum DatasetNoun: CatalogueNoun {
 
 enum AgreementNoun: CatalogueNoun {
     static let kind = ObjectKind.agreement
-    static let columns: [Table.Column] = [
-        .init("CODE", "code"), .init("DATASET", "dataset"), .init("CONSUMER", "consumerText"), .init("ACTIONS", "actions"),
-        .init("STATE", "state", .words, shown: term), .init("UNTIL", "until", .end), .init("PURPOSE", "purpose"),
-    ]
-
-    /// Why an agreement is not in force, where its state does not say that; nil otherwise.
-    static let term: @Sendable (Document) -> String? = { agreement in
-        if (agreement["meta"] ?? agreement)["decided"]?["act"] == "withdraw" { return "withdrawn" }
-        guard let state = agreement["state"]?.string, ["proposed", "approved", "suspended"].contains(state) else { return nil }
-        if agreement["term"] == "past" { return "expired" }
-        if agreement["paused"] == true, state == "approved" { return "paused" }
-        return agreement["term"] == "future" && state == "approved" ? "not yet valid" : nil
-    }
-
-    /// Agreements with the members `term` (`past`, `current` or `future`), `inForce` and, during a pause, `paused`, at a time of the log in milliseconds.
-    static func withTerms(_ agreements: [Document], at now: Int64) -> [Document] {
-        agreements.map { agreement in
-            func time(_ name: String) -> Int64? { agreement[name]?.string.flatMap { TimestampText.parse($0) } }
-            let term = (time("until") ?? .max) <= now ? "past" : (time("from") ?? .min) > now ? "future" : "current"
-            func pause(_ name: String) -> Int64? { agreement["meta"]?["pause"]?[name]?.string.flatMap { TimestampText.parse($0) } }
-            let isPaused = (pause("from") ?? .max) <= now && now < (pause("until") ?? .min)
-            let isInForce = term == "current" && agreement["state"] == "approved" && !isPaused
-            let paused: [Document.Member] = isPaused ? [.init("paused", true)] : []
-            return .object((agreement.members ?? []) + [.init("term", .string(term)), .init("inForce", .bool(isInForce))] + paused)
-        }
-    }
-
-    /// The same at the cluster's time, which after an outage is days behind every clock. Asks the nodes only if a term depends on it.
-    static func withTerms(_ agreements: [Document], _ administration: Administration) async throws(CommandError) -> [Document] {
-        guard agreements.contains(where: { $0["from"] != nil || $0["until"] != nil || $0["meta"]?["pause"] != nil }) else { return withTerms(agreements, at: 0) }
-        let look = try await ClusterStatus.take(administration)
-        return withTerms(agreements, at: look.nodes.compactMap { $0.replica?.logTime }.max() ?? 0)
-    }
+    static let columns = AgreementRows.columns
 }
 
 enum IssuerNoun: CatalogueNoun {
@@ -95,7 +60,7 @@ struct ListObjects<Noun: CatalogueNoun>: AsyncParsableCommand {
         let administration = try cluster.administration()
         var objects = try await administration.call(.catalogueList, ListRequest(kind: Noun.kind.name, meta: true))
         if Noun.kind == .principal { objects = try await ClientCertificates.ends(administration).added(to: objects) }
-        if Noun.kind == .agreement { objects = try await AgreementNoun.withTerms(objects, administration) }
+        if Noun.kind == .agreement { objects = try await AgreementRows.withTerms(objects, administration) }
         output.print(CatalogueReports.list(objects, kind: Noun.kind, columns: Noun.columns))
         StewardReports.pauses(among: objects, of: Noun.kind, now: WallClock.now()).forEach(StandardStreams.note)
     }
@@ -125,7 +90,7 @@ struct ShowObject<Noun: CatalogueNoun>: AsyncParsableCommand {
         }
         // Without the schema's name, so that what is printed can be edited and applied.
         guard output.output != .yaml else { return StandardStreams.write(YAMLWriter.text(ObjectFile.written(document, kind: Noun.kind))) }
-        if Noun.kind == .agreement { document = try await AgreementNoun.withTerms([document], administration)[0] }
+        if Noun.kind == .agreement { document = try await AgreementRows.withTerms([document], administration)[0] }
         output.print(CatalogueReports.show(document, kind: Noun.kind))
     }
 }

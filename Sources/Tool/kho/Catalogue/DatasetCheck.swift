@@ -1,6 +1,8 @@
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
+import Inquiries
 import KhoClient
 import Localization
 import Records

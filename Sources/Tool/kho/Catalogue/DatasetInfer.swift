@@ -4,7 +4,9 @@ import Core
 import Glibc
 import Inference
 import Localization
+import Standalone
 import Tabular
+import Transfer
 
 /// `kho dataset infer FILE`
 struct DatasetInfer: ParsableCommand {

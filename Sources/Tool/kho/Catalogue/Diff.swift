@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterAdmin
 import Console
 import KhoClient
 

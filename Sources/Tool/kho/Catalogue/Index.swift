@@ -1,5 +1,6 @@
 import AdminWire
 import ArgumentParser
+import ClusterAdmin
 import Console
 import KhoClient
 import Localization
@@ -10,12 +11,6 @@ struct IndexCommand: ParsableCommand {
         commandName: "index", abstract: "Inspect the indexes of datasets.",
         discussion: "Indexes are listed in a dataset's file, under indexes, and are added or dropped by kho apply.",
         subcommands: [List.self, Explain.self, Advise.self, Duplicates.self])
-
-    /// An index as a dataset's file has it: `{fields: [licence_no, commune], unique: [licence_no]}`.
-    static func line(fields: [String], unique: [String] = []) -> String {
-        let more = unique.isEmpty ? "" : ", unique: [\(unique.joined(separator: ", "))]"
-        return "{fields: [\(fields.joined(separator: ", "))]\(more)}"
-    }
 
     /// Says a node's refusal with the way on.
     static func told(_ refusal: WireError) -> CommandError? {
@@ -134,7 +129,7 @@ struct IndexCommand: ParsableCommand {
                 return [
                     "dataset": .string(sum.dataset), "question": .string(sum.question), "requests": .int(requests),
                     "milliseconds": .double(Double(sum.microseconds) / 1_000), "needs": sum.needs.document,
-                    "line": sum.needs.isEmpty ? .null : .string("- " + IndexCommand.line(fields: sum.needs)),
+                    "line": sum.needs.isEmpty ? .null : .string("- " + CatalogueReports.indexLine(fields: sum.needs)),
                 ]
             }
             return Report(

@@ -1,5 +1,6 @@
 import AdminWire
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import KhoClient
@@ -71,7 +72,7 @@ extension IndexCommand {
 
         private static func advice(_ answer: IndexExplanation) -> Message? {
             guard !answer.needs.isEmpty else { return nil }
-            let line = IndexCommand.line(fields: answer.needs)
+            let line = CatalogueReports.indexLine(fields: answer.needs)
             return answer.indexes.count < Limits.indexesPerDataset
                 ? "add \(line) to the indexes of \(answer.dataset), and run kho apply"
                 : "\(answer.dataset) can have no more indexes: replace one by \(line), and run kho apply"

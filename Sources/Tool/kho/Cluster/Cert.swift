@@ -1,4 +1,6 @@
 import ArgumentParser
+import Authority
+import ClusterAdmin
 import Console
 import Core
 import Records
@@ -59,13 +61,6 @@ struct CertCommand: ParsableCommand {
         if authority.isSuperseded { StandardStreams.warn("\(folder.key("ca")) is the key of the old authority, not of the new one in ca.crt") }
     }
 
-    static func name(cluster: String, role: String, agency: String, system: String) throws(CommandError) -> CertificateName {
-        guard let name = CertificateName(cluster: cluster, role: role, agency: agency, system: system) else {
-            throw .usage("a name may contain only lower-case letters a–z, digits, '-', '_' and '.', at most \(Limits.nameBytes) characters")
-        }
-        return name
-    }
-
     /// `kho cert ca`
     struct Authority: AsyncParsableCommand {
         static let configuration = CommandConfiguration(commandName: "ca", abstract: "Create the certificate authority of a new cluster: ca.crt, ca.key.",
@@ -120,7 +115,7 @@ struct CertCommand: ParsableCommand {
             let lock = folder.folder.lock()
             defer { lock?.release() }
             let authority = try folder.folder.authority()
-            let name = try CertCommand.name(cluster: authority.cluster, role: "node", agency: "-", system: name)
+            let name = try CertificateName.checked(cluster: authority.cluster, role: "node", agency: "-", system: name)
             try CertCommand.issue(name, hosts: host, as: self.name, issue, in: folder.folder, authority)
         }
     }
@@ -146,7 +141,7 @@ struct CertCommand: ParsableCommand {
             let lock = folder.folder.lock()
             defer { lock?.release() }
             let authority = try folder.folder.authority()
-            let name = try CertCommand.name(cluster: authority.cluster, role: role.rawValue, agency: agency, system: system)
+            let name = try CertificateName.checked(cluster: authority.cluster, role: role.rawValue, agency: agency, system: system)
             try CertCommand.issue(name, hosts: [], as: self.name ?? "\(agency)-\(system)", issue, in: folder.folder, authority)
         }
     }

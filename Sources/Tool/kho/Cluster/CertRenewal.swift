@@ -1,4 +1,6 @@
 import ArgumentParser
+import Authority
+import ClusterAdmin
 import Console
 import Core
 import Localization

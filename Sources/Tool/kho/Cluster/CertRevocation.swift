@@ -1,5 +1,7 @@
 import AdminWire
 import ArgumentParser
+import Authority
+import ClusterAdmin
 import Console
 import Core
 import KhoClient

@@ -1,4 +1,6 @@
 import ArgumentParser
+import Authority
+import ClusterAdmin
 import Configuration
 import Console
 import Core
@@ -25,7 +27,7 @@ struct ConfigCommand: ParsableCommand {
         var file: String
 
         func run() throws {
-            let configuration = try ConfigCommand.load(file)
+            let configuration = try NodeConfiguration.loadForCommand(file)
             for path in [configuration.tls.certificate, configuration.tls.key, configuration.tls.ca] {
                 try look(at: path, ifMissing: "kho cert node --help, which issues the node's certificate")
             }
@@ -81,25 +83,12 @@ struct ConfigCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() throws {
-            let configuration = try ConfigCommand.load(file)
+            let configuration = try NodeConfiguration.loadForCommand(file)
             // The members named as the file's keys have what stands there.
             let written = try NodeConfiguration.load(file, asWritten: true).document.members ?? []
             var report = Report(schema: "kho.config/1", body: .object(written + [.init("dataDirectory", .string(configuration.data))]))
             report.listed = report.body
             output.print(report)
-        }
-    }
-
-    static func load(_ path: String) throws(CommandError) -> NodeConfiguration {
-        do throws(ConfigurationError) {
-            let configuration = try NodeConfiguration.load(path)
-            for warning in configuration.warnings { StandardStreams.warn(.relayed(warning)) }
-            return configuration
-        } catch {
-            if let obstacle = FileAccess.obstacle(toReading: path), obstacle.code != ENOENT {
-                throw .configuration("\(error)", remedy: "repeat the command as the user that runs khod; if it fails too, ls -l \(shell: path)")
-            }
-            throw .configuration("\(error)", remedy: FileAccess.exists(path) ? "correct \(path), then run kho config check \(shell: path)" : "kho config check FILE, with the path of khod's configuration")
         }
     }
 }

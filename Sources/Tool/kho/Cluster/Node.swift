@@ -1,5 +1,6 @@
 import AdminWire
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import KhoClient
@@ -20,7 +21,7 @@ struct NodeCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let status = try await NodeCommand.only(node, cluster).reply(.nodeStatus, NoBody(), target: .verbatim(node))
+            let status = try await cluster.access.administration(of: node).reply(.nodeStatus, NoBody(), target: .verbatim(node))
             output.print(Report(schema: "kho.node.status/1", body: status.document, words: ["role", "raftRole", "damage"]))
         }
     }
@@ -38,7 +39,7 @@ struct NodeCommand: ParsableCommand {
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
-        func run() async throws { output.print(try await NodeDraining.change(node, isOn: true, cluster)) }
+        func run() async throws { output.print(try await NodeDraining.change(node, isOn: true, cluster.access)) }
     }
 
     /// `kho node resume`
@@ -49,7 +50,7 @@ struct NodeCommand: ParsableCommand {
         @OptionGroup var cluster: ClusterOptions
         @OptionGroup var output: OutputOptions
 
-        func run() async throws { output.print(try await NodeDraining.change(node, isOn: false, cluster)) }
+        func run() async throws { output.print(try await NodeDraining.change(node, isOn: false, cluster.access)) }
     }
 
     /// `kho node rebuild`
@@ -68,7 +69,7 @@ struct NodeCommand: ParsableCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let administration = try await NodeCommand.only(node, cluster)
+            let administration = try await cluster.access.administration(of: node)
             try await checkSource(for: administration)
             guard yes else {
                 throw CommandError.usage("\(node) would serve no clients until its records are replaced by another node's", remedy: "kho node rebuild \(node) --yes")
@@ -100,28 +101,9 @@ struct NodeCommand: ParsableCommand {
                 if let refusal = look.refusal(ofDirectoryOf: try look.member(name)) { throw refusal }
                 return
             }
-            let look = try await NodeCommand.look(at: target, cluster)
+            let look = try await cluster.access.status(at: target)
             try look.checkOneCluster()
             try look.checkRebuild(of: name)
         }
-    }
-
-    /// Looks at one node's own cluster: with an address, that need not be the context's.
-    static func look(at node: Administration, _ cluster: ClusterOptions) async throws -> ClusterStatus {
-        let own = try await node.call(.nodeIdentify).place?.clusterID
-        let look = try? await ClusterStatus.take(try cluster.administration())
-        if let look, look.clusterID == own || look.sightings.objection != nil { return look }
-        return try await ClusterStatus.take(node)
-    }
-
-    /// The administration port of one node, by its name in the cluster or by its address.
-    static func only(_ node: String, _ cluster: ClusterOptions) async throws -> Administration {
-        let administration = try cluster.administration()
-        if node.utf8.contains(UInt8(ascii: ":")) {
-            guard let endpoint = Endpoint(node, defaultPort: Reach.adminPort) else { throw CommandError.usage("\"\(node)\" is neither a member name nor HOST:PORT") }
-            return administration.only(endpoint)
-        }
-        guard let endpoint = try await ClusterStatus.take(administration, isBrief: true).warningOfOtherClusters().member(node).endpoint else { throw CommandError.bug("\(node) has no administration address") }
-        return administration.only(endpoint)
     }
 }

@@ -1,6 +1,7 @@
 import AdminClient
 import ArgumentParser
 import Backup
+import ClusterAdmin
 import Console
 import Core
 import Glibc
@@ -49,10 +50,10 @@ extension NodeCommand {
         }
 
         func run() async throws {
-            if let local { return try await LocalBackup(folder: local, keep: keep, config: config).run(timeout: cluster.timeout, output: output) }
+            if let local { return try await LocalBackup(folder: local, keep: keep, config: config).run(timeout: cluster.timeout, show: output.print) }
             guard let node, let file else { return }
             guard !FileAccess.exists(file) else { throw CommandError.usage("\(file) already exists", remedy: "another file name") }
-            let administration = try await NodeCommand.only(node, cluster)
+            let administration = try await cluster.access.administration(of: node)
             let client: AdminClient
             do throws(KhoError) {
                 client = try AdminClient(endpoints: administration.endpoints.map(\.description), tls: administration.tls, settings: administration.settings)
@@ -167,46 +168,13 @@ extension NodeCommand {
     }
 
     /// Why a backup was not restored or not found whole, in the words and with the status of a command.
-    static func failure(_ error: RestoreError, _ sealed: SealedFile, check: Bool) -> CommandError { failure(error, file: sealed.file, check: check) }
+    static func failure(_ error: RestoreError, _ sealed: SealedFile, check: Bool) -> CommandError { CommandError.restoring(error, file: sealed.file, check: check) }
 
     /// The same for a command that has `--scratch`.
     static func scratchFailure(_ error: RestoreError, _ sealed: SealedFile, check: Bool) -> CommandError {
         var failure = failure(error, sealed, check: check)
         if case .diskFull = error { failure.remedy = "--scratch with a directory that has more free space" }
         return failure
-    }
-
-    /// A new name for a directory that is in the way.
-    private static func aside(_ path: String) -> String {
-        "\(path.hasSuffix("/") ? String(path.dropLast()) : path).\(WallClock.now() / 1_000)"
-    }
-
-    static func failure(_ error: RestoreError, file: String, check: Bool) -> CommandError {
-        let remedy: Message
-        switch error {
-        case .backup(.wrongKey): remedy = "--key with the key that the node had when the backup was made"
-        case .backup(.unreadable): remedy = "ls -l \(shell: file)"
-        case .backup, .content: remedy = "another backup, or copy the file again"
-        case .notAStorageNode: remedy = "restore to a storage node, then add this one with kho member add"
-        case .otherCluster: remedy = "certificates that were issued by that cluster's authority"
-        case let .occupied(path, _): remedy = "start khod if this node is restored already; otherwise mv \(shell: path) \(shell: aside(path)), then repeat the command"
-        case .noDataset: remedy = "kho node verify \(shell: file), which lists the datasets"
-        case .noMember: remedy = "the data directory of a node that had data, in the configuration's data"
-        case .damagedState: remedy = "another node that is left, or kho node restore with a backup"
-        case let .otherUser(_, user): remedy = "the same command by sudo -u \(user)"
-        case let .leftOver(path): remedy = "start khod if this node is recovered already; otherwise mv \(shell: path) \(shell: aside(path)), then repeat the command"
-        case .diskFull: return .file("\(error)", remedy: "free disk space (df -h shows it), then repeat the command")
-        case let .node(error):
-            // What a node says to do ends in starting it, which is too early here.
-            remedy = error.exitCode == 78 ? .relayed(error.remedy) : "correct this, then repeat the command before khod starts"
-            return CommandError(error.number, Message(error), remedy: remedy, status: error.exitCode == 78 ? .configuration : .failure)
-        }
-        switch error {
-        case .backup, .content:
-            return check
-                ? .checkFailed("\(file) cannot be restored: \(error)", remedy: remedy) : .badData(Message(error), remedy: remedy).at(file)
-        default: return .usage("\(error)", remedy: remedy)
-        }
     }
 }
 

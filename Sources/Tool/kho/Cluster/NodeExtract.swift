@@ -1,10 +1,13 @@
 import ArgumentParser
+import Authority
+import ClusterAdmin
 import Console
 import Core
 import Localization
 import NodeFiles
 import Records
 import Tabular
+import Transfer
 
 extension NodeCommand {
     /// `kho node extract`

@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import Localization
@@ -22,7 +23,7 @@ extension NodeCommand {
         @OptionGroup var output: OutputOptions
 
         func run() throws {
-            let configuration = try ConfigCommand.load(file)
+            let configuration = try NodeConfiguration.loadForCommand(file)
             let isNew: Bool
             do throws(NodeError) { isNew = try DataDirectory.make(configuration) } catch {
                 throw CommandError(

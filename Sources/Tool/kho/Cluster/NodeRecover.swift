@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import Localization
@@ -36,7 +37,7 @@ extension NodeCommand {
         @OptionGroup var output: OutputOptions
 
         func run() async throws {
-            let configuration = try ConfigCommand.load(config)
+            let configuration = try NodeConfiguration.loadForCommand(config)
             func told<T>(_ body: () throws(RestoreError) -> T) throws(CommandError) -> T {
                 do throws(RestoreError) { return try body() } catch {
                     if case .notAStorageNode = error {
@@ -47,7 +48,7 @@ extension NodeCommand {
                                 limits.connections and the table [loops], then repeat the command
                                 """)
                     }
-                    throw NodeCommand.failure(error, file: configuration.data, check: false)
+                    throw CommandError.restoring(error, file: configuration.data, check: false)
                 }
             }
             let (recovery, found) = try told { () throws(RestoreError) in

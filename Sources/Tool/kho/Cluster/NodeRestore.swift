@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import NodeFiles
@@ -32,7 +33,7 @@ extension NodeCommand {
         private static let schema = "kho.node.restore/1"
 
         func run() async throws {
-            let configuration = try ConfigCommand.load(config), name = configuration.name
+            let configuration = try NodeConfiguration.loadForCommand(config), name = configuration.name
             let (file, key) = try sealed.open()
             let restore = try told { () throws(RestoreError) in try DirectoryRestore(configuration, file, key: key) }
             let former = restore.former

@@ -14,14 +14,7 @@ struct ContextCommand: ParsableCommand {
             """,
         subcommands: [Add.self, Use.self, List.self, Show.self, Remove.self])
 
-    static func path() throws(CommandError) -> String {
-        guard let path = Settings.contextFile() else {
-            throw .configuration("HOME is not set, so there is no place for contexts", remedy: "export KHO_CONTEXT_FILE=FILE")
-        }
-        return path
-    }
-
-    static func load() throws(CommandError) -> ContextFile { try ContextFile.load(path()) }
+    static func load() throws(CommandError) -> ContextFile { try ContextFile.load(Settings.requiredContextFile()) }
 
     static func unknown(_ name: String, in file: ContextFile) -> CommandError {
         let message: Message = "there is no context \"\(name)\""
@@ -44,7 +37,7 @@ struct ContextCommand: ParsableCommand {
             }
             guard ContextFile.isName(name) else { throw CommandError.usage("a context name may contain only \(words: ContextFile.nameRule)") }
             var old: ContextFile.Context?
-            let file = try ContextFile.update(ContextCommand.path()) { file throws(CommandError) in
+            let file = try ContextFile.update(Settings.requiredContextFile()) { file throws(CommandError) in
                 old = file[name]
                 let context = ContextFile.Context(name: name, reach: try changed(old?.reach ?? Reach()))
                 if file.current == nil { file.current = name }
@@ -90,7 +83,7 @@ struct ContextCommand: ParsableCommand {
         @Argument(help: "Context name.") var name: String
 
         func run() throws {
-            try ContextFile.update(ContextCommand.path()) { file throws(CommandError) in
+            try ContextFile.update(Settings.requiredContextFile()) { file throws(CommandError) in
                 guard file[name] != nil else { throw ContextCommand.unknown(name, in: file) }
                 file.current = name
             }
@@ -104,7 +97,7 @@ struct ContextCommand: ParsableCommand {
 
         func run() throws {
             var memory: ClusterMemory?
-            try ContextFile.update(ContextCommand.path()) { file throws(CommandError) in
+            try ContextFile.update(Settings.requiredContextFile()) { file throws(CommandError) in
                 guard let context = file[name] else { throw ContextCommand.unknown(name, in: file) }
                 memory = ClusterMemory(of: context, in: file)
                 file.contexts.removeAll { $0.name == name }

@@ -1,8 +1,7 @@
 import ArgumentParser
 import Console
 import Core
-import KhoClient
-import Localization
+import Standalone
 
 /// `kho start`
 struct StartCommand: AsyncParsableCommand {
@@ -49,49 +48,6 @@ struct StartCommand: AsyncParsableCommand {
             let options = (port.map { ["--port=\($0)"] } ?? []) + (host.map { ["--host=\($0)"] } ?? [])
             throw ExitCode(try Background.launch(["start", "--detaching"] + options + [Paths.absolute(folder)]))
         }
-        let (folder, lock) = try open()
-        let stage = try folder.stage() ?? .done, layout = try StartLayout(folder)
-        try layout.expect(host: host, port: port)
-        if stage != .cluster, FileAccess.isMissing(layout.storage.data + "/identity") { throw layout.lostData }
-        try Ports.expectFree(layout.addresses) { address in
-            let search = Message.verbatim("ss -ltnp 'sport = :\(address.port)'")
-            return "\(search) shows who listens there; \(StartLayout.howToMove)"
-        }
-        try StartCertificates(folder.certificates).renew()
-        EventLoops.use(1)
-        try await StartRun(layout, stage: stage, lock: lock, isBackground: detaching).run()
-    }
-
-    /// Takes the folder, and writes its files unless an earlier start has.
-    private func open() throws(CommandError) -> (StartFolder, StartLock) {
-        let files = FirstFiles(host: host ?? FirstFiles.usualHost, port: port ?? FirstFiles.usualPort)
-        let given = StartFolder(folder), isNew = try given.stage() == nil
-        try given.expectOwn()
-        if isNew {
-            // A refused first start leaves nothing behind.
-            try expectPossible(files, in: given)
-            try given.make()
-        }
-        // Only now can its path be resolved.
-        let folder = StartFolder(folder), lock = try StartLock(folder)
-        guard try folder.stage() ?? .files == .files else { return (folder, lock) }
-        if !isNew { try expectPossible(files, in: folder) }
-        try folder.record(.files)
-        try files.write(to: folder)
-        try folder.record(.cluster)
-        return (folder, lock)
-    }
-
-    private func expectPossible(_ files: FirstFiles, in folder: StartFolder) throws(CommandError) {
-        try Ports.expectFree(files.addresses) { _ in
-            let free = stride(from: FirstFiles.usualPort, to: FirstFiles.usualPort + 1_000, by: 100).first { port in
-                FirstFiles(host: files.host, port: port).addresses.allSatisfy {
-                    Ports.obstacle(toListeningOn: $0) == nil
-                }
-            }
-            guard let free else { return "--host with one of the addresses that hostname -I lists" }
-            let host = host.map { Message(" --host \(shell: $0)").description } ?? ""
-            return .verbatim("\(folder.command("start")) --port \(free)\(host)")
-        }
+        try await StandaloneRepository(folder: folder, host: host, port: port).run(isBackground: detaching)
     }
 }

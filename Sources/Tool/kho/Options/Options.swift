@@ -1,9 +1,13 @@
 import ArgumentParser
+import ClusterAdmin
 import Configuration
 import Console
-import Glibc
+import Tabular
+import Transfer
 
 extension OutputFormat: ExpressibleByArgument {}
+extension DayCount: ExpressibleByArgument {}
+extension CSVDialect.Separator: ExpressibleByArgument {}
 
 /// `-o`, of every command that answers something.
 struct OutputOptions: ParsableArguments {
@@ -46,21 +50,21 @@ extension Settings {
     static func current(_ reach: ReachOptions, _ context: ContextOptions) throws(CommandError) -> Settings {
         try current(reach.reach, contextName: context.context)
     }
-
-    static func current(_ reach: Reach, contextName: String?) throws(CommandError) -> Settings {
-        var contexts = ContextFile(path: "contexts.toml")
-        if let path = contextFile() { contexts = try ContextFile.load(path) }
-        return try resolve(flags: reach, contextName: contextName, contexts: contexts, system: try ContextFile.load(systemFile))
-    }
 }
 
-/// Paths as people give them.
-enum Paths {
-    /// The path from the root, so that it means the same from another folder.
-    static func absolute(_ path: String) -> String {
-        if path.utf8.first == UInt8(ascii: "/") { return path }
-        guard let folder = getcwd(nil, 0) else { return path }
-        defer { free(folder) }
-        return String(cString: folder) + "/" + path
+extension ExportFormat: ExpressibleByArgument {
+    /// `json` too, as other commands call it; an array of everything would have no use for a file that an import reads
+    /// line by line.
+    package init?(argument: String) { self.init(rawValue: argument == "json" ? "jsonl" : argument) }
+}
+
+extension OutputOptions {
+    /// Prints what changes did, or would do. Lines hold every warning of a dry run already.
+    func print(_ outcome: ChangeOutcome, isDryRun: Bool = false) {
+        if !isDryRun { for text in outcome.warnings { StandardStreams.warn(.relayed(text)) } }
+        outcome.tellUncompared()
+        guard output == .table else { return self.print(isDryRun ? outcome.planned : outcome.applied) }
+        let colours = Terminal.current().coloursOutput
+        StandardStreams.write(isDryRun ? outcome.plannedText(colours: colours) : outcome.appliedText(colours: colours))
     }
 }

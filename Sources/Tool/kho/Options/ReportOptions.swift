@@ -1,9 +1,11 @@
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import Localization
 import Reports
 import Tabular
+import Transfer
 
 /// Where a report goes, in which form and in which language.
 struct ReportOptions: ParsableArguments {

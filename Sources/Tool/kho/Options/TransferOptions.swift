@@ -1,7 +1,9 @@
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import KhoClient
+import Transfer
 
 /// What importing and exporting have in common: how to reach the cluster, and how long to be patient.
 struct TransferOptions: ParsableArguments {

@@ -1,8 +1,10 @@
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Inference
 import KhoClient
 import Localization
+import Transfer
 
 /// `kho delete`
 struct DeleteCommand: AsyncParsableCommand {

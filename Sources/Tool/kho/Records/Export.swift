@@ -1,10 +1,12 @@
 import ArgumentParser
+import ClusterAdmin
 import Configuration
 import Console
 import Core
 import KhoClient
 import Records
 import Tabular
+import Transfer
 
 /// `kho export`
 struct ExportCommand: AsyncParsableCommand {
@@ -126,7 +128,7 @@ struct ExportCommand: AsyncParsableCommand {
     }
 
     private var arguments: String { RepeatedArguments().ofAnyFormat }
-    private var workbookName: String { ProtectedFiles.unusedName(dataset, ".xlsx") }
+    private var workbookName: String { Paths.unusedName(dataset, ".xlsx") }
 
     private func recordFormat(_ format: ExportFormat, _ dataset: DatasetDescription) -> RecordFormat {
         switch format {

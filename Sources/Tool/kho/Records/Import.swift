@@ -1,4 +1,5 @@
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import Glibc
@@ -7,6 +8,7 @@ import Inference
 import KhoClient
 import Localization
 import Tabular
+import Transfer
 
 /// `kho import`
 struct ImportCommand: AsyncParsableCommand {
@@ -84,7 +86,8 @@ struct ImportCommand: AsyncParsableCommand {
 
         let input = try await OpenedFile.at(file, state, dataset, client, needsKeys: mirror)
         input.say(isWhole: state.isWhole)
-        let removal = mirror ? try await Mirroring(input, dataset, client, self) : nil
+        let removal = !mirror ? nil : try await Mirroring(
+            input, dataset, client, file: file, timeout: transfer.timeout.duration, isDryRun: dryRun, removeAtMost: removeAtMost)
         var options = ImportOptions()
         (options.batchRecords, options.concurrency, options.timeout) = (batch, concurrency, transfer.timeout.duration)
         (options.isDryRun, options.isWhole) = (dryRun, state.isWhole)

@@ -3,6 +3,7 @@ import Console
 import Core
 import Glibc
 import Localization
+import Transfer
 
 /// `kho watch`
 struct WatchCommand: AsyncParsableCommand {
@@ -43,14 +44,17 @@ struct WatchCommand: AsyncParsableCommand {
         let output: ConfirmedOutput
         do throws(FileError) { output = try ConfirmedOutput() } catch { StandardStreams.end(STDOUT_FILENO, error.code) }
         let file = try PositionFile(position, anew: anew)
-        var follower = Follower(command: self, output: output, file: file)
+        let options = Follower.Options(
+            dataset: dataset, prefix: prefix, fields: fields, follow: follow, fromNow: fromNow,
+            context: disclosure.context, anew: anew)
+        var follower = Follower(options, access: cluster.access, output: output, file: file)
         try await follower.run()
     }
 
     /// The same command with a file that is not there.
     var anew: Message {
         let arguments = RepeatedArguments().without(options: ["--position"], flags: [])
-        let name = ProtectedFiles.unusedName(dataset, ".position")
+        let name = Paths.unusedName(dataset, ".position")
         let command = Message("kho watch \(arguments) --position \(shell: name)").description
         return "for a new copy: \(command)"
     }

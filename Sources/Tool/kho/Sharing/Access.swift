@@ -1,6 +1,7 @@
 import AdminClient
 import AdminWire
 import ArgumentParser
+import ClusterAdmin
 import Console
 import KhoClient
 

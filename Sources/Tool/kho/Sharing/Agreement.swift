@@ -1,5 +1,6 @@
 import ArgumentParser
 import Catalogue
+import ClusterAdmin
 import Console
 import KhoClient
 import Localization

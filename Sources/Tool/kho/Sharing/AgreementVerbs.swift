@@ -1,6 +1,7 @@
 import AdminWire
 import ArgumentParser
 import Catalogue
+import ClusterAdmin
 import Console
 import KhoClient
 import Localization

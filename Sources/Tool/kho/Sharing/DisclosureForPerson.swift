@@ -1,7 +1,9 @@
 import AdminWire
+import ClusterAdmin
 import Console
 import Core
 import Disclosures
+import Inquiries
 import KhoClient
 import Localization
 import Records

@@ -1,5 +1,6 @@
 import AdminWire
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import Cryptography
@@ -63,7 +64,9 @@ extension DisclosureCommand {
 
         private static func rows(_ sums: [UsageSum], by groups: [String]) -> [Document] {
             let grouped = Dictionary(grouping: sums) { sum in
-                groups.map { $0 == "owner" ? sum.owner : $0 == "dataset" ? sum.dataset : consumer(sum.principal) }
+                groups.map {
+                    $0 == "owner" ? sum.owner : $0 == "dataset" ? sum.dataset : DisclosurePages.consumer(sum.principal)
+                }
             }
             return grouped.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map { codes, sums in
                 func total(_ name: String, _ part: (UsageSum) -> Int64) -> Document.Member {
@@ -77,9 +80,6 @@ extension DisclosureCommand {
             }
         }
     }
-
-    /// `agency/system` of a consumer; any other principal as it is.
-    static func consumer(_ principal: String) -> String { String(principal.trimmingPrefix("consumer/")) }
 
     /// `kho disclosure marks`
     struct Marks: AsyncParsableCommand {

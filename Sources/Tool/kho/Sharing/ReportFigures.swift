@@ -1,5 +1,6 @@
 import AdminWire
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import KhoClient

@@ -1,8 +1,10 @@
 import AdminWire
 import ArgumentParser
+import ClusterAdmin
 import Configuration
 import Console
 import Core
+import Inquiries
 import KhoClient
 import Localization
 

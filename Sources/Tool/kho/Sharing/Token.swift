@@ -1,6 +1,7 @@
 import AdminClient
 import AdminWire
 import ArgumentParser
+import ClusterAdmin
 import Console
 import Core
 import Cryptography
@@ -175,7 +176,7 @@ struct TokenCommand: ParsableCommand {
             do throws(FileError) { pem = try FileAccess.bytes(key) } catch { throw CommandError.file(error) }
             do throws(PrivateKey.Failure) { return try PrivateKey(pem: pem) } catch {
                 // openssl overwrites the file of -out without asking.
-                let new = ProtectedFiles.unusedName(error == .encrypted ? "plain" : "system", ".key")
+                let new = Paths.unusedName(error == .encrypted ? "plain" : "system", ".key")
                 let generate: Message =
                     "openssl genpkey -algorithm EC -pkeyopt ec_paramgen_curve:P-256 -out \(new), then --key \(new)"
                 switch error {

@@ -1,0 +1,28 @@
+import Configuration
+import Console
+import Core
+import Glibc
+import Localization
+import NodeFiles
+
+extension NodeConfiguration {
+    /// Loads the file and prints its warnings. An error has its remedy.
+    package static func loadForCommand(_ path: String) throws(CommandError) -> NodeConfiguration {
+        do throws(ConfigurationError) {
+            let configuration = try NodeConfiguration.load(path)
+            for warning in configuration.warnings { StandardStreams.warn(.relayed(warning)) }
+            return configuration
+        } catch {
+            if let obstacle = FileAccess.obstacle(toReading: path), obstacle.code != ENOENT {
+                throw .configuration(
+                    "\(error)",
+                    remedy: "repeat the command as the user that runs khod; if it fails too, ls -l \(shell: path)")
+            }
+            throw .configuration(
+                "\(error)",
+                remedy: FileAccess.exists(path)
+                    ? "correct \(path), then run kho config check \(shell: path)"
+                    : "kho config check FILE, with the path of khod's configuration")
+        }
+    }
+}
