@@ -3,7 +3,7 @@ import Foundation
 import Harness
 import Testing
 
-/// docs/concepts/catalogue.md describes every member that the readers of catalogue files allow.
+/// docs/reference/catalogue-files.md describes every member that the readers of catalogue files allow.
 @Suite struct CatalogueMemberTests {
     /// The files of Sources/Model/Catalogue with such readers, and the headings under which the page has their members.
     private static let readers = [
@@ -21,7 +21,7 @@ import Testing
         let allowed = Set(lists.flatMap { $0.1.matches(of: /"(\w+)"/).map(\.1) })
         #expect(allowed.count > 5, "the lists of members are not found in \(file)")
 
-        let sections = try Files.text("\(root)/docs/concepts/catalogue.md").split(separator: "\n### ")
+        let sections = try Files.text("\(root)/docs/reference/catalogue-files.md").split(separator: "\n## ")
             .filter { section in headings.contains { section.hasPrefix($0 + "\n") } }
         let firstCells = sections.flatMap { $0.matches(of: /\n\| ([^|]*)/).map(\.1) }
         let described = firstCells.flatMap { $0.matches(of: /`(\w+)`/).map(\.1) }

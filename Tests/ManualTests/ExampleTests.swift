@@ -3,19 +3,25 @@ import Foundation
 import Harness
 import Testing
 
-/// The examples of the manual run as their pages have them, on the cluster of Cluster/README.md.
+/// The examples of the guides run as their pages have them, on the repository that the first page makes by `kho start`.
 ///
-/// A block whose first line is a comment with a file's name is saved as that file. A `text` or `json` block is the
-/// output of the `sh` block before it, apart from white space.
+/// A block whose first line is a comment with a file's name is saved as that file. A `text` or `json` block directly
+/// after an `sh` block is its output, apart from white space. In such a block, one `…` stands for any text.
 @Suite struct ExampleTests {
     /// The pages, in the order in which they run.
-    static let pages = [
-        "docs/concepts/catalogue.md", "docs/sharing/disclosures.md", "docs/clients/libraries.md", "docs/data/changes.md", "docs/data/indexes.md",
-        "docs/sharing/stewardship.md",
-    ]
+    static let pages: [String] = [
+        "concepts/catalogue", "concepts/rights", "data/import", "data/export", "sharing/disclosures", "data/changes",
+        "data/indexes", "clients/bus", "clients/http-gateway", "clients/http", "clients/libraries",
+        "sharing/stewardship", "sharing/reports", "sharing/persons", "sharing/open-data",
+    ].map { "docs/\($0).md" }
 
-    /// The blocks of other pages that start `kho-http` and make a token for it, each by a text that it contains.
-    private static let serviceBlocks = ["-keyout bus.key", "cat > bus.yaml", "> cong-bo.jwt", "cat > http.toml"]
+    /// Gives the reader the programs, the source and an empty home.
+    private static let preparation: String = """
+        checkout=$PWD
+        export LC_ALL=C.UTF-8 PATH="$programs:$PATH" HOME=/tmp/kho-by-hand
+        cd
+
+        """
 
     private let manual: Manual
 
@@ -29,15 +35,16 @@ import Testing
         try run(pages, in: scratch.path)
 
         func printed(by name: String) throws -> [UInt8] { try Self.visible(Files.text(scratch.path + "/" + name)) }
+        var compared: Int = 0
         for page in pages {
-            for (commands, shown) in zip(page.blocks, page.blocks.dropFirst())
-            where ["text", "json"].contains(shown.language) {
+            for (commands, shown) in zip(page.blocks, page.blocks.dropFirst()) where Self.isOutput(shown, of: commands)
+            {
                 let output = try Files.text(scratch.path + "/" + Self.outputName(of: commands, on: page))
-                #expect(
-                    Self.visible(output) == Self.visible(shown.lines.joined()),
-                    "\(page.path):\(shown.firstLine): the commands print\n\(output)")
+                #expect(Self.matches(output, shown), "\(page.path):\(shown.firstLine): the commands print\n\(output)")
+                compared += 1
             }
         }
+        #expect(compared >= 16, "text between an example and its output keeps them from being compared")
         let clients = try #require(manual.page("docs/clients/libraries.md"))
         let expected = try Self.visible(#require(clients.blocks.first { $0.language == "text" }).lines.joined())
         let java = try #require(clients.blocks.first { $0.lines.contains { $0.hasPrefix("java ") } })
@@ -54,8 +61,8 @@ import Testing
 
     /// Runs all commands in one shell. The output of each block goes to a file in `scratch`.
     private func run(_ pages: [MarkdownPage], in scratch: String) throws {
-        var scripts = [scratch + "/cluster"]
-        try Files.write(try preparation(), to: scripts[0])
+        var scripts = [scratch + "/preparation"]
+        try Files.write(Self.preparation, to: scripts[0])
         var promises = ""
         for page in pages {
             let script = scratch + "/" + page.path.replacing("/", with: "-")
@@ -77,18 +84,17 @@ import Testing
         try #require(result.status == 0, "\(result.output.suffix(4_000))\n\(result.errors.suffix(2_000))")
     }
 
-    /// What the pages presuppose: the cluster up to its first records, and `kho-http`.
-    private func preparation() throws -> String {
-        let cluster = try #require(manual.page("docs/operating/form-a-cluster.md")).blocks.filter { $0.language == "sh" }
-        let last = try #require(cluster.firstIndex { $0.lines.contains { $0.hasPrefix("kho import") } })
-        let blocks = manual.pages.flatMap(\.blocks).filter { $0.language == "sh" }
-        var service: [MarkdownPage.Block] = []
-        for text in Self.serviceBlocks {
-            let block = try #require(blocks.first { $0.lines.contains { $0.contains(text) } }, "no block has \(text)")
-            if block.lines != service.last?.lines { service.append(block) }
-        }
-        let lines = (cluster[...last] + service).flatMap(\.lines).filter { !$0.hasPrefix("Cluster/build") }
-        return (["checkout=$PWD", "export LC_ALL=C.UTF-8"] + lines).joined(separator: "\n") + "\n"
+    private static func isOutput(_ block: MarkdownPage.Block, of commands: MarkdownPage.Block) -> Bool {
+        // Two fences and an empty line are between their contents.
+        let isAdjacent: Bool = block.firstLine == commands.firstLine + commands.lines.count + 3
+        return isAdjacent && commands.language == "sh" && ["text", "json"].contains(block.language)
+    }
+
+    private static func matches(_ output: String, _ shown: MarkdownPage.Block) -> Bool {
+        let printed: [UInt8] = visible(output)
+        let parts: [[UInt8]] = shown.lines.joined().components(separatedBy: "…").map(visible)
+        guard parts.count == 2 else { return [printed] == parts }
+        return printed.starts(with: parts[0]) && printed.suffix(parts[1].count).elementsEqual(parts[1])
     }
 
     /// The page's commands and files on their own lines; the lines of the fences redirect them.

@@ -9,7 +9,8 @@ extension ProcessTests {
         /// Starts nginx as one process of this user, with all its files in the world's folder.
         private func nginx(before http: HTTPWorld) async throws -> HTTPWorld.Service {
             let manual = try Files.text(
-                "\(#filePath)".replacing("Tests/ProcessTests/HTTPProxyTests.swift", with: "docs/clients/http.md"))
+                "\(#filePath)".replacing(
+                    "Tests/ProcessTests/HTTPProxyTests.swift", with: "docs/clients/http-gateway.md"))
             let block = try #require(manual.split(separator: "```").first { $0.hasPrefix("nginx\n") })
             let port = HeldPort.forGood(1)[0], base = http.world.folder + "/nginx"
             let folders = ["client_body", "proxy", "fastcgi", "uwsgi", "scgi"].map { "\($0)_temp_path \(base)-\($0);" }

@@ -3,7 +3,7 @@ import KhoClient
 func example() async throws {
     let tls = KhoTLS(
         certificate: "certificates/owner.crt", key: "certificates/owner.key", authority: "certificates/ca.crt")
-    let client = try await KhoClient.connect(endpoints: ["127.0.0.1:7430"], tls: tls)
+    let client = try await KhoClient.connect(endpoints: ["127.0.0.1:7400"], tls: tls)
     defer { client.close() }
     let shops = client.dataset("ho-kinh-doanh")
 

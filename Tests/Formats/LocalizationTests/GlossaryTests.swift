@@ -8,7 +8,8 @@ import Testing
     /// The words in the glossary's columns "not".
     private func ruledOut() throws -> [String] {
         var isListed = false
-        return try Sources.text("../docs/concepts/catalogue.md").components(separatedBy: "\n").flatMap { line -> [String] in
+        return try Sources.text("../docs/concepts/glossary.md").components(separatedBy: "\n").flatMap {
+            line -> [String] in
             let last = line.split(separator: "|").last?.trimmingCharacters(in: .whitespaces) ?? ""
             defer { isListed = line.hasPrefix("|") && (isListed || last == "not") }
             guard isListed, line.hasPrefix("| "), !last.isEmpty else { return [] }
