@@ -317,9 +317,9 @@ let testTargets: [Target] = [
     tests(
         "Tests/HTTP/HTTPGatewayTests",
         uses: [
-            "kho-http", "HTTPGateway", "OpenAPI", "Imports", "Inference", "Reports", "AdminWire", "KhoClient", "Wire",
-            "Transport", "Records", "Configuration", "JSON", "Core", "Harness", "TestTLS", "TestSupport", "TestSeed",
-            http1, nio, tls,
+            "kho-http", "HTTPGateway", "OpenAPI", "Imports", "Inference", "Reports", "Localization", "AdminWire",
+            "KhoClient", "Wire", "Transport", "Records", "Configuration", "JSON", "Core", "Harness", "TestTLS",
+            "TestSupport", "TestSeed", http1, nio, tls,
         ]),
 
     // Formats.

@@ -1,6 +1,10 @@
-/// The languages of what people read. Programs get the same in each.
-package enum Language: Sendable {
-    case english, vietnamese
+/// The languages of what people read, by their codes of ISO 639-1. Output for programs is the same in each.
+package enum Language: String, CaseIterable, Sendable {
+    case vietnamese = "vi"
+    case english = "en"
+
+    /// The language's name in the language itself.
+    package var ownName: String { self == .english ? "English" : "Tiếng Việt" }
 
     /// `KHO_LANG` if it is set, else the locale of messages as POSIX finds it: `LC_ALL`, `LC_MESSAGES`, `LANG`. What is
     /// not Vietnamese is English.

@@ -14,6 +14,13 @@ package struct Message: Equatable, Sendable, ExpressibleByStringInterpolation, C
         case relayed(String)
         /// What stands alone in a table.
         case word(String)
+
+        var english: String {
+            switch self {
+            case .value(let text), .relayed(let text), .word(let text): text
+            case .message(let message): message.description
+            }
+        }
     }
 
     /// The text around the arguments: one more than there are arguments.
@@ -53,14 +60,7 @@ package struct Message: Equatable, Sendable, ExpressibleByStringInterpolation, C
     }
 
     /// In English.
-    package var description: String {
-        filled { argument in
-            switch argument {
-            case .value(let text), .relayed(let text), .word(let text): text
-            case .message(let message): message.description
-            }
-        }
-    }
+    package var description: String { filled(\.english) }
 
     /// Messages are equal if they read the same.
     package static func == (a: Message, b: Message) -> Bool { a.description == b.description }

@@ -11,6 +11,9 @@ enum Vietnamese {
     /// Words that stand alone, as headings and states. A sentence never takes its parts from here.
     static let words = PhraseTable(entries.filter { $0.context == "word" })
 
+    /// The pages and problem details of `kho-http`. They are found by template only.
+    static let web = PhraseTable(entries.filter { $0.context == "web" })
+
     /// Of what stands alone in a table: a word, or findings that are joined by `; ` and `, `.
     static func cell(_ text: String) -> String? {
         words.translation(of: text) ?? sentences.translation(of: text, asFindings: true)

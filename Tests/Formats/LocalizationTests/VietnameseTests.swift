@@ -16,6 +16,7 @@ import Testing
 
     private let sentences = pairs(in: "")
     private let words = pairs(in: "word")
+    private let web = pairs(in: "web")
 
     /// `%1` and the like in a text.
     private static func values(in text: String) -> [String] {
@@ -32,12 +33,12 @@ import Testing
         let said = String(decoding: output.fileHandleForReading.readDataToEndOfFile(), as: UTF8.self)
         msgfmt.waitUntilExit()
         #expect(msgfmt.terminationStatus == 0)
-        #expect(said == "\(sentences.count + words.count) translated messages.\n")
+        #expect(said == "\(sentences.count + words.count + web.count) translated messages.\n")
         #expect(sentences.count > 100 && words.count > 100)
     }
 
     @Test func bothSidesHaveTheSameValues() {
-        for pair in sentences + words {
+        for pair in sentences + words + web {
             let values = Self.values(in: pair.english)
             #expect(Set(values) == Set(Self.values(in: pair.vietnamese)), "\(pair.english)")
             #expect(Set(values).count == values.count, "a value stands twice in \(pair.english)")
@@ -69,19 +70,19 @@ import Testing
     }
 
     @Test func numbersHaveVietnameseSeparators() {
-        for pair in sentences + words {
+        for pair in sentences + words + web {
             #expect(!pair.vietnamese.contains(/[0-9],[0-9]{3}|[0-9]\.[0-9] (giây|ms|%|.iB)/), "\(pair.vietnamese)")
         }
     }
 
     @Test func textsAreComposed() {
-        for pair in sentences + words { #expect(TextRules.isNFC(pair.vietnamese), "\(pair.vietnamese)") }
+        for pair in sentences + words + web { #expect(TextRules.isNFC(pair.vietnamese), "\(pair.vietnamese)") }
     }
 
     /// `hóa`, `khỏe`, `thủy`, and not `hoá`, `khoẻ`, `thuỷ`: state offices write so, and one way is enough.
     @Test func toneMarksStandOnOneVowel() {
         let ends = ["oà", "oá", "oả", "oã", "oạ", "oè", "oé", "oẻ", "oẽ", "oẹ", "uỳ", "uý", "uỷ", "uỹ", "uỵ"]
-        for pair in sentences + words {
+        for pair in sentences + words + web {
             for word in pair.vietnamese.lowercased().split(whereSeparator: { !$0.isLetter }) where !word.hasPrefix("qu")
             {
                 #expect(!ends.contains { word.hasSuffix($0) }, "\(word) in: \(pair.vietnamese)")
@@ -91,7 +92,7 @@ import Testing
 
     /// Words that stand in no English sentence, or stand there otherwise, and are no Vietnamese.
     private static let terms: Set<String> = [
-        "bit", "byte", "ca", "claim", "consumer", "excel", "khod", "mili", "ms", "p", "token", "µs",
+        "bit", "byte", "ca", "claim", "consumer", "excel", "khod", "mili", "ms", "p", "token", "url", "µs",
     ]
     /// English words that every sentence has, and those that the glossary translates.
     private static let english: Set<String> = [
@@ -102,13 +103,13 @@ import Testing
 
     /// What is typed is the same in both languages; every other word is a syllable of Vietnamese.
     @Test func nothingIsLeftInEnglish() {
-        for pair in sentences + words {
+        for pair in sentences + words + web {
             let known = Set(Self.letters(of: pair.english))
             for word in Self.letters(of: pair.vietnamese) where !known.contains(word) && !Self.terms.contains(word) {
                 #expect(Array(word.utf8).withUnsafeBytes(VietnameseSyllable.matches), "\(word) in: \(pair.vietnamese)")
             }
-            // Typed too: the member `from` in a line of `kho diff`, and a command as `kho audit` names it.
-            let text = pair.vietnamese.replacing(/`[^`]*`|kho( [a-z-]+){1,2}|^[~-] from|^node backup/, with: "")
+            // Typed too: `from` as a member in `kho diff` or a parameter, and a command as `kho audit` names it.
+            let text = pair.vietnamese.replacing(/`[^`]*`|kho( [a-z-]+){1,2}|^[~-] from|(^|bỏ )from|^node backup/, with: "")
             for word in text.split(separator: " ") where !word.hasPrefix("--") {
                 let bare = word.trimmingCharacters(in: .punctuationCharacters)
                 #expect(!Self.english.contains(bare), "\(bare) in: \(pair.vietnamese)")

@@ -1,5 +1,6 @@
 import Core
 import Foundation
+import Localization
 import Records
 import Reports
 import Testing

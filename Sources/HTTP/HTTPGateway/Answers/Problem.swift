@@ -1,5 +1,6 @@
 import Core
 import KhoClient
+import Localization
 import NIOHTTP1
 import Tabular
 import Wire
@@ -46,9 +47,9 @@ package struct Problem: Error, Equatable, Sendable {
     }
 
     /// The same with this `detail`, in both languages.
-    func saying(_ english: String, vietnamese: String) -> Problem {
+    func saying(_ detail: Message) -> Problem {
         var problem = self
-        (problem.detail, problem.detailVietnamese) = (english, vietnamese)
+        (problem.detail, problem.detailVietnamese) = (detail.description, detail.webText(in: .vietnamese))
         return problem
     }
 
@@ -155,10 +156,10 @@ extension Problem {
             // The title of this number speaks of the cluster. Nodes' other details are not for callers.
             if error.cause == .disclosureLogUnwritable {
                 self = saying(
-                    "the node cannot write its disclosure log, and shows no personal data until it can: "
-                        + "ask without personal fields, or tell the operator",
-                    vietnamese: "nút không ghi được nhật ký khai thác, nên không trả về dữ liệu cá nhân cho đến khi "
-                        + "ghi được: hãy bỏ các trường cá nhân khỏi yêu cầu, hoặc báo cho đơn vị vận hành")
+                    """
+                    the node cannot write its disclosure log, and shows no personal data until it can: ask without \
+                    personal fields, or tell the operator
+                    """)
             }
         case .unreachable, .timedOut, .brokenAnswer: self.init(.unavailable)
         case .outcomeUnknown:

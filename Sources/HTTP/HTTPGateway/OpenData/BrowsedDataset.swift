@@ -1,4 +1,5 @@
 import Core
+import Localization
 import Records
 
 /// An open dataset with what its pages can offer: which fields are searched, filtered and sorted.

@@ -1,3 +1,4 @@
+import Localization
 import Records
 
 /// The open catalogue as portals harvest it: DCAT-AP 3, the profile of the W3C's Data Catalog Vocabulary that CKAN reads.

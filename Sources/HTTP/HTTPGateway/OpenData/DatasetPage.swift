@@ -1,4 +1,5 @@
 import Core
+import Localization
 import Records
 import Reports
 
@@ -72,7 +73,7 @@ struct DatasetPages {
             facts.append((words.changed, "\(Readable.time(time, in: language))"))
         }
         if let frequency = dataset.about.frequency {
-            facts.append((words.frequency, "\(Words.frequency(frequency, in: language))"))
+            facts.append((words.frequency, "\(words.name(of: frequency))"))
         }
         // Only addresses of the web are links: the catalogue takes no others, and a page does not rely on it.
         if let licence = dataset.about.licence, licence.isWebAddress {
@@ -114,7 +115,7 @@ struct DatasetPages {
 
     private var fields: HTML {
         let rows: [HTML] = dataset.fields.map { field in
-            var kind: HTML = "\(Words.kind(field.kind, in: language))"
+            var kind: HTML = "\(words.name(of: field.kind))"
             if let list = dataset.codeLists[field.id] {
                 let page = "\(site.root(language))/datasets/\(list.code)"
                 kind = "\(kind), \(words.codeList) <a href=\"\(page)\">\(isolated: list.name(in: language))</a>"
@@ -132,7 +133,7 @@ struct DatasetPages {
             <thead><tr><th scope="col">\(words.field)</th><th scope="col">\(words.meaning)</th>\
             <th scope="col">\(words.kind)</th></tr></thead>
             <tbody><tr><th scope="row"><code>\(dataset.published.keyName)</code></th><td>\(key)</td>\
-            <td>\(Words.kind(.string, in: language))</td></tr>
+            <td>\(words.name(of: .string))</td></tr>
             \(rows)</tbody></table></div>
             """
     }

@@ -1,5 +1,6 @@
 import Core
 import KhoClient
+import Localization
 import Records
 
 /// Asks the cluster for what one page shows of a dataset: as the anonymous caller, and within `QuestionBounds`.

@@ -1,5 +1,6 @@
 import AdminWire
 import Core
+import Localization
 import Records
 import Reports
 

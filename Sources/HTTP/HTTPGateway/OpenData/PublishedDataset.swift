@@ -1,5 +1,6 @@
 import Core
 import KhoClient
+import Localization
 import Records
 
 /// An agency that publishes data.
@@ -53,11 +54,7 @@ extension PublishedDataset {
     }
 }
 
-/// The languages of the pages.
-package enum Language: String, Sendable, CaseIterable {
-    case vietnamese = "vi"
-    case english = "en"
-
+extension Language {
     /// What an address of a page in the language begins with.
     package var path: String { self == .english ? "/en" : "" }
     package var other: Language { self == .english ? .vietnamese : .english }

@@ -1,5 +1,6 @@
 import Core
 import JSON
+import Localization
 
 /// A statement of the Resource Description Framework (RDF 1.1). Predicates and types are written with the prefixes of
 /// `Vocabulary`.

@@ -1,3 +1,5 @@
+import Localization
+
 /// What the pages say of themselves: of the settings' part `[site]`.
 package struct Site: Equatable, Sendable {
     package var name: String

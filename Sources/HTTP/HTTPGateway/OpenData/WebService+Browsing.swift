@@ -1,5 +1,6 @@
 import Core
 import KhoClient
+import Localization
 import NIOHTTP1
 import Records
 

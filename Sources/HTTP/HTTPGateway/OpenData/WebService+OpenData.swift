@@ -1,6 +1,7 @@
 import AdminWire
 import Core
 import KhoClient
+import Localization
 import NIOCore
 import NIOHTTP1
 import Records

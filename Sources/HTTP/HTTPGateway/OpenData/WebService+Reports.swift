@@ -22,7 +22,7 @@ extension WebService {
             let status: HTTPResponseStatus = path == ["statistics"] ? .ok : .notFound
             return Self.page(pages.awaitedStatistics(of: month, publication, in: language), status: status)
         }
-        let localization = language.localization
+        let localization = Localization(language)
         let name = language.path + asked.path + (asked.isWorkbook ? ".xlsx" : "")
         let body = try await copy.page(name) { () async throws(Problem) -> [UInt8] in
             func address(_ code: String) -> String? {
@@ -30,9 +30,9 @@ extension WebService {
             }
             let report: ReportDocument
             if let month = asked.month {
-                report = ReportDocument(try await reports.sharing(month), in: localization.language, address: address)
+                report = ReportDocument(try await reports.sharing(month), in: language, address: address)
             } else {
-                report = ReportDocument(try await reports.annex(), in: localization.language, address: address)
+                report = ReportDocument(try await reports.annex(), in: language, address: address)
             }
             guard asked.isWorkbook else { return pages.report(report, at: asked, publication, in: language).bytes }
             do throws(RecordWriterError) { return try report.workbook(in: localization) } catch {
@@ -72,18 +72,14 @@ struct ReportAddress {
     var path: String { month.map { "/statistics/\($0)" } ?? "/catalogue" }
 }
 
-extension Language {
-    fileprivate var localization: Localization { Localization(self == .english ? .english : .vietnamese) }
-}
-
 extension OpenDataPages {
     /// A report in the site's frame, with its workbook and the other months.
     fileprivate func report(
         _ report: ReportDocument, at address: ReportAddress, _ publication: Publication, in language: Language
     ) -> HTML {
-        let (words, localization) = (Words.of(language), language.localization)
+        let (words, localization) = (Words.of(language), Localization(language))
         let links: [HTML] = publication.months.map { month in
-            let text = ReportDocument.month(month, in: localization.language)
+            let text = ReportDocument.month(month, in: language)
             if month == address.month { return "<li><b aria-current=\"page\">\(text)</b></li>" }
             return "<li><a class=\"chip\" href=\"\(root(language))/statistics/\(month)\">\(text)</a></li>"
         }
@@ -108,7 +104,7 @@ extension OpenDataPages {
         // 31 days after the first of a month is in the next one.
         let later = CalendarDate(day: (CalendarDate(text: month + "-01")?.day ?? 0) + 31)
         let day = Readable.date(CalendarDate(day: later.day - Int32(later.components.day) + 1), in: language)
-        let name = ReportDocument.month(month, in: language.localization.language)
+        let name = ReportDocument.month(month, in: Localization(language).language)
         let text = publication.months.isEmpty ? words.firstMonth(name, on: day) : words.openMonth(name, on: day)
         return page(
             title: words.statistics, path: "/statistics", trail: [], isIndexed: false, in: language,
@@ -128,21 +124,18 @@ extension OpenDataPages {
 }
 
 extension Words {
-    fileprivate var catalogue: String { say("Danh mục dữ liệu dùng chung", "Catalogue of shared data") }
-    fileprivate var statistics: String { say("Thống kê chia sẻ dữ liệu", "Statistics of sharing") }
-    fileprivate var months: String { say("Các tháng", "Months") }
+    fileprivate var catalogue: String { say("Catalogue of shared data") }
+    fileprivate var statistics: String { say("Statistics of sharing") }
+    fileprivate var months: String { say("Months") }
 
     fileprivate func firstMonth(_ month: String, on day: String) -> String {
         say(
-            "Chưa có số liệu của tháng nào. Số liệu đầu tiên, của tháng \(month), sẽ được công bố ngày \(day) "
-                + "nếu trong tháng có lượt khai thác dữ liệu.",
-            "No month has statistics yet. The first, those of \(month), appear on \(day) if data is read in that month."
-        )
+            """
+            No month has statistics yet. The first, those of \(month), appear on \(day) if data is read in that month.
+            """)
     }
 
     fileprivate func openMonth(_ month: String, on day: String) -> String {
-        say(
-            "Tháng \(month) chưa kết thúc. Số liệu sẽ được công bố ngày \(day).",
-            "The month \(month) has not closed. Its statistics appear on \(day).")
+        say("The month \(month) has not closed. Its statistics appear on \(day).")
     }
 }

@@ -1,109 +1,88 @@
 import Core
+import Localization
 import Records
 
-/// What the pages say in each language, but for the data.
+/// The pages' own texts. Their Vietnamese is in `vi.po`, with the context `web`.
 struct Words: Sendable {
     let language: Language
 
     static func of(_ language: Language) -> Words { Words(language: language) }
 
-    func say(_ vietnamese: String, _ english: String) -> String { language == .english ? english : vietnamese }
+    func say(_ message: Message) -> String { message.webText(in: language) }
     func number(_ number: UInt64) -> String { Readable.number(number, in: language) }
 
-    var skip: String { say("Đến nội dung chính", "Skip to the main content") }
-    var home: String { say("Trang chủ", "Home") }
-    var search: String { say("Tìm tập dữ liệu", "Search datasets") }
-    var searchHint: String { say("Gõ có dấu hay không dấu đều được.", "With or without tone marks.") }
-    var searchButton: String { say("Tìm", "Search") }
-    var datasets: String { say("Các tập dữ liệu", "Datasets") }
-    var noneFound: String { say("Không có tập dữ liệu nào khớp với", "No dataset matches") }
-    var showAll: String { say("Xem tất cả", "Show all") }
-    var noneYet: String { say("Chưa có tập dữ liệu mở nào.", "There is no open dataset yet.") }
-    var publisher: String { say("Cơ quan cung cấp", "Publisher") }
-    var records: String { say("Số bản ghi", "Records") }
-    var changed: String { say("Cập nhật lần cuối", "Last change") }
-    var licence: String { say("Giấy phép", "Licence") }
-    var noLicence: String { say("Cơ quan cung cấp chưa nêu giấy phép.", "The publisher has not stated a licence.") }
-    var frequency: String { say("Chu kỳ cập nhật", "Updated") }
-    var contact: String { say("Liên hệ", "Contact") }
-    var keywords: String { say("Từ khóa", "Keywords") }
-    var download: String { say("Tải về", "Download") }
-    var downloadHint: String {
-        say("Toàn bộ dữ liệu, luôn là bản mới nhất.", "The whole dataset, always as it is now.")
-    }
-    var excelHint: String { say("mở bằng Excel hoặc LibreOffice", "opens in Excel and LibreOffice") }
-    var csvHint: String { say("cho phần mềm xử lý dữ liệu", "for programs that process data") }
-    var jsonHint: String { say("mỗi dòng một bản ghi", "a record a line") }
-    var commandHint: String { say("Hoặc tải bằng dòng lệnh:", "Or from a command line:") }
-    var fields: String { say("Các trường", "Fields") }
-    var field: String { say("Trường", "Field") }
-    var meaning: String { say("Ý nghĩa", "Meaning") }
-    var kind: String { say("Kiểu", "Type") }
-    var codeList: String { say("theo danh mục mã", "codes of") }
-    var key: String { say("khóa của bản ghi", "the record's key") }
-    var firstRecords: String { say("Các bản ghi đầu tiên", "First records") }
-    var notFound: String { say("Không tìm thấy trang", "Page not found") }
-    var notFoundText: String {
-        say(
-            "Địa chỉ sai, hoặc dữ liệu không còn được công khai.",
-            "The address is wrong, or the data is no longer public.")
-    }
-    var unavailable: String { say("Tạm thời chưa đọc được dữ liệu", "The data cannot be read at the moment") }
-    var unavailableText: String { say("Xin thử lại sau ít phút.", "Please try again in some minutes.") }
-    var otherLanguage: String { say("English", "Tiếng Việt") }
-    var machines: String { say("Danh mục cho phần mềm", "Catalogue for programs") }
-    var yes: String { say("có", "yes") }
-    var no: String { say("không", "no") }
-    var noRecords: String { say("Chưa có bản ghi nào.", "There are no records yet.") }
-    var agency: String { say("Cơ quan", "Agency") }
-    var dataset: String { say("Tập dữ liệu", "Dataset") }
-    var trail: String { say("Vị trí trang", "Breadcrumb") }
+    var skip: String { say("Skip to the main content") }
+    var home: String { say("Home") }
+    var search: String { say("Search datasets") }
+    var searchHint: String { say("With or without tone marks.") }
+    var searchButton: String { say("Search") }
+    var datasets: String { say("Datasets") }
+    var noneFound: String { say("No dataset matches") }
+    var showAll: String { say("Show all") }
+    var noneYet: String { say("There is no open dataset yet.") }
+    var publisher: String { say("Publisher") }
+    var records: String { say("Records") }
+    var changed: String { say("Last change") }
+    var licence: String { say("Licence") }
+    var noLicence: String { say("The publisher has not stated a licence.") }
+    var frequency: String { say("Updated") }
+    var contact: String { say("Contact") }
+    var keywords: String { say("Keywords") }
+    var download: String { say("Download") }
+    var downloadHint: String { say("The whole dataset, always as it is now.") }
+    var excelHint: String { say("opens in Excel and LibreOffice") }
+    var csvHint: String { say("for programs that process data") }
+    var jsonHint: String { say("a record a line") }
+    var commandHint: String { say("Or from a command line:") }
+    var fields: String { say("Fields") }
+    var field: String { say("Field") }
+    var meaning: String { say("Meaning") }
+    var kind: String { say("Type") }
+    var codeList: String { say("codes of") }
+    var key: String { say("the record's key") }
+    var firstRecords: String { say("First records") }
+    var notFound: String { say("Page not found") }
+    var notFoundText: String { say("The address is wrong, or the data is no longer public.") }
+    var unavailable: String { say("The data cannot be read at the moment") }
+    var unavailableText: String { say("Please try again in some minutes.") }
+    var otherLanguage: String { language.other.ownName }
+    var machines: String { say("Catalogue for programs") }
+    var yes: String { say("yes") }
+    var no: String { say("no") }
+    var noRecords: String { say("There are no records yet.") }
+    var agency: String { say("Agency") }
+    var dataset: String { say("Dataset") }
+    var trail: String { say("Breadcrumb") }
 
     func datasets(_ count: Int) -> String {
-        number(UInt64(count)) + say(" tập dữ liệu", count == 1 ? " dataset" : " datasets")
+        let total: String = number(UInt64(count))
+        return count == 1 ? say("\(total) dataset") : say("\(total) datasets")
     }
 
-    static func kind(_ kind: ValueKind, in language: Language) -> String {
-        switch (kind, language) {
-        case (.bool, .vietnamese): "có/không"
-        case (.bool, .english): "yes or no"
-        case (.int64, .vietnamese): "số nguyên"
-        case (.int64, .english): "whole number"
-        case (.double, .vietnamese), (.decimal, .vietnamese): "số"
-        case (.double, .english), (.decimal, .english): "number"
-        case (.date, .vietnamese): "ngày"
-        case (.date, .english): "date"
-        case (.timestamp, .vietnamese): "thời điểm"
-        case (.timestamp, .english): "time"
-        case (.string, .vietnamese): "chữ"
-        case (.string, .english): "text"
-        case (.bytes, .vietnamese): "dữ liệu nhị phân"
-        case (.bytes, .english): "binary data"
-        case (.list, .vietnamese): "danh sách"
-        case (.list, .english): "list"
+    func name(of kind: ValueKind) -> String {
+        switch kind {
+        case .bool: say("yes or no")
+        case .int64: say("whole number")
+        case .double, .decimal: say("number")
+        case .date: say("date")
+        case .timestamp: say("time")
+        case .string: say("text")
+        case .bytes: say("binary data")
+        case .list: say("list")
         }
     }
 
-    static func frequency(_ frequency: AboutDataset.Frequency, in language: Language) -> String {
-        switch (frequency, language) {
-        case (.continuous, .vietnamese): "liên tục"
-        case (.continuous, .english): "continuously"
-        case (.daily, .vietnamese): "hằng ngày"
-        case (.daily, .english): "daily"
-        case (.weekly, .vietnamese): "hằng tuần"
-        case (.weekly, .english): "weekly"
-        case (.monthly, .vietnamese): "hằng tháng"
-        case (.monthly, .english): "monthly"
-        case (.quarterly, .vietnamese): "hằng quý"
-        case (.quarterly, .english): "quarterly"
-        case (.semiannual, .vietnamese): "sáu tháng một lần"
-        case (.semiannual, .english): "twice a year"
-        case (.annual, .vietnamese): "hằng năm"
-        case (.annual, .english): "yearly"
-        case (.irregular, .vietnamese): "khi có thay đổi"
-        case (.irregular, .english): "when something changes"
-        case (.never, .vietnamese): "không cập nhật nữa"
-        case (.never, .english): "no longer"
+    func name(of frequency: AboutDataset.Frequency) -> String {
+        switch frequency {
+        case .continuous: say("continuously")
+        case .daily: say("daily")
+        case .weekly: say("weekly")
+        case .monthly: say("monthly")
+        case .quarterly: say("quarterly")
+        case .semiannual: say("twice a year")
+        case .annual: say("yearly")
+        case .irregular: say("when something changes")
+        case .never: say("no longer")
         }
     }
 }

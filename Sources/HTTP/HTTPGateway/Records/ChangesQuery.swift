@@ -1,4 +1,5 @@
 import Core
+import Localization
 import OpenAPI
 import Wire
 
@@ -44,22 +45,19 @@ struct ChangesQuery: Sendable {
 
 extension Problem {
     static let wrongPosition = Problem(.invalidToken).saying(
-        "since must be that of an earlier answer to the same system, for the same dataset, prefix and fields; "
-            + "leave it out to begin a new copy",
-        vietnamese: "since phải lấy từ một phản hồi trước đó cho cùng hệ thống, với cùng tập dữ liệu, prefix và "
-            + "fields; hãy bỏ since để bắt đầu một bản sao mới")
+        """
+        since must be that of an earlier answer to the same system, for the same dataset, prefix and fields; leave it \
+        out to begin a new copy
+        """)
 
     static let wrongWait = Problem(.invalidRequest).saying(
-        "wait must be a whole number of seconds from 0 to \(Limits.webWaitSeconds); to wait longer, ask again",
-        vietnamese: "wait phải là số giây nguyên từ 0 đến \(Limits.webWaitSeconds); muốn chờ lâu hơn, hãy hỏi lại")
+        "wait must be a whole number of seconds from 0 to \(Limits.webWaitSeconds); to wait longer, ask again")
 
     static let wrongBeginning = Problem(.invalidRequest).saying(
-        "from must be now; leave it out to get every record first",
-        vietnamese: "from chỉ nhận giá trị now; hãy bỏ from để nhận toàn bộ bản ghi trước")
+        "from must be now; leave it out to get every record first")
 
     static let anonymousWait = Problem(.invalidRequest).saying(
-        "a caller without a token cannot wait: leave out wait, and ask again later",
-        vietnamese: "bên gọi không có token thì không được chờ: hãy bỏ wait và hỏi lại sau")
+        "a caller without a token cannot wait: leave out wait, and ask again later")
 
     /// The same with the way on, if it is a node's refusal of WATCH.
     var ofChanges: Problem {
@@ -67,30 +65,26 @@ extension Problem {
         case ErrorCode.invalidToken.rawValue: .wrongPosition
         case WireError.noChanges.number:
             saying(
-                "ask the dataset's owner to set changes: true; until then GET /v1/datasets/{dataset}/records has all "
-                    + "records",
-                vietnamese: "hãy đề nghị cơ quan chủ quản của tập dữ liệu đặt changes: true; trong lúc đó, "
-                    + "GET /v1/datasets/{dataset}/records trả về toàn bộ bản ghi")
+                """
+                ask the dataset's owner to set changes: true; until then GET /v1/datasets/{dataset}/records has all \
+                records
+                """)
         case ErrorCode.denied.rawValue:
-            saying(
-                "ask the dataset's owner for an agreement with the actions watch and scan",
-                vietnamese: "hãy đề nghị cơ quan chủ quản của tập dữ liệu cấp thỏa thuận có thao tác watch và scan")
+            saying("ask the dataset's owner for an agreement with the actions watch and scan")
         case ErrorCode.throttled.rawValue:
             saying(
-                "too many requests at a time: \(Limits.waitingWatchesPerPrincipal) of one system may wait, and "
-                    + "\(Limits.waitingWatches) of all; ask again after Retry-After, or without wait",
-                vietnamese: "quá nhiều yêu cầu cùng lúc: mỗi hệ thống được có \(Limits.waitingWatchesPerPrincipal) "
-                    + "yêu cầu đang chờ, tất cả là \(Limits.waitingWatches); hãy hỏi lại sau Retry-After, hoặc bỏ wait")
+                """
+                too many requests at a time: \(Limits.waitingWatchesPerPrincipal) of one system may wait, and \
+                \(Limits.waitingWatches) of all; ask again after Retry-After, or without wait
+                """)
         case WireError.limitReached.number:
             saying(
-                "ask again with the same since after midnight in Vietnam (Retry-After), or ask the dataset's owner "
-                    + "to raise recordsADay of the agreement",
-                vietnamese: "hãy hỏi lại với cùng since sau nửa đêm giờ Việt Nam (Retry-After), hoặc đề nghị cơ quan "
-                    + "chủ quản của tập dữ liệu tăng recordsADay của thỏa thuận")
+                """
+                ask again with the same since after midnight in Vietnam (Retry-After), or ask the dataset's owner to \
+                raise recordsADay of the agreement
+                """)
         case ErrorCode.unsupported.rawValue:
-            saying(
-                "the cluster's version cannot tell changes: ask the data centre to upgrade it",
-                vietnamese: "phiên bản của cụm chưa cho biết được các thay đổi: hãy đề nghị trung tâm dữ liệu nâng cấp")
+            saying("the cluster's version cannot tell changes: ask the data centre to upgrade it")
         default: self
         }
     }

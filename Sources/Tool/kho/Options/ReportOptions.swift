@@ -7,17 +7,17 @@ import Reports
 import Tabular
 import Transfer
 
+extension Language: ExpressibleByArgument {}
+
 /// Where a report goes, in which form and in which language.
 struct ReportOptions: ParsableArguments {
-    enum LanguageCode: String, CaseIterable, ExpressibleByArgument { case vi, en }
-
     @Option(
         name: .shortAndLong,
         help: ArgumentHelp("Write a workbook (.xlsx) or a page that prints on A4 (.html).", valueName: "file"),
         completion: .file())
     var file: String?
     @Option(help: "Language of the report (default: that of the messages).")
-    var language: LanguageCode?
+    var language: Language?
     @OptionGroup var output: OutputOptions
 
     /// Checks the file's name and begins the file, so that a wrong name shows before anything is asked.
@@ -26,7 +26,7 @@ struct ReportOptions: ParsableArguments {
     ///   - settings: of the command's connection, whose files are never overwritten.
     ///   - isPrivate: the report has personal data, and its file gets mode 600.
     func open(_ settings: Settings?, isPrivate: Bool = false) throws(CommandError) -> ReportOutput {
-        let localization = language.map { Localization($0 == .vi ? .vietnamese : .english) } ?? .current
+        let localization = language.map { Localization($0) } ?? .current
         guard let file else { return ReportOutput(file: nil, options: output, localization: localization) }
         guard [".xlsx", ".html", ".htm"].contains(where: { file.lowercased().hasSuffix($0) }) else {
             throw .usage("the name of a report must end in .xlsx or .html: \(file)")
