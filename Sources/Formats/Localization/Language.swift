@@ -6,8 +6,8 @@ package enum Language: String, CaseIterable, Sendable {
     /// The language's name in the language itself.
     package var ownName: String { self == .english ? "English" : "Tiếng Việt" }
 
-    /// `KHO_LANG` if it is set, else the locale of messages as POSIX finds it: `LC_ALL`, `LC_MESSAGES`, `LANG`. What is
-    /// not Vietnamese is English.
+    /// Reads `KHO_LANG` if it is set, else the locale of messages as POSIX finds it: `LC_ALL`, `LC_MESSAGES`, `LANG`.
+    /// What is not Vietnamese is English.
     package init(variable: (String) -> String?) {
         func given(_ name: String) -> String? { variable(name).flatMap { $0.isEmpty ? nil : $0 } }
         if let chosen = given("KHO_LANG") {
@@ -18,7 +18,7 @@ package enum Language: String, CaseIterable, Sendable {
         }
     }
 
-    /// `vi`, `vi_VN`, `vi_VN.UTF-8`.
+    /// Whether the locale is Vietnamese: `vi`, `vi_VN`, `vi_VN.UTF-8`.
     private static func isVietnamese(_ locale: String) -> Bool {
         let name = Array(locale.utf8)
         guard name.count >= 2, name[0] | 0x20 == UInt8(ascii: "v"), name[1] | 0x20 == UInt8(ascii: "i") else {

@@ -6,7 +6,7 @@ package struct Localization: Sendable {
     /// A file to which sentences without a translation are appended, for tests; nil for none.
     private let untranslated: String?
 
-    /// What stands for values, in tables of a million rows too.
+    /// The words for truth values and hidden values. They are translated once, since a table may have a million rows.
     package let yes, no, withheld, masked: String
 
     package init(_ language: Language, untranslated: String? = nil) {
@@ -18,7 +18,7 @@ package struct Localization: Sendable {
         (yes, no, withheld, masked) = (word("yes"), word("no"), word("‹withheld›"), word("‹masked›"))
     }
 
-    /// That of this process.
+    /// The localization of this process.
     package static let current = Localization(
         Language(variable: variable), untranslated: variable("KHO_UNTRANSLATED"))
 
@@ -31,7 +31,7 @@ package struct Localization: Sendable {
         isOn ? shown(message.description, Vietnamese.sentences.translation(of: message)) : message.description
     }
 
-    /// A finished sentence, by patterns. Prefer `text(_:)` wherever the sentence holds a user's text.
+    /// Translates a finished sentence, by patterns. Prefer `text(_:)` wherever the sentence holds a user's text.
     package func sentence(_ text: String) -> String {
         isOn ? shown(text, Vietnamese.sentences.translation(of: text)) : text
     }
@@ -125,7 +125,7 @@ package struct Localization: Sendable {
 }
 
 extension Substring.UTF8View {
-    /// Without the spaces around it.
+    /// The bytes without the spaces around it.
     fileprivate var trimmed: Self {
         guard let first = firstIndex(where: { $0 != UInt8(ascii: " ") }),
             let last = lastIndex(where: { $0 != UInt8(ascii: " ") })

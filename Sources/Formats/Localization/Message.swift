@@ -33,10 +33,10 @@ package struct Message: Equatable, Sendable, ExpressibleByStringInterpolation, C
 
     private init(_ argument: Argument) { append(argument) }
 
-    /// A sentence that was finished elsewhere: by a node, a lower room or the argument parser.
+    /// A sentence that was finished elsewhere: by a node, a lower module or the argument parser.
     package static func relayed(_ sentence: String) -> Message { Message(Argument.relayed(sentence)) }
 
-    /// The same of a sentence that begins with a known value, such as a path.
+    /// A relayed sentence that begins with a known value, such as a path.
     package static func relayed(_ sentence: String, beginningWith value: String) -> Message {
         guard sentence.utf8.starts(with: value.utf8) else { return .relayed(sentence) }
         return "\(value)\(words: String(decoding: sentence.utf8.dropFirst(value.utf8.count), as: UTF8.self))"
@@ -54,12 +54,12 @@ package struct Message: Equatable, Sendable, ExpressibleByStringInterpolation, C
     /// What an error says. Its values are kept apart if it is a `MessageError`.
     package init(_ error: any Error) { self = (error as? any MessageError)?.sentence ?? .relayed("\(error)") }
 
-    /// The same, followed by the known name that `name` probably means, if there is one.
+    /// The message, followed by the known name that `name` probably means, if there is one.
     package func suggesting(_ name: String, among names: [String]) -> Message {
         NearestName.of(name, among: names).map { "\(self); did you mean \"\($0)\"?" } ?? self
     }
 
-    /// In English.
+    /// The message in English.
     package var description: String { filled(\.english) }
 
     /// Messages are equal if they read the same.

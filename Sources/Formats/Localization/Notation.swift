@@ -3,7 +3,7 @@ import Glibc
 
 /// Numbers, sizes, durations and times as a Vietnamese office writes them.
 ///
-/// Nodes and lower rooms write figures in one English form, which programs read too. Each function takes exactly that
+/// Nodes and lower modules write figures in one English form, which programs read too. Each function takes exactly that
 /// form and returns nil for any other text, so versions, addresses and codes cannot be mistaken for it.
 enum Notation {
     /// `1234`, `1,234` and `1234.5` become `1.234`, `1.234` and `1.234,5`.
@@ -20,7 +20,7 @@ enum Notation {
         return sign + ([whole.joined()] + parts.dropFirst()).joined(separator: ",")
     }
 
-    /// The same, but only of a number that has separators of thousands already.
+    /// Rewrites a number only if it already has thousands separators.
     static func groupedNumber(_ text: String) -> String? { text.utf8.contains(UInt8(ascii: ",")) ? number(text) : nil }
 
     /// A figure with its unit: `2.1 GiB`, `1,500/s` and `2h 03m` become `2,1 GiB`, `1.500/giây` and `2 giờ 3 phút`.
@@ -90,7 +90,7 @@ enum Notation {
         !text.isEmpty && text.utf8.allSatisfy { (0x30...0x39).contains($0) }
     }
 
-    /// At least one part.
+    /// Splits the bytes into at least one part.
     private static func split(_ bytes: some Collection<UInt8>, at separator: Unicode.Scalar) -> [String] {
         bytes.split(separator: UInt8(ascii: separator), omittingEmptySubsequences: false)
             .map { String(decoding: $0, as: UTF8.self) }

@@ -6,7 +6,7 @@ import Glibc
 /// Vietnamese has none. The header, fuzzy entries and entries without a translation are left out.
 struct POFile {
     struct Entry: Equatable {
-        /// Empty for none.
+        /// The entry's `msgctxt`; empty for none.
         var context = ""
         var id = ""
         var translation = ""

@@ -5,21 +5,21 @@
 struct PatternSearch {
     private let table: PhraseTable
     private let sentence: [UInt8]
-    /// The places in the sentence of each byte.
+    /// The offsets in the sentence of each byte.
     private var places = [[Int]](repeating: [], count: 256)
     /// The parts that were looked up, with their translations if they have one.
     private var known: [Range<Int>: [UInt8]?] = [:]
     /// The patterns whose texts are all in the sentence, by the first byte of a part.
     private var patterns: [UInt8: [PhraseTable.Pair]] = [:]
-    /// Whether no value may take in a neighbour behind `; ` or `, `, which would stay English.
+    /// Whether no value may take in a neighbour after `; ` or `, `, which would stay English.
     private let keepsFindingsApart: Bool
     private var depth = 0
-    /// Patterns that were compared, and places at which a value could end.
+    /// The number of patterns compared, and of offsets tried as the end of a value.
     private var steps = 0
 
-    /// Sentences within each other. Each item of a list takes up to two, and a list may name every member.
+    /// The deepest nesting of sentences. Each item of a list takes up to two, and a list may name every member.
     private static let depthMax = 128
-    /// Some milliseconds. Only what others wrote is so long, and then it stays English.
+    /// The bound of `steps`, which takes some milliseconds. Only foreign text reaches it, and then stays English.
     private static let stepsMax = 500_000
 
     init(table: PhraseTable, sentence: [UInt8], keepsFindingsApart: Bool) {
@@ -29,7 +29,7 @@ struct PatternSearch {
         for (place, byte) in sentence.enumerated() { places[Int(byte)].append(place) }
     }
 
-    /// Nil if the part has none.
+    /// The part's translation; nil if it has none.
     mutating func translation(of part: Range<Int>) -> [UInt8]? {
         guard !part.isEmpty, depth < Self.depthMax, steps < Self.stepsMax else { return nil }
         if let text = known[part] { return text }
@@ -68,7 +68,7 @@ struct PatternSearch {
         return places[Int(first)].contains { rest(of: $0..<sentence.count, after: literal) != nil }
     }
 
-    /// Nil if the part does not begin with the literal.
+    /// The rest of the part; nil if the part does not begin with the literal.
     private func rest(of part: Range<Int>, after literal: String) -> Range<Int>? {
         var place = part.lowerBound
         for byte in literal.utf8 {
@@ -78,7 +78,7 @@ struct PatternSearch {
         return place..<part.upperBound
     }
 
-    /// Whether the marks from this one on match the whole part. A value ends at the first place from which the rest
+    /// Whether the marks from this one on match the whole part. A value ends at the first offset from which the rest
     /// matches.
     private mutating func matches(
         _ pair: PhraseTable.Pair, from place: Int, _ part: Range<Int>, _ values: inout [[UInt8]]

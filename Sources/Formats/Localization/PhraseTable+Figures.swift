@@ -16,7 +16,7 @@ extension PhraseTable.Pair {
     ]
     private static let trailing: Set<Substring> = ["ago", "left", "old"]
 
-    /// The value of the mark at this place as the translation has it.
+    /// The value of the mark at this index as the translation has it.
     func written(_ value: String, at place: Int) -> String {
         let before = place == 0 ? beginning : marks[place - 1].following
         // The new value of `old→new` is written as the old one is.
@@ -47,7 +47,7 @@ extension PhraseTable.Pair {
         return (Vietnamese.words.pair(withTemplate: [name])?.translation ?? name) + value.dropFirst(name.count)
     }
 
-    /// Both numbers of `#1 of #2 records` are.
+    /// Whether the mark's value is a quantity, as both numbers of `#1 of #2 records` are.
     private func isCounted(_ place: Int) -> Bool {
         if [" of ", " to "].contains(marks[place].following), place + 1 < marks.count { return isCounted(place + 1) }
         return Self.counted.contains(wordAfter(place))

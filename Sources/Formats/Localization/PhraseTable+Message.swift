@@ -1,5 +1,5 @@
 extension PhraseTable {
-    /// Nil if a part of the message has no translation.
+    /// The translation; nil if a part of the message has no translation.
     func translation(of message: Message) -> String? {
         // Without words of its own a template only joins its arguments.
         guard message.literals.contains(where: \.hasLetters) else { return joined(message) }
@@ -16,7 +16,7 @@ extension PhraseTable {
         return isWhole ? text : nil
     }
 
-    /// By the entry that has the message's template.
+    /// Translates by the entry that has the message's template.
     private func exactTranslation(of message: Message) -> String? {
         guard let pair = pair(withTemplate: message.literals) else { return nil }
         var values = [[UInt8]](repeating: [], count: 10)
@@ -34,7 +34,7 @@ extension PhraseTable {
         return String(decoding: pair.filled(with: values), as: UTF8.self)
     }
 
-    /// `value`: what becomes of a `String` in this place.
+    /// Translates one argument. `value` rewrites a plain `String`.
     private func translation(of argument: Message.Argument, value: (String) -> String?) -> String? {
         switch argument {
         case .value(let text): value(text)
@@ -44,9 +44,9 @@ extension PhraseTable {
         }
     }
 
-    /// For a command line, or a template that is made of several entries. Patterns see a placeholder for each value,
-    /// so they cannot take it for English; they see figures, to write them anew. A template whose `String`s are phrases
-    /// only fits with them in place.
+    /// Translates a command line, or a template that is made of several entries. Patterns see a placeholder for each
+    /// value, so they cannot take it for English; they see figures, to write them anew. A template whose `String`s are
+    /// phrases only fits with them in place.
     private func composedTranslation(of message: Message) -> String? {
         var values: [String] = []
         func masked(_ message: Message) -> String {

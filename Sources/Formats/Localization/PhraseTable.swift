@@ -30,7 +30,7 @@ struct PhraseTable: Sendable {
     /// A mark and the text after it, up to the next one.
     struct Mark: Sendable {
         var kind: Value
-        /// 1 to 9.
+        /// The mark's digit, 1 to 9.
         var number: Int
         var following: String
     }
@@ -41,10 +41,11 @@ struct PhraseTable: Sendable {
         let beginning: String
         let marks: [Mark]
         let translation: String
-        /// Two points for each byte that must be there, and one for each value that must be translatable.
+        /// How specific the pattern is: two points for each byte that must be there, and one for each value that must
+        /// be translatable.
         let rank: Int
 
-        /// `values`: the text of each mark, by its number.
+        /// The translation with its marks filled. `values` has the text of each mark by its number.
         func filled(with values: [[UInt8]]) -> [UInt8] {
             let (beginning, marks) = PhraseTable.cut(translation)
             return marks.reduce(Array(beginning.utf8)) { $0 + values[$1.number] + $1.following.utf8 }
@@ -52,9 +53,9 @@ struct PhraseTable: Sendable {
     }
 
     private let pairs: [Pair]
-    /// Places in `pairs` by the text around their marks, joined by NUL.
+    /// Indexes in `pairs` by the text around their marks, joined by NUL.
     private let templates: [String: Int]
-    /// Places of the pairs with marks, by their first byte; at 0 those that begin with a mark.
+    /// Indexes of the pairs with marks, by their first byte; at 0 those that begin with a mark.
     private let patterns: [[Int]]
 
     init(_ entries: [POFile.Entry]) {
@@ -88,7 +89,7 @@ struct PhraseTable: Sendable {
             .sorted { pairs[$0].rank != pairs[$1].rank ? pairs[$0].rank > pairs[$1].rank : $0 < $1 }.map { pairs[$0] }
     }
 
-    /// Of a finished sentence; nil if there is none. A command line is the same in each language.
+    /// The translation of a finished sentence; nil if there is none. A command line is the same in each language.
     ///
     /// - Parameter asFindings: `; ` and `, ` separate findings, and are not a part of a user's text.
     func translation(of sentence: String, asFindings: Bool = false) -> String? {

@@ -14,7 +14,7 @@ enum Vietnamese {
     /// The pages and problem details of `kho-http`. They are found by template only.
     static let web = PhraseTable(entries.filter { $0.context == "web" })
 
-    /// Of what stands alone in a table: a word, or findings that are joined by `; ` and `, `.
+    /// The translation of what stands alone in a table: a word, or findings that are joined by `; ` and `, `.
     static func cell(_ text: String) -> String? {
         words.translation(of: text) ?? sentences.translation(of: text, asFindings: true)
             ?? sentences.translation(of: text)

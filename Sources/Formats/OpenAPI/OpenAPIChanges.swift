@@ -58,6 +58,6 @@ extension OpenAPIDocument {
 extension Limits {
     /// Seconds for which a request over HTTP may wait for a change.
     package static let webWaitSeconds = watchWaitMilliseconds / 1_000
-    /// Changes of an answer for which no number is asked.
+    /// The default number of changes in an answer.
     package static let webChangesUsual = 512
 }

@@ -1,8 +1,8 @@
 import Core
 import Records
 
-/// A dataset's part of the HTTP interface as an OpenAPI document: what generators of clients, and buses that a service is registered with,
-/// read. It has the fields that it is given and tells nothing of others.
+/// A dataset's part of the HTTP interface as an OpenAPI document: what generators of clients, and buses that a service
+/// is registered with, read. It has the fields that it is given and tells nothing of others.
 package struct OpenAPIDocument: Sendable {
     /// The specification that it follows. They differ in how null is allowed.
     package enum Edition: String, Sendable, CaseIterable {
@@ -21,7 +21,7 @@ package struct OpenAPIDocument: Sendable {
         package var write: Bool
         /// The dataset keeps its changes, and the reader may ask for them.
         package var changes: Bool
-        /// It may wait for one.
+        /// The reader may wait for a change.
         package var wait: Bool
 
         package init(
@@ -42,12 +42,12 @@ package struct OpenAPIDocument: Sendable {
     /// The key's heading for people; nil where that is its name.
     package var keyTitle: String?
     package var fields: [FieldDefinition]
-    /// Those of them that may be written and never read.
+    /// The fields that may be written and never read.
     package var writeOnly: [FieldID]
     /// Codes of the datasets whose keys are the values of fields.
     package var codeLists: [DatasetID: String]
     package var actions: Actions
-    /// Where the interface is, without a slash at the end.
+    /// The interface's URL, without a slash at the end.
     package var url: String
     /// The header field that brings a token; nil where none is needed.
     package var tokenHeader: String?

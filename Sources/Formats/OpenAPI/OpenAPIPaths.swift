@@ -96,7 +96,7 @@ extension OpenAPIDocument {
             body: ["application/json": ["schema": reference(question)]])
     }
 
-    /// The bodies of those.
+    /// The schemas of the bodies of those POSTs.
     func postedQuestions(_ edition: Edition) -> [Document.Member] {
         func question(_ name: String, _ properties: Document) -> Document.Member {
             .init(name, Self.question(properties, edition))
@@ -127,7 +127,7 @@ extension OpenAPIDocument {
             body: ["application/json": ["schema": body]])
     }
 
-    /// What a question in a body is.
+    /// The schemas of a query in a request's body.
     func questions(_ edition: Edition) -> [Document.Member] {
         var all: [Document.Member] = []
         if actions.scan {
@@ -152,7 +152,7 @@ extension OpenAPIDocument {
         return all
     }
 
-    /// What a field that is asked for is called.
+    /// The schema of a requested field's name.
     var fieldName: Document {
         let names = readable.map { Document.string($0.name) }
         // An empty list of values is not allowed.

@@ -8,7 +8,8 @@ package struct OpenAPIService: Sendable {
     private let url: String
     private let tokenHeader: String?
 
-    /// For one caller: each of its datasets has paths and schemas of its own, so that generated clients are typed.
+    /// The document for one caller: each of its datasets has paths and schemas of its own, so that generated clients
+    /// are typed.
     ///
     /// - Parameters:
     ///   - url: where the interface is, without a slash at the end.
@@ -19,8 +20,8 @@ package struct OpenAPIService: Sendable {
         self.tokenHeader = tokenHeader
     }
 
-    /// For a bus: the dataset is a parameter. The document names no dataset and no field, so everybody may read it, and
-    /// it stays true when the catalogue changes.
+    /// The document for a bus: the dataset is a parameter. The document names no dataset and no field, so everybody may
+    /// read it, and it stays true when the catalogue changes.
     package init(url: String, tokenHeader: String?) {
         let any = Part(
             code: Part.anyCode, name: "", keyName: "The record's key", fields: [], actions: .init(changes: true),
@@ -71,12 +72,12 @@ package struct OpenAPIService: Sendable {
     /// Keeps the operations and schemas of one dataset apart from those of the others.
     private struct Names {
         let code: String
-        /// The dataset's own.
+        /// The names of the dataset's own schemas.
         let schemas: [String]
 
         func qualified(name: String) -> String { "\(name)_\(code)" }
 
-        /// No field can have the name `$ref` or `operationId`.
+        /// Qualifies the names in a document. No field can have the name `$ref` or `operationId`.
         func qualified(_ document: Document) -> Document {
             if let elements = document.array { return .array(elements.map { qualified($0) }) }
             guard let members = document.members else { return document }

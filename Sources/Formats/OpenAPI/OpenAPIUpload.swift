@@ -89,7 +89,7 @@ extension OpenAPIDocument {
         return pattern("^\(name)(,\(name))*$")
     }
 
-    /// A value for all columns, or behind the name of one.
+    /// A value for all columns, or after the name of one.
     private static func forColumn(_ values: String) -> Document { pattern("^([^=]+=)?(\(values))$") }
 
     private static func choice(_ values: [String]) -> Document {

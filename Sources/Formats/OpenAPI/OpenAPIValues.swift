@@ -22,12 +22,12 @@ extension OpenAPIDocument.Edition {
     }
 }
 
-/// Schemas of fields' values, as they stand in JSON.
+/// Schemas of fields' values, as they are in JSON.
 struct OpenAPIValues {
     let edition: OpenAPIDocument.Edition
     let codeLists: [DatasetID: String]
 
-    /// Of a value that is written.
+    /// The schema of a value that is written.
     ///
     /// A decimal has no format here. For that, generated Java clients take `BigDecimal`, and send it as a number.
     func written(_ field: FieldDefinition) -> Document {
@@ -35,7 +35,7 @@ struct OpenAPIValues {
         return .object(members.filter { field.kind != .decimal || $0.name != "format" })
     }
 
-    /// Of a value in an answer.
+    /// The schema of a value in an answer.
     func shown(_ field: FieldDefinition) -> Document {
         var members = kind(field)
         if !field.required { members = edition.nullable(.object(members)).members ?? [] }

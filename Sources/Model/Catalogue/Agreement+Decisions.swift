@@ -1,8 +1,8 @@
 import Core
 import Records
 
-/// The states of an agreement under verbs and documents, and the stamps that they leave. A verb that finds its work done
-/// returns the agreement as it is, so it can be sent again.
+/// The states of an agreement under verbs and documents, and the stamps that they leave. A verb that finds its work
+/// done returns the agreement as it is, so it can be sent again.
 extension Agreement {
     static let staysRevoked = CatalogueError(
         path: "code", message: "a revoked agreement stays revoked; make another one")
@@ -10,7 +10,7 @@ extension Agreement {
     /// Whether it grants nothing and waits for nothing.
     func isOver(at time: LogTime) -> Bool { state == .revoked || state == .ended || until.map { $0 <= time } ?? false }
 
-    /// Withdrawn by the consumer, or refused by the owner.
+    /// The proposal as withdrawn by the consumer, or refused by the owner.
     func answering(_ act: Stamp.Act, reason: String?, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
         if state == .revoked, decided?.act == act { return self }
         guard state == .proposed else {
@@ -34,7 +34,7 @@ extension Agreement {
         return new
     }
 
-    /// An administrator's suspension replaces a steward's, and never the other way round.
+    /// The suspended agreement. An administrator's suspension replaces a steward's, and never the other way round.
     func suspending(reason: String?, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
         guard state != .revoked else { throw Self.staysRevoked }
         // Otherwise a steward could suspend what an administrator has ended, and then lift its own suspension.
@@ -48,7 +48,7 @@ extension Agreement {
         return new
     }
 
-    /// A suspension without a stamp is older than stewards.
+    /// Whether a steward has suspended the agreement. A suspension without a stamp is older than stewards.
     var isSuspendedBySteward: Bool { state == .suspended && suspended?.isBySteward == true }
 
     func expectApprovedOnce() throws(CatalogueError) {
@@ -76,7 +76,8 @@ extension Agreement {
         case .approved: decide(state, acting.stamp(.approve))
         case .revoked: decide(state, acting.stamp(old?.state == .proposed ? .refuse : .revoke))
         case .suspended:
-            // A file that changes a steward's suspended agreement has a new reference, and makes the suspension its own.
+            // A file that changes a steward's suspended agreement has a new reference, and makes the suspension its
+            // own.
             if old?.state != .suspended || old?.isSuspendedBySteward == true { suspended = acting.stamp(.suspend) }
         case .ended: break
         }
@@ -89,7 +90,7 @@ extension Agreement {
         other?.isLetter(besides: pastReferences + [reference].compactMap { $0 }) ?? false
     }
 
-    /// Remembers the old agreement's reference, if this one has another. None is ever forgotten to make room.
+    /// Remembers the old agreement's reference, if this one has another. None is ever evicted.
     mutating func rememberReference(of old: Agreement) throws(CatalogueError) {
         guard let former = old.reference, reference?.utf8.elementsEqual(former.utf8) != true,
             !pastReferences.contains(where: { $0.utf8.elementsEqual(former.utf8) })

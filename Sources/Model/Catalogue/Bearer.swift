@@ -3,7 +3,7 @@ import Core
 /// What lets somebody ask behind a gateway: a signed token, as the catalogue judges it. Whoever keeps it asks
 /// `Catalogue.principal(of:at:)` again after each change of the catalogue, since any part of it can be withdrawn.
 package struct Bearer: Hashable, Sendable {
-    /// Who presented the token.
+    /// The gateway that presented the token.
     package var gateway: PrincipalID
     package var issuer: IssuerID
     /// The key that checked it: `Issuer.Key.fingerprint`.
@@ -38,7 +38,7 @@ package struct Bearer: Hashable, Sendable {
     }
 }
 
-/// Whom an issuer's tokens can name, for looking it up.
+/// The key by which a principal is found from its identity at an issuer.
 struct IdentityKey: Hashable {
     let issuer: IssuerID
     let number: UInt64
@@ -49,15 +49,15 @@ extension Principal.Identity {
 }
 
 extension Catalogue {
-    /// Another number once anything of the issuer was changed: its tokens are judged anew then.
+    /// A number that changes with every change of the issuer, so that its tokens are verified again.
     package func version(of issuer: IssuerID) -> UInt64 {
         guard let bytes = self.issuer(issuer)?.encoded() else { return 0 }
         let none: [UInt8] = []
         return UInt64(truncatingIfNeeded: XXH3.hash(bytes.span.bytes, none.span.bytes))
     }
 
-    /// The active consumer that the bearer stands for, as of the catalogue and a time of the log. Nil if anything of it does
-    /// not hold any longer: gateway, issuer, key or identity. Costs some hashes, whatever the catalogue's size.
+    /// The active consumer that the bearer stands for, as of the catalogue and a time of the log. Nil if anything of it
+    /// does not hold any longer: gateway, issuer, key or identity. Costs some hashes, whatever the catalogue's size.
     package func principal(of bearer: Bearer, at time: LogTime) -> Principal? {
         guard let gateway = principal(bearer.gateway), gateway.active, gateway.role == .gateway,
             let issuer = issuer(bearer.issuer), issuer.active, issuer.gateways.contains(gateway.id),

@@ -69,7 +69,7 @@ extension DocumentReader {
 }
 
 extension String {
-    /// Pages and portals make a link of it.
+    /// Whether the text is a web address, which pages and portals turn into a link.
     fileprivate var isWebAddress: Bool {
         let schemes = ["https://", "http://"]
         guard let scheme = schemes.first(where: { utf8.starts(with: $0.utf8) }), utf8.count > scheme.utf8.count else {

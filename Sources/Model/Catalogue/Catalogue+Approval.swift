@@ -96,8 +96,9 @@ extension Catalogue {
         return mask
     }
 
-    /// The whole document as it takes effect: without a new reference it keeps the terms that the owner has decided, and
-    /// can only take the agreement out of force. A steward's proposal stays as it was sent while it waits for an answer.
+    /// The whole document as it takes effect: without a new reference it keeps the terms that the owner has decided,
+    /// and can only take the agreement out of force. A steward's proposal stays as it was sent while it waits for an
+    /// answer.
     func keepingDecision(
         of old: Agreement, _ whole: Document
     ) throws(CatalogueError) -> (whole: Document, notes: [CatalogueNote]) {

@@ -3,7 +3,7 @@ import Records
 
 /// A change as a cluster of the first level takes it: with a whole document.
 package struct CompletedChange: Equatable, Sendable {
-    /// Nil where the object stays as it is, whatever the document says.
+    /// The completed change; nil where the object stays as it is, whatever the document says.
     package var change: CatalogueChange?
     /// What the document asks for and does not get.
     package var notes: [CatalogueNote] = []
@@ -11,7 +11,7 @@ package struct CompletedChange: Equatable, Sendable {
 
 /// What a change does besides what it was asked for, or leaves undone.
 package struct CatalogueNote: Equatable, Sendable {
-    /// How it is now: `state suspended`.
+    /// What the object has now: `state suspended`.
     package var kept: String
     /// Why that is not what the document says, and which command does it.
     package var reason: String
@@ -22,7 +22,7 @@ package struct CatalogueNote: Equatable, Sendable {
         (self.kept, self.reason, self.isRemark) = (kept, reason, isRemark)
     }
 
-    /// Both in a sentence, for who asked for the change.
+    /// The note as one sentence, for the author of the change.
     package var text: String { kept + ": " + reason }
 
     static let staysRevoked = CatalogueNote(
@@ -108,7 +108,7 @@ extension Catalogue {
         return principal(agency: agency.id, code: code)
     }
 
-    /// `activate` and `deactivate`, as the whole principal.
+    /// Turns `activate` or `deactivate` into the principal's whole document.
     private func switched(_ change: CatalogueChange) throws(CatalogueError) -> CompletedChange {
         let reader = try DocumentReader(change.document, level: level, allowed: ["agency", "code"])
         let (owner, code) = (try agency(reader, "agency"), try reader.code("code"))
@@ -122,7 +122,7 @@ extension Catalogue {
         return CompletedChange(change: CatalogueChange(kind: .principal, document: whole))
     }
 
-    /// Without an active administrator nobody could ever make one again.
+    /// Throws unless another administrator is active. Without one, nobody could ever make one again.
     func expectAnotherAdministrator(than principal: Principal) throws(CatalogueError) {
         guard principal.role == .administrator, principal.active else { return }
         guard principals.contains(where: { $0.role == .administrator && $0.active && $0.id != principal.id }) else {
@@ -134,7 +134,7 @@ extension Catalogue {
 
     // MARK: Agreements
 
-    /// With `from` and `until` as times, where they are days.
+    /// The document with `from` and `until` as times, where they are days.
     static func withTermInVietnam(_ document: Document) -> Document {
         var document = document
         for (name, isEnd) in [("from", false), ("until", true)] {
@@ -195,7 +195,7 @@ extension Catalogue {
             change: CatalogueChange(kind: .agreement, document: decided.whole), notes: notes + decided.notes)
     }
 
-    /// Nothing if the document says of a revoked agreement what it is.
+    /// The notes on a document for a revoked agreement; none if the two agree.
     private func notes(onRevoked old: Agreement, _ whole: Document) -> [CatalogueNote] {
         let shown = document(of: old)
         // Fields that came after the revocation are no difference.
@@ -207,8 +207,9 @@ extension Catalogue {
         return [CatalogueNote(kept: "agreement", reason: reason)]
     }
 
-    /// The state that a document brings about: it may take an agreement out of force, and approve a proposed one. What was
-    /// approved by a verb does not become a proposal again, since that is what the file that proposed it still says.
+    /// The state that a document brings about: it may take an agreement out of force, and approve a proposed one. What
+    /// was approved by a verb does not become a proposal again, since that is what the file that proposed it still
+    /// says.
     private static func state(asked: AgreementState, of old: Agreement) -> AgreementState {
         switch asked {
         case .proposed: old.state
@@ -254,7 +255,7 @@ extension Catalogue {
         return CompletedChange(change: CatalogueChange(kind: .issuer, document: whole), notes: notes)
     }
 
-    /// `activate` and `deactivate`, as the whole issuer.
+    /// Turns `activate` or `deactivate` into the issuer's whole document.
     private func switchedIssuer(_ change: CatalogueChange) throws(CatalogueError) -> CompletedChange {
         let code = try DocumentReader(change.document, level: level, allowed: ["code"]).text("code")
         guard let old = issuer(code: code) else {
@@ -356,7 +357,7 @@ extension Document {
     /// A code as text: in YAML 219 is a number.
     func code(_ name: String) -> String? { self[name]?.string ?? self[name]?.int.map { String($0) } }
 
-    /// With the members of `old` that this one does not name; `null` names a member, and takes it away.
+    /// The document with the members of `old` that this one does not name; `null` names a member, and takes it away.
     func completed(by old: Document?) -> Document {
         guard let members, let others = old?.members else { return self }
         return .object(members + others.filter { self[$0.name] == nil })

@@ -1,10 +1,11 @@
 import Core
 import Records
 
-/// Deleting objects. Nothing goes that something else still needs, and numbers are never given again, so nothing that was
-/// deleted is ever taken for another object. What gave rights leaves a `Withdrawal`.
+/// Deleting objects. Nothing goes that something else still needs, and numbers are never given again, so nothing that
+/// was deleted is ever taken for another object. What gave rights leaves a `Withdrawal`.
 extension Catalogue {
-    /// Deletes the object that the document names by its code. Agreements that are over go with the object that they name.
+    /// Deletes the object that the document names by its code. Agreements that are over go with the object that they
+    /// name.
     ///
     /// - Parameter time: the log's time, by which an agreement is over.
     mutating func delete(
@@ -89,7 +90,7 @@ extension Catalogue {
     /// - Parameter code: `agency/system` of a principal.
     func wasDeleted(_ kind: ObjectKind, _ code: String) -> Bool { withdrawals[Withdrawal.name(kind, code)] != nil }
 
-    /// A gateway or a system that an issuer names stays while it does.
+    /// Throws if an issuer names this gateway or system.
     private func expectNoIssuer(names principal: Principal) throws(CatalogueError) {
         let issuer = issuers.first { issuer in
             issuer.gateways.contains(principal.id) || issuer.consumer == .principal(principal.id)

@@ -200,7 +200,7 @@ extension Catalogue {
         }
     }
 
-    /// A day counts until its end in Vietnam.
+    /// The key's expiry. A day counts until its end in Vietnam.
     private func end(_ reader: DocumentReader) throws(CatalogueError) -> LogTime {
         let text = try reader.text("until")
         guard let time = TimestampText.parse(Self.momentInVietnam(text, isEnd: true) ?? text) else {
@@ -210,7 +210,8 @@ extension Catalogue {
         return LogTime(milliseconds: time)
     }
 
-    /// Anybody behind a gateway can send false tokens, and each costs a check by every key that may have signed it.
+    /// Bounds the number of keys. Anybody behind a gateway can send false tokens, and each costs a check by every key
+    /// that may have signed it.
     private func expectFewKeys(_ issuer: Issuer) throws(CatalogueError) {
         let others = issuers.filter { $0.id != issuer.id && $0.issuer.utf8.elementsEqual(issuer.issuer.utf8) }
         for gateway in issuer.gateways {

@@ -3,14 +3,14 @@ import Core
 // What verbs have left on an object. It is shown beside the object's document, and no document can set it.
 
 extension Dataset {
-    /// `{reviewed?, confirmed?, pause?}`; nil where it has none of them.
+    /// The dataset's `{reviewed?, confirmed?, pause?}`; nil where it has none of them.
     package var meta: Document? {
         .meta([("reviewed", reviewed?.document), ("confirmed", confirmed?.document), ("pause", pauses.last?.document)])
     }
 }
 
 extension Agreement {
-    /// `{proposed?, decided?, suspended?, pause?}`; nil where it has none of them.
+    /// The agreement's `{proposed?, decided?, suspended?, pause?}`; nil where it has none of them.
     package var meta: Document? {
         .meta([
             ("proposed", proposed?.document), ("decided", decided?.document), ("suspended", suspended?.document),
@@ -29,7 +29,7 @@ extension Catalogue {
         }
     }
 
-    /// The same of one object.
+    /// One object's document with its `meta`.
     package func documentWithMeta(of kind: ObjectKind, code: String) -> Document? {
         switch kind {
         case .dataset: dataset(code: code).map { document(of: $0).with(meta: $0.meta) }

@@ -109,7 +109,8 @@ extension Catalogue {
 }
 
 extension Document {
-    /// With the list `member` in the order of these names, if it has no others: its own order means nothing.
+    /// The document with the list `member` in the order of these names, if it has no others: its own order means
+    /// nothing.
     fileprivate func ordering(_ member: String, as names: [String]) -> Document {
         guard let list = self[member]?.array else { return self }
         let given = Set(list.map { Array(($0.string ?? "").utf8) })

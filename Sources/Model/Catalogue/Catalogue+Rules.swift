@@ -80,7 +80,7 @@ extension Catalogue {
         return Rules.Publication.allCases.filter { asked.contains($0.rawValue) }
     }
 
-    /// A misspelt code is refused: the agency that was meant would be named.
+    /// Reads the member `unnamed`. A misspelt code is refused: the agency that was meant would be named.
     private func unnamed(_ reader: DocumentReader) throws(CatalogueError) -> [String] {
         let documents = try reader.array("unnamed") ?? []
         guard documents.count <= Limits.unnamedAgencies else {

@@ -1,10 +1,10 @@
 import Core
 import Records
 
-/// Who may act on what. A steward's right is decided before anything that depends on the object, so that an object which
-/// is not its agency's gives the same answer as none.
+/// Who may act on what. A steward's right is decided before anything that depends on the object, so that an object
+/// which is not its agency's gives the same answer as none.
 extension Catalogue {
-    /// Carries out an act as of a log index and the log's time there. Changes nothing if it throws. Deterministic.
+    /// Carries out a command as of a log index and the log's time there. Changes nothing if it throws. Deterministic.
     package mutating func perform(
         _ act: StewardCommand, by actor: PrincipalID, at index: LogIndex, time: LogTime
     ) throws(StewardCommandError) -> ActResult {
@@ -32,7 +32,7 @@ extension Catalogue {
         }
     }
 
-    /// Nil where the actor is denied.
+    /// Carries out the command; nil if the actor is denied.
     private mutating func carryOut(_ act: StewardCommand, _ acting: CommandActor) throws(CatalogueError)
         -> CatalogueResult?
     {
@@ -89,7 +89,7 @@ extension Catalogue {
         }
     }
 
-    /// Nil unless the actor acts for the owner. Only an administrator is told that there is none.
+    /// The dataset; nil unless the actor acts for the owner. Only an administrator is told that there is none.
     private func ownDataset(code: String, _ acting: CommandActor) throws(CatalogueError) -> Dataset? {
         if let dataset = dataset(code: code) { return acting.acts(for: dataset.owner) ? dataset : nil }
         guard !acting.isSteward else { return nil }
@@ -97,7 +97,7 @@ extension Catalogue {
             path: "code", message: "no such dataset\(NearestName.hint(code, among: datasets.map(\.code)))")
     }
 
-    /// Nil unless the actor acts for the dataset's owner, or for the consumer.
+    /// The agreement; nil unless the actor acts for the dataset's owner, or for the consumer.
     private func ownAgreement(code: String, asConsumer: Bool, _ acting: CommandActor) throws(CatalogueError)
         -> Agreement?
     {
@@ -109,7 +109,7 @@ extension Catalogue {
         return isKnown && acting.acts(for: consumerAgency(of: agreement)) ? agreement : nil
     }
 
-    /// For an administrator: the error hints at any agreement's code.
+    /// The agreement of this code. Only for an administrator: the error hints at any agreement's code.
     func existingAgreement(code: String) throws(CatalogueError) -> Agreement {
         if let agreement = agreement(code: code) { return agreement }
         let hint = wasDeleted(.agreement, code) ? "" : NearestName.hint(code, among: agreements.map(\.code))

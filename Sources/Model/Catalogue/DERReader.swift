@@ -1,9 +1,9 @@
-/// Takes DER apart (X.690), one element after the other: what every node has to read alike, without a library that a later
-/// release may change. Takes definite and shortest lengths alone, and never reads past the end.
+/// Takes DER apart (X.690), one element after the other: what every node has to read alike, without a library that a
+/// later release may change. Takes definite and shortest lengths alone, and never reads past the end.
 struct DERReader {
     struct Element {
         let tag: UInt8
-        /// With its tag and length.
+        /// The element with its tag and length.
         let whole: ArraySlice<UInt8>
         let content: ArraySlice<UInt8>
     }
@@ -12,7 +12,7 @@ struct DERReader {
         static let integer: UInt8 = 0x02, bitString: UInt8 = 0x03, null: UInt8 = 0x05, identifier: UInt8 = 0x06
         static let utcTime: UInt8 = 0x17, generalizedTime: UInt8 = 0x18
         static let sequence: UInt8 = 0x30, set: UInt8 = 0x31
-        /// `[0]`, explicit.
+        /// The explicit tag `[0]` of a certificate's version.
         static let version: UInt8 = 0xA0
     }
 
@@ -41,7 +41,7 @@ struct DERReader {
 
     private func element() -> Element? {
         let start = rest.startIndex
-        // Tags of more than a byte stand in no certificate's frame.
+        // A certificate's structure has no tags longer than a byte.
         guard rest.count >= 2, rest[start] & 0x1F != 0x1F else { return nil }
         var (length, content) = (Int(rest[start + 1]), start + 2)
         if length >= 0x80 {

@@ -25,7 +25,7 @@ extension Dataset {
     /// The indexes that a document gives this dataset, which is made of the rest of it, by ascending numbers. Without
     /// the member they are those of `old`. One that `old` has keeps its number, whatever its fields are called.
     ///
-    /// - Parameter firstNumber: of those that are new.
+    /// - Parameter firstNumber: the number of the first new index.
     func indexes(
         describedBy reader: DocumentReader, replacing old: Dataset?, firstNumber: UInt32
     ) throws(CatalogueError) -> [IndexDefinition] {
@@ -77,7 +77,8 @@ extension Dataset {
         return indexes.sorted { $0.id < $1.id }
     }
 
-    /// A field is also found by its `renamedFrom`, so that a file need not change in two places.
+    /// Reads a list of columns. A field is also found by its `renamedFrom`, so that a file need not change in two
+    /// places.
     private func columns(
         _ reader: DocumentReader, _ member: String, fields: [Document], old: Dataset?
     ) throws(CatalogueError) -> [Column] {

@@ -41,7 +41,8 @@ extension Dataset {
         return person
     }
 
-    /// A field is also found by its `renamedFrom`, so that a file need not change in two places.
+    /// Resolves the name in `person`. A field is also found by its `renamedFrom`, so that a file need not change in two
+    /// places.
     private func person(named name: String, fields: [Document], old: Dataset?) throws(CatalogueError) -> Person {
         if let field = schema.field(named: name) { return .field(field.id) }
         let newName = fields.first { $0["renamedFrom"]?.string == name }?["name"]?.string

@@ -3,14 +3,14 @@ import Records
 
 /// How documents name a field that was deleted: `deleted_3`, by its number.
 ///
-/// An agreement that outlives a field still names it in its condition. To make such an agreement in another cluster, the
-/// dataset is made there with the name in `removed`, which leaves the number unused.
+/// An agreement that outlives a field still names it in its condition. To make such an agreement in another cluster,
+/// the dataset is made there with the name in `removed`, which leaves the number unused.
 package enum DeletedField {
     private static let prefix = "deleted_"
 
     static func name(_ field: FieldID) -> String { prefix + String(field.rawValue) }
 
-    /// Nil for any other name.
+    /// The number in `deleted_3`; nil for any other name.
     static func number(in name: String) -> UInt16? {
         guard name.utf8.starts(with: prefix.utf8),
             let number = UInt16(String(decoding: name.utf8.dropFirst(prefix.utf8.count), as: UTF8.self)),
@@ -47,7 +47,8 @@ extension Dataset {
 
     /// Parses an agreement's condition, which can name deleted fields from `Level.three` on.
     func condition(_ text: String, level: Level) throws(ConditionError) -> Condition {
-        // Nobody knows a deleted field's kind, and no record is compared with it: the first that fits its values will do.
+        // Nobody knows a deleted field's kind, and no record is compared with it: the first that fits its values will
+        // do.
         let kinds: [ValueKind] = [.string, .int64, .double, .bool]
         var tried: [UInt16: Int] = [:]
         while true {

@@ -3,11 +3,11 @@ import Records
 
 /// A secondary index of a dataset. It is known by its definition: a changed one is another index, with a new number.
 package struct IndexDefinition: Equatable, Sendable {
-    /// From the catalogue's numbers, never given twice. Its entries' keys begin with it.
+    /// The index's number, from the catalogue's counter, never given twice. Its entries' keys begin with it.
     package var id: UInt32
-    /// One to `Limits.indexColumns`.
+    /// The columns: one to `Limits.indexColumns`.
     package var columns: [Column]
-    /// So many leading columns are unique together; 0 for none.
+    /// The number of leading columns that are unique together; 0 for none.
     package var uniqueColumns: Int
 
     package init(id: UInt32, columns: [Column], uniqueColumns: Int = 0) {
@@ -29,7 +29,7 @@ package struct IndexDefinition: Equatable, Sendable {
         }
     }
 
-    /// Throws unless a dataset with this schema can have it.
+    /// Decodes an index. Throws unless a dataset with this schema can have it.
     init(from reader: inout ByteReader, _ schema: Schema) throws(DecodingError) {
         (id, columns) = (try reader.readUInt32(), [])
         uniqueColumns = Int(try reader.readUInt8())

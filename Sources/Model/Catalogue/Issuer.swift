@@ -1,7 +1,7 @@
 import Core
 
-/// Who signs tokens that name a system, such as the province's data exchange bus: what a token must say, and the keys that
-/// check it. Gateways present the tokens; rights stay with the principals that they name.
+/// A signer of tokens that name a system, such as the province's data exchange bus: what a token must say, and the keys
+/// that check it. Gateways present the tokens; rights stay with the principals that they name.
 package struct Issuer: Equatable, Sendable {
     package var id: IssuerID
     package var code: String
@@ -15,7 +15,7 @@ package struct Issuer: Equatable, Sendable {
     package var require: [Requirement]
     /// The most seconds that a token is good for.
     package var maxLifetimeSeconds: UInt32
-    /// 1 to 4.
+    /// The keys that verify tokens, 1 to 4.
     package var keys: [Key]
     /// Claims that say for whom and why a request is made; nil: the request says it.
     package var endUserClaim: String?
@@ -61,7 +61,7 @@ package struct Issuer: Equatable, Sendable {
     /// A public key of the issuer.
     package struct Key: Equatable, Sendable {
         package var algorithm: SignatureAlgorithm
-        /// No token is taken by this key from this time on.
+        /// When the key expires.
         package var until: LogTime
         /// What was registered, for showing it again: a certificate or a SubjectPublicKeyInfo, in DER.
         package var source: Source

@@ -7,7 +7,7 @@ struct PEMBlock: Equatable {
 
     init(label: String, bytes: [UInt8]) { (self.label, self.bytes) = (label, bytes) }
 
-    /// The one block of the text. What stands around it, as `openssl x509 -text` writes it, does not count.
+    /// The one block of the text. The text around it, as `openssl x509 -text` writes it, does not count.
     init(_ text: String) throws(KeyError) {
         let lines = text.utf8.split { $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r") }.map { line in
             String(decoding: line, as: UTF8.self).utf8.filter { $0 != UInt8(ascii: " ") && $0 != UInt8(ascii: "\t") }
@@ -37,7 +37,7 @@ struct PEMBlock: Equatable {
 
     private static let dashes = Array("-----".utf8)
 
-    /// With lines of 64 letters.
+    /// The block as text, with lines of 64 characters.
     var text: String {
         let letters = Array(Base64.encode(bytes).utf8)
         let lines = stride(from: 0, to: letters.count, by: 64).map { start in

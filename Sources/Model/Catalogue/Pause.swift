@@ -3,7 +3,7 @@ import Records
 
 /// A suspension with notice, of an agreement or of a dataset. It begins and ends by the log's time, like a term.
 package struct Pause: Equatable, Sendable {
-    /// In force from this time of the log, and before that one.
+    /// The pause is in force from the log time `from` until just before `until`.
     package var from: LogTime
     package var until: LogTime
     /// Who announced it, with the reason.
@@ -15,7 +15,7 @@ package struct Pause: Equatable, Sendable {
 
     package func isInForce(at time: LogTime) -> Bool { from <= time && time < until }
 
-    /// As `meta` shows it: `{from, until, announced}`.
+    /// The pause as `meta` shows it: `{from, until, announced}`.
     package var document: Document {
         [
             "from": .string(TimestampText.write(from.milliseconds)),
@@ -26,18 +26,18 @@ package struct Pause: Equatable, Sendable {
 
 /// An object's one pause, and when the last one before it ended: positions of WATCH from before that stay bad.
 package struct Pauses: Equatable, Sendable {
-    /// Announced, in force or over.
+    /// The latest pause: announced, in force or over.
     package private(set) var last: Pause?
     /// The end of the latest pause that had begun when it was replaced or cancelled.
     private var earlierEnd: LogTime?
-    /// Of a dataset: the last `Limits.pastReferences` references with which administrators have changed a steward's pause.
+    /// A dataset's last `Limits.pastReferences` references with which administrators have changed a steward's pause.
     var letters: [String] = []
 
     package init() {}
 
     /// Announces a pause in the place of the last one, or cancels that with nil.
     ///
-    /// - Parameter time: the entry's.
+    /// - Parameter time: the entry's time.
     package mutating func set(_ pause: Pause?, at time: LogTime) {
         if let last, last.from <= time { earlierEnd = min(last.until, time) }
         last = pause

@@ -8,7 +8,7 @@ struct RegisteredKey {
     /// The SubjectPublicKeyInfo.
     let publicKey: [UInt8]
     let source: Issuer.Key.Source
-    /// When the certificate itself ends; nil of a public key, and of a certificate without an end.
+    /// When the certificate itself expires; nil for a public key, and for a certificate without an end.
     private(set) var certificateEnd: LogTime?
 
     init(pem: String) throws(KeyError) {
@@ -138,7 +138,7 @@ private struct Certificate {
         return false
     }
 
-    /// `YYMMDDhhmmssZ` or `YYYYMMDDhhmmssZ`; nil for another, and for one that means that there is no end.
+    /// Parses `YYMMDDhhmmssZ` or `YYYYMMDDhhmmssZ`; nil for another, and for one that means that there is no end.
     private static func time(_ element: DERReader.Element) -> LogTime? {
         var digits = String(decoding: element.content, as: UTF8.self)
         if element.tag == DERReader.Tag.utcTime { digits = (digits < "5" ? "20" : "19") + digits }

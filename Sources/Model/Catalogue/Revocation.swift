@@ -1,11 +1,10 @@
 import Core
 import Records
 
-/// Certificates of one name that are worth nothing any more: those that were issued before a later one, which has taken
-/// their place.
+/// Revokes the certificates of one name that were issued before the one that replaces them.
 package struct Revocation: Equatable, Sendable {
     package var id: RevocationID
-    /// As certificates carry it.
+    /// The name as certificates carry it.
     package var name: CertificateName
     /// Milliseconds since 1970. A certificate counts if it was issued then or later.
     package var before: Int64
@@ -38,7 +37,7 @@ extension Revocation: CatalogueObject {
 }
 
 extension Catalogue {
-    /// Whether a certificate is worth nothing.
+    /// Whether a certificate is revoked.
     ///
     /// - Parameter issuedAt: seconds since 1970 at which it says that it begins.
     package func isRevoked(_ name: CertificateName, issuedAt: Int64) -> Bool {
@@ -53,8 +52,8 @@ extension Catalogue {
         ["code": .string(revocation.name.description), "before": .string(TimestampText.write(revocation.before))]
     }
 
-    /// `{code, before}`, the code being the name in the certificates. A time that is earlier than the one in force changes
-    /// nothing: what was revoked stays so, whatever an old file says.
+    /// Applies `{code, before}`, the code being the name in the certificates. A time that is earlier than the one in
+    /// force changes nothing: what was revoked stays so, whatever an old file says.
     mutating func applyRevocation(_ document: Document) throws(CatalogueError) -> CatalogueResult {
         guard level.knowsRevocations else {
             let needed = "certificates can be revoked from level \(Level.revocations) on; kho cluster upgrade"

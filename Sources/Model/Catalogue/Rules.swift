@@ -10,19 +10,20 @@ package struct Rules: Equatable, Sendable {
 
     package var id: RulesID
     package var code: String
-    /// Between two reviews of a dataset's entry.
+    /// The period between two reviews of a dataset's entry.
     package var review: Period?
-    /// Between two renewals of a dataset's records, by class. Look up only: its order differs from node to node.
+    /// The period between two renewals of a dataset's records, by class. Look up only: its order differs from node to
+    /// node.
     package var renew: [DatasetClass: Period] = [:]
-    /// From a proposal to its answer.
+    /// The period from a proposal to its answer.
     package var answer: Period?
-    /// From the announcement of a pause to its beginning.
+    /// The period from the announcement of a pause to its beginning.
     package var notice: Period?
     /// Days off beside Saturdays and Sundays, ascending.
     package var holidays: [LocalDay] = []
-    /// In the order of `Publication.allCases`.
+    /// The published pages, in the order of `Publication.allCases`.
     package var publish: [Publication] = []
-    /// Codes of the agencies that public figures and a person's answer do not name, ascending.
+    /// Codes of the agencies that public statistics and a person's answer do not name, ascending.
     package var unnamed: [String] = []
 
     package func isUnnamed(agency code: String) -> Bool { unnamed.contains { $0.utf8.elementsEqual(code.utf8) } }
@@ -80,13 +81,13 @@ package struct Period: Equatable, Sendable {
         case years = "year"
     }
 
-    /// 1 to `Limits.periodUnits`.
+    /// The number of units, 1 to `Limits.periodUnits`.
     package let count: Int
     package let unit: Unit
 
     package init(_ count: Int, _ unit: Unit) { (self.count, self.unit) = (count, unit) }
 
-    /// From a number and a unit, in the singular or the plural; nil for anything else.
+    /// Parses a number and a unit, in the singular or the plural; nil for anything else.
     package init?(text: String) {
         let digits = text.utf8.prefix { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
         let rest = text.utf8.dropFirst(digits.count)
@@ -99,7 +100,7 @@ package struct Period: Equatable, Sendable {
         self.init(count, unit)
     }
 
-    /// Nil for a frequency that promises no day.
+    /// The period of a frequency; nil for a frequency that promises no day.
     package init?(_ frequency: AboutDataset.Frequency) {
         switch frequency {
         case .daily: self.init(1, .days)

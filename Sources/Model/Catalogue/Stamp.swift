@@ -9,13 +9,13 @@ package struct Stamp: Equatable, Sendable {
 
     package var act: Act
     package var time: LogTime
-    /// `agency/system`: a text, so that it outlives the principal.
+    /// The actor as `agency/system`: a text, so that it outlives the principal.
     package var principal: String
     /// Whether the principal acted as its agency's steward. Otherwise it was an administrator.
     package var isBySteward: Bool
-    /// At most `Limits.disclosureTextBytes`; never empty.
+    /// The person who acted, in at most `Limits.disclosureTextBytes`; never empty.
     package var endUser: String?
-    /// At most `Limits.reasonBytes`; never empty.
+    /// The reason, in at most `Limits.reasonBytes`; never empty.
     package var reason: String?
 
     package init(
@@ -26,7 +26,7 @@ package struct Stamp: Equatable, Sendable {
         self.reason = reason?.isEmpty == true ? nil : reason
     }
 
-    /// As `meta` shows it: `{act, at, by, as, endUser?, reason?}`.
+    /// The stamp as `meta` shows it: `{act, at, by, as, endUser?, reason?}`.
     package var document: Document {
         var members: [Document.Member] = [
             .init("act", .string(act.rawValue)), .init("at", .string(TimestampText.write(time.milliseconds))),

@@ -4,7 +4,7 @@ import Records
 /// A verb of a steward or an administrator on one agreement or dataset, as it is in the log.
 package struct StewardCommand: Equatable, Sendable {
     package var verb: StewardVerb
-    /// At most `Limits.actBytes`.
+    /// The request, of at most `Limits.actBytes`.
     package var document: Document
     /// The person at the caller's system, or empty. At most `Limits.disclosureTextBytes`.
     package var endUser: String
@@ -17,7 +17,7 @@ package struct StewardCommand: Equatable, Sendable {
     /// throttle.
     package var takesAway: Bool { verb == .refuse || verb == .suspend || verb == .revoke }
 
-    /// Whether it is taken where space is short.
+    /// Whether the command is accepted even when disk space is low.
     package var isUrgent: Bool { takesAway || (verb.isPause && document["urgent"] == .bool(true)) }
 
     // Layout: format u8 (1), verb string16, end user string16, document.
@@ -37,7 +37,7 @@ package struct StewardCommand: Equatable, Sendable {
     }
 }
 
-/// Why an act had no effect. Says nothing of what the actor may not see.
+/// Why a command had no effect. Says nothing of what the actor may not see.
 package enum StewardCommandError: Error, Equatable, Sendable {
     /// The actor is not registered, or not active.
     case unauthenticated
@@ -46,11 +46,11 @@ package enum StewardCommandError: Error, Equatable, Sendable {
     case refused(CatalogueError)
 }
 
-/// What an act did.
+/// What a command did.
 package struct ActResult: Equatable, Sendable {
-    /// One, for the object that the act names.
+    /// The one result, for the object that the command names.
     package var results: [CatalogueResult]
-    /// `{kind, code, effect, warnings?}`, and an agreement's `state`.
+    /// The answer: `{kind, code, effect, warnings?}`, and an agreement's `state`.
     package var answer: Document
 
     package var isUnchanged: Bool { results.allSatisfy { $0.effect == .unchanged } }
@@ -59,7 +59,7 @@ package struct ActResult: Equatable, Sendable {
 /// Who uses a verb, and when.
 struct CommandActor {
     var principal: Principal
-    /// `agency/system`.
+    /// The principal as `agency/system`.
     var path: String
     var time: LogTime
     var endUser = ""

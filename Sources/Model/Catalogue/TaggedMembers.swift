@@ -8,7 +8,7 @@ extension FixedWidthInteger where Self: UnsignedInteger {
         (0..<Self.bitWidth / 8).reversed().map { UInt8(truncatingIfNeeded: self >> (8 * $0)) }
     }
 
-    /// Nil unless there are as many bytes as the type has.
+    /// Returns nil unless there are as many bytes as the type has.
     init?(bigEndianBytes bytes: [UInt8]) {
         guard bytes.count == Self.bitWidth / 8 else { return nil }
         self = bytes.reduce(0) { $0 << 8 | Self($1) }

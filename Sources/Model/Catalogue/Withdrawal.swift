@@ -2,14 +2,14 @@ import Core
 
 /// What stays of a deleted agreement, principal or issuer: its code, and that its rights were taken.
 ///
-/// Files outlive the objects that they describe. A document with the code makes the object again, without force, and the
-/// object then takes the withdrawal's place. Agencies and datasets leave none: they are deleted when they are empty, and
-/// give nobody a record when they come back.
+/// Files outlive the objects that they describe. A document with the code makes the object again, without force, and
+/// the object then takes the withdrawal's place. Agencies and datasets leave none: they are deleted when they are
+/// empty, and give nobody a record when they come back.
 struct Withdrawal: Equatable, Sendable {
     /// The number that the object had.
     var number: UInt32
     var kind: ObjectKind
-    /// `agency/system` of a principal.
+    /// The object's code; `agency/system` for a principal.
     var code: String
     /// Whether not even a verb gives the right back.
     var isRevoked = false
@@ -17,10 +17,10 @@ struct Withdrawal: Equatable, Sendable {
     /// The first byte of a withdrawal's key in the store, which no `ObjectKind` has.
     static let keyByte: UInt8 = 255
 
-    /// The most that a catalogue holds. None is ever forgotten to make room: a further deletion is refused instead.
+    /// The most withdrawals that a catalogue holds. None is ever evicted: a further deletion is refused instead.
     static let countMax = Limits.catalogueObjects
 
-    /// What it is looked up by.
+    /// The key by which the withdrawal is looked up.
     var name: [UInt8] { Self.name(kind, code) }
 
     static func name(_ kind: ObjectKind, _ code: String) -> [UInt8] { [kind.rawValue] + code.utf8 }

@@ -6,13 +6,13 @@ package final class ClientIdentity: Sendable {
     /// How often a client that is in use reads its files.
     package static let reloadSeconds = 5
 
-    /// Of `shared`, by the files' paths.
+    /// The identities of `shared`, by the files' paths.
     private static let known = Mutex<[(tls: KhoTLS, identity: ClientIdentity)]>([])
 
     let context: RenewableContext
     private let files: TLSFiles
     private let identity: RenewableIdentity
-    /// Locked while the files are read, so that older content never replaces newer.
+    /// The value of `fault`. Locked while the files are read, so that older content never replaces newer.
     private let lastFault = Mutex<String?>(nil)
 
     /// Reads the files. Throws `identity`.
@@ -26,8 +26,8 @@ package final class ClientIdentity: Sendable {
         } catch { throw .identity(error.description) }
     }
 
-    /// One for all clients of the process with these files. A command that makes a client for each call then goes on
-    /// with the last good files while new ones are copied.
+    /// One identity for all clients of the process with these files. A command that makes a client for each call then
+    /// goes on with the last good files while new ones are copied.
     static func shared(_ tls: KhoTLS) throws(KhoError) -> ClientIdentity {
         try known.withLock { known throws(KhoError) in
             if let found = known.first(where: { $0.tls == tls }) { return found.identity }

@@ -2,7 +2,8 @@ import Core
 import NIOCore
 import Wire
 
-/// Requests of callers beside the certificate's principal: each is told to the node with BIND once, and its requests wait for the handle.
+/// Requests of callers beside the certificate's principal: each is told to the node with BIND once, and its requests
+/// wait for the handle.
 extension ConnectionHandler {
     func start(_ outgoing: Outgoing, for caller: CallerToken) {
         if let bound = callers[caller.key] {
@@ -22,7 +23,7 @@ extension ConnectionHandler {
                 receiver: .once { handler.value.bound(caller.key, $0) }))
     }
 
-    /// BIND was answered, or will not be.
+    /// Handles the answer to BIND, or its failure.
     private func bound(_ key: CallerToken.Key, _ outcome: Outcome) {
         let instead: Outcome
         switch outcome {
@@ -33,7 +34,8 @@ extension ConnectionHandler {
                 return
             }
             instead = .lost(wasSent: false, why: "protocol error: BIND was answered with something else")
-        // The connection may have all the handles that it can have at a time, its own among them. Another one begins with none.
+        // The connection may have all the handles that it can have at a time, its own among them. Another one begins
+        // with none.
         case let .error(error) where error.code == .throttled && callers.given + 1 >= Int(welcome?.handles ?? .max):
             instead = .error(WireError(.goingAway))
         case let .error(error): instead = .error(error)

@@ -1,7 +1,7 @@
 import Records
 import Wire
 
-// What a door needs to word a refusal of an order or a group. The node still decides.
+// What `kho` and the gateway need to word a refusal of an order or a group. The node still decides.
 extension DatasetDescription {
     /// The fields by which this caller can count: truth values, and those with a code list that it sees.
     package var groupFields: [FieldDefinition] {

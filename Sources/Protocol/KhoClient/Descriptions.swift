@@ -5,12 +5,12 @@ import Synchronization
 /// A kept one may be out of date. Whoever uses it compares `describedAt` with the policy index of the answer.
 final class Descriptions: Sendable {
     struct Key: Hashable {
-        /// Empty for the certificate's own principal.
+        /// The principal's path; empty for the certificate's own principal.
         let principal: [UInt8]
         let code: [UInt8]
     }
 
-    /// So many are kept. One more empties the cache, which costs each user one DESCRIBE.
+    /// The most descriptions that are kept. One more empties the cache, which costs each user one DESCRIBE.
     static let most = 4_096
     private let kept = Mutex<[Key: DatasetDescription]>([:])
 
@@ -49,7 +49,7 @@ extension KhoClient {
         return found
     }
 
-    /// Asks the node only if the caller's token is new to the connection.
+    /// The cache key of a dataset. Asks the node only if the caller's token is new to the connection.
     func descriptionKey(_ code: String, by end: MonotonicTime) async throws(KhoError) -> Descriptions.Key {
         let principal = requester.caller == nil ? "" : try await bound(by: end).principal
         return Descriptions.Key(principal: Array(principal.utf8), code: Array(code.utf8))

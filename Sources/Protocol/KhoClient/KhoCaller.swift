@@ -7,7 +7,7 @@ public enum KhoCaller: Hashable, Sendable {
     case certificate
     /// Nobody in particular, who sees what is open to everybody. For gateways.
     case anonymous
-    /// Who this signed token (a JWT) names. For gateways that the token's issuer lists.
+    /// The principal that this signed token (a JWT) names. For gateways that the token's issuer lists.
     case token(String)
 }
 
@@ -21,18 +21,18 @@ extension KhoCaller: CustomStringConvertible, CustomDebugStringConvertible, Cust
         }
     }
 
-    /// As `description`.
+    /// The same text as `description`.
     public var debugDescription: String { description }
-    /// Shows no parts.
+    /// A mirror without children, so that no dump shows a token.
     public var customMirror: Mirror { Mirror(self, children: []) }
 }
 
 extension KhoClient {
     /// The same client, asking for somebody else. Both share the connection, its deadlines and its retries.
     ///
-    /// It costs little: make one for each request if that is simpler. The caller is told to the node with its first call on a
-    /// connection. A token that the node does not take, or that has ended, fails its own calls alone, with the error
-    /// `UNAUTHENTICATED`. Writes have a session for each principal.
+    /// It costs little: make one for each request if that is simpler. The caller is told to the node with its first
+    /// call on a connection. A token that the node does not take, or that has ended, fails its own calls alone, with
+    /// the error `UNAUTHENTICATED`. Writes have a session for each principal.
     public func `as`(_ caller: KhoCaller) -> KhoClient { KhoClient(sharing: self, caller: CallerToken(caller)) }
 
     /// The same caller, whose token counts for this long after it has expired: for one request that began in time. The
@@ -54,10 +54,11 @@ final class CallerToken: Sendable {
     let key: Key
     fileprivate let text: String
     private let graceMilliseconds: UInt64
-    /// What no node would take is not sent. An empty token would stand for the gateway itself.
+    /// Whether a node could accept the token; otherwise it is not sent. An empty token would stand for the gateway
+    /// itself.
     let isPresentable: Bool
 
-    /// Nil for the certificate's own principal.
+    /// Returns nil for the certificate's own principal.
     init?(_ caller: KhoCaller, graceMilliseconds: UInt64 = 0) {
         switch caller {
         case .certificate: return nil
@@ -72,8 +73,8 @@ final class CallerToken: Sendable {
 
     var bind: Bind { Bind(token: Array(text.utf8), graceMilliseconds: graceMilliseconds) }
 
-    /// Who found another token with the key of somebody's would ask in that one's name. So the key is drawn with a secret of this process:
-    /// `Hasher` is SipHash, from whose values, which nobody learns, two tokens cannot be matched.
+    /// A token whose key collided with another's would act as that caller. So the key is drawn with a secret of this
+    /// process: `Hasher` is SipHash, from whose values, which nobody learns, two tokens cannot be matched.
     private static let secret = (UInt64.random(in: 0 ... .max), UInt64.random(in: 0 ... .max))
 
     private static func key(of text: String, _ graceMilliseconds: UInt64) -> Key {

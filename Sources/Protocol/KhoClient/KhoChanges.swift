@@ -14,13 +14,13 @@ public struct KhoChanges<Key: Sendable, Found: Sendable>: Sendable {
 
     /// A new copy begins with this answer: what was told before does not count.
     public let begins: Bool
-    /// To be applied in their order. A key may come more than once.
+    /// The changes, to be applied in their order. A key may come more than once.
     public let rows: [Row]
     /// With these rows the copy is what the caller may see at the applied index of `info`.
     public let isWhole: Bool
-    /// For the next call. Store it in one transaction with the rows.
+    /// The position for the next call. Store it in one transaction with the rows.
     public let position: [UInt8]
-    /// At which index and under which rights.
+    /// The applied index and the policy index of the answer.
     public let info: ReplyInfo
 
     /// Throws if a record does not fit its checksum.
@@ -148,7 +148,7 @@ extension KhoError {
         if case .node(let error) = self { error.number == WireError.noChanges.number } else { false }
     }
 
-    /// Of a node without `Feature.watch`.
+    /// The error of a node without `Feature.watch`.
     static func cannotWatch(_ welcome: Welcome) -> KhoError {
         let node = "node \(welcome.node) has version \(welcome.nodeVersion)"
         return .node(

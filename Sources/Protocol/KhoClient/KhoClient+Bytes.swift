@@ -2,13 +2,13 @@ import Core
 import Records
 import Wire
 
-/// The answer to GET with the record where it lies, for who writes it on in another form.
+/// The answer to GET with the record undecoded, for callers that convert it to another format.
 package struct RecordBytes: Sendable {
-    /// At which index, under which rights, how fresh.
+    /// The applied index, the policy index and the freshness of the answer.
     package let info: ReplyInfo
     /// The whole answer.
     package let body: [UInt8]
-    /// Where the record lies in it; nil: there is none, or this principal may not see it.
+    /// The record's range in `body`; nil if there is none, or this principal may not see it.
     package let place: Range<Int>?
 
     init(body: [UInt8]) throws(KhoError) {
@@ -42,7 +42,8 @@ extension KhoClient {
         return try RecordBytes(body: answer.body)
     }
 
-    /// `multiGet` of at most `Limits.multigetKeys` keys, without values. May have fewer records than keys: ask again for the rest.
+    /// `multiGet` of at most `Limits.multigetKeys` keys, without values. May have fewer records than keys: ask again
+    /// for the rest.
     package func recordsBytes(
         _ keys: [[UInt8]], from dataset: DatasetID, _ options: ReadOptions = ReadOptions()
     ) async throws(KhoError) -> KhoReply<[[UInt8]?]> {

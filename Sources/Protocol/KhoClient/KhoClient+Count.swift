@@ -6,7 +6,7 @@ import Wire
 public struct KhoGroup: Equatable, Sendable {
     /// A `bool`, a code as a `string`, or `null`.
     public let value: Value
-    /// At least 1.
+    /// The number of records, at least 1.
     public let records: Int
 
     /// A group of so many records.
@@ -16,16 +16,16 @@ public struct KhoGroup: Equatable, Sendable {
 /// Adds up the steps of a count.
 package struct CountTally: Sendable {
     package private(set) var records: UInt64 = 0
-    /// What the next step goes on with; empty before the first step and after the last.
+    /// The token with which the next step continues; empty before the first step and after the last.
     package private(set) var token: [UInt8] = []
     /// The first id in the disclosure log, which stands for all steps; 0 without one.
     package private(set) var disclosure: UInt64 = 0
-    /// By bytes that sort as the values do. `String` would compare canonically.
+    /// The groups by bytes that sort as the values do. `String` would compare canonically.
     private var sums: [[UInt8]: Counted.Group] = [:]
 
     package init() {}
 
-    /// Ascending by value, null first.
+    /// The groups, ascending by value, null first.
     package var groups: [KhoGroup] {
         sums.sorted { $0.key.lexicographicallyPrecedes($1.key) }.map {
             KhoGroup(value: $0.value.value, records: Int(clamping: $0.value.records))

@@ -10,7 +10,7 @@ public struct KhoDataset: Sendable {
     public let code: String
     /// How fresh the answers to reads must be.
     public var consistency: Consistency
-    /// For whom and why, for the log of disclosures.
+    /// The end user and the purpose, for the disclosure log.
     public var context: RequestContext
     /// How long a call may last, instead of the settings' deadline; of a scan or a count, each step.
     public var deadline: Duration?

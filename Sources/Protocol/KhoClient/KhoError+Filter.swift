@@ -26,6 +26,6 @@ extension KhoError {
         return "'" + String(text) + (isClosed ? "'" : "")
     }
 
-    /// Enough to find the place. The Java and Python clients cite as much.
+    /// The length of a citation, enough to find the fault. The Java and Python clients cite as much.
     private static let pieceScalarsMax = 64
 }

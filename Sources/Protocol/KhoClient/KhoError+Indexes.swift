@@ -13,7 +13,7 @@ extension KhoError {
         if case .node(let error) = self { error.number == WireError.duplicate.number } else { false }
     }
 
-    /// Of an ordered scan that cannot go on by its token. No key says where it is.
+    /// The error of an ordered scan that cannot go on by its token. No key says where it is.
     static let orderedScanEnded = KhoError.node(
         WireError(
             .invalidToken,

@@ -24,7 +24,7 @@ public struct KhoRecords: AsyncSequence, Sendable {
         private var columns: [FieldDefinition] = []
         private var disclosure: UInt64 = 0
         private var lastKey: [UInt8]?
-        /// Goes on after the last batch.
+        /// The token that continues after the last batch.
         private var token: [UInt8] = []
         /// How many records may still be returned; nil for no limit, 0 at the end.
         private var left: Int?
@@ -37,7 +37,7 @@ public struct KhoRecords: AsyncSequence, Sendable {
         /// The next record; nil at the end.
         public mutating func next() async throws(KhoError) -> KhoRecord? { try await next(isolation: nil) }
 
-        /// The same on the caller's actor.
+        /// The next record, on the caller's actor.
         public mutating func next(isolation actor: isolated (any Actor)?) async throws(KhoError) -> KhoRecord? {
             guard left ?? 0 >= 0 else { throw .invalid("a limit cannot be negative") }
             while left != 0 {

@@ -28,7 +28,7 @@ extension Int: KhoValue {
 }
 
 extension Int64: KhoValue {
-    /// As of `Int`.
+    /// An `int64`, as for `Int`.
     public var khoValue: Value { .int64(self) }
 }
 
@@ -86,7 +86,7 @@ extension Value {
 }
 
 extension String {
-    /// In NFC, as keys and values are stored.
+    /// The text in NFC, as keys and values are stored.
     var composed: String { TextRules.isNFC(self) ? self : TextRules.normalised(self) }
     var composedBytes: [UInt8] { Array(composed.utf8) }
 }

@@ -25,7 +25,7 @@ public struct KhoWrite: Sendable {
         KhoWrite(kind: .delete, code: dataset, key: key, fields: [:], condition: condition)
     }
 
-    /// The same with the numbers of this description.
+    /// The operation with the numbers of this description.
     fileprivate func operation(by known: DatasetDescription) throws(KhoError) -> WriteOperation {
         var numbered: [WriteOperation.Field] = []
         // Sorted, so that of several faults the same one is reported each time.
@@ -81,7 +81,7 @@ extension KhoClient {
     ) async throws(KhoError) -> LogIndex {
         var attempt = Attempt(deadline: self.deadline(deadline), .always)
         let end = attempt.deadline
-        // Each dataset once, and for each write the place of its own.
+        // Each dataset once, and for each write the index of its own.
         var (codes, places): ([String], [Int]) = ([], [])
         for write in writes {
             let place = codes.firstIndex { $0.utf8.elementsEqual(write.code.utf8) }

@@ -1,7 +1,7 @@
 import Synchronization
 
-/// The write sessions of the principals for whom a gateway's client writes, by their paths. Tokens come and go every few minutes, and
-/// a principal has 64 sessions at most: so all its tokens share one.
+/// The write sessions of the principals for whom a gateway's client writes, by their paths. Tokens come and go every
+/// few minutes, and a principal has 64 sessions at most: so all its tokens share one.
 final class WriteSessions: Sendable {
     private struct Entry {
         let session = WriteSession()
@@ -14,8 +14,8 @@ final class WriteSessions: Sendable {
     }
 
     private let state = Mutex(State())
-    /// Of so many principals sessions are kept. That of another takes the place of one that was not used for longest, which idles at the
-    /// cluster and ends by itself.
+    /// The most principals whose sessions are kept. Beyond that the least recently used are dropped, and expire at the
+    /// cluster.
     static let most = 4_096
 
     /// The principal's session; not opened yet if it is a new one.

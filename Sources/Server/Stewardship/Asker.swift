@@ -1,13 +1,14 @@
 import Catalogue
 import Core
 
-/// Whose request it is, as its port has found. What that principal may do is judged in the snapshot that answers.
+/// The sender of a request, as its port has authenticated it. What that principal may do is judged in the snapshot that
+/// answers.
 package struct StewardCaller: Sendable {
-    /// `PrincipalID.anonymous` for nobody in particular.
+    /// The principal; `PrincipalID.anonymous` for nobody in particular.
     package let principal: PrincipalID
     /// The token by which the principal asks, if it does so behind a gateway.
     package let bearer: Bearer?
-    /// Empty means not said.
+    /// The person who acts; empty if the request names none.
     package let endUser: String
     let isOnAdministrationPort: Bool
 

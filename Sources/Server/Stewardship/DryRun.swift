@@ -3,7 +3,7 @@ import Core
 import Store
 import Wire
 
-/// What an act would do, found on a copy of the catalogue.
+/// What a command would do, found on a copy of the catalogue.
 struct DryRun: Sendable {
     let answer: Document
     let isUnchanged: Bool
@@ -26,7 +26,7 @@ struct DryRun: Sendable {
 }
 
 extension StewardError {
-    /// The text of a refused act names only what its caller sees.
+    /// The error for a rejected command. Its text names only what the caller sees.
     init(_ rejection: Rejection) {
         switch rejection.reason {
         case .unauthenticated: self = .unauthenticated

@@ -8,7 +8,7 @@ import Records
 struct ListedDatasets {
     let catalogue: Catalogue
 
-    /// `{datasets, next?}`.
+    /// One page of the list: `{datasets, next?}`.
     func page(_ query: CatalogueQuery, for asker: Asker, bytesMax: Int) throws(StewardError) -> Document {
         guard asker != .anonymous else { throw .denied }
         let question = query.words ?? ""
@@ -34,7 +34,7 @@ struct ListedDatasets {
 
     private func ownerName(of dataset: Dataset) -> String { catalogue.agency(dataset.owner)?.name ?? "" }
 
-    /// Without a field's code list, which may be unlisted.
+    /// The dataset's entry, without a field's code list, which may be unlisted.
     private func document(_ dataset: Dataset) -> Document {
         let whole = catalogue.document(of: dataset)
         var members = whole.members(named: ["code", "name", "owner"])

@@ -31,7 +31,7 @@ enum Page {
             .sorted { $0.code.lexicographicallyPrecedes($1.code) }.map { items[$0.place] }
     }
 
-    /// `{NAME: […], next?}`.
+    /// A page as `{NAME: […], next?}`.
     static func document(_ name: String, _ page: (documents: [Document], next: String?)) -> Document {
         var members = [Document.Member(name, .array(page.documents))]
         if let next = page.next { members.append(.init("next", .string(next))) }

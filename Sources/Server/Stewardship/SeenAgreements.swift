@@ -10,7 +10,7 @@ struct SeenAgreements {
 
     private enum Side { case owner, consumer }
 
-    /// `{agreements, next?}`.
+    /// One page of the list: `{agreements, next?}`.
     func page(_ query: AgreementQuery, bytesMax: Int) throws(StewardError) -> Document {
         guard asker != .system, asker != .anonymous else { throw .denied }
         let dataset = query.dataset.flatMap { catalogue.dataset(code: $0)?.id }
@@ -23,7 +23,7 @@ struct SeenAgreements {
         return Page.document("agreements", page)
     }
 
-    /// Nil if the asker does not see the agreement.
+    /// The agreement's document; nil if the asker does not see the agreement.
     func document(of agreement: Agreement) -> Document? {
         guard let side = side(in: agreement), let dataset = catalogue.dataset(agreement.dataset) else { return nil }
         var members = catalogue.document(of: agreement).members(
@@ -46,7 +46,7 @@ struct SeenAgreements {
         return .object(members)
     }
 
-    /// By the log's time, which a steward cannot learn otherwise.
+    /// The agreement's standing by the log's time, which a steward cannot learn otherwise.
     private func standing(of agreement: Agreement, on dataset: Dataset) -> [Document.Member] {
         let isPast = agreement.until.map { $0 <= time } ?? false, isFuture = agreement.from.map { time < $0 } ?? false
         let holds = agreement.state == .approved && !isPast && !isFuture
@@ -61,7 +61,7 @@ struct SeenAgreements {
         "recordsADay", "reference", "state",
     ]
 
-    /// Administrators see what owners see.
+    /// The asker's side in the agreement. Administrators see what owners see.
     private func side(in agreement: Agreement) -> Side? {
         guard case .steward(let agency) = asker else { return asker == .administrator ? .owner : nil }
         guard let dataset = catalogue.dataset(agreement.dataset) else { return nil }
@@ -77,7 +77,7 @@ struct SeenAgreements {
             || agreement.proposed?.isBySteward == true
     }
 
-    /// An agency sees the names of its own staff alone.
+    /// The stamp as the asker sees it: an agency sees the names of its own staff alone.
     private func shown(_ stamp: Stamp) -> Stamp {
         guard case .steward(let agency) = asker else { return stamp }
         var stamp = stamp

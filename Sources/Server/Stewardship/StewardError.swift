@@ -8,7 +8,7 @@ package enum StewardError: Error {
     /// The state could not be read. The port decides what the caller is told.
     case store(StoreError)
 
-    /// The same whether the right or the object is missing.
+    /// `DENIED`, which is the same whether the right or the object is missing.
     package static var denied: StewardError { .refused(WireError(.denied)) }
 
     static var unauthenticated: StewardError { .refused(WireError(.unauthenticated)) }

@@ -6,7 +6,7 @@ import Wire
 
 /// The reading methods: functions of a snapshot and of who asks. Each judges the right itself.
 enum StewardQueries {
-    /// - Parameter bytesMax: of the largest frame that the caller takes.
+    /// - Parameter bytesMax: the size of the largest frame that the caller takes.
     static func answer(
         _ method: StewardMethod, _ body: Document, for asker: Asker, bytesMax: Int, _ view: borrowing ReadView
     ) throws(StewardError) -> Document {
@@ -31,7 +31,7 @@ enum StewardQueries {
         }
     }
 
-    /// Throws `INVALID_REQUEST` with the place of the fault.
+    /// Decodes a request. Throws `INVALID_REQUEST` with the path of the fault.
     static func request<Request: AdminValue>(_ body: Document) throws(StewardError) -> Request {
         do throws(MalformedDocument) { return try Request(document: body) } catch {
             throw .invalid(error.path, error.detail)

@@ -17,7 +17,7 @@ package final class StewardService: Sendable {
     /// For each principal with a change in progress, its further changes that wait.
     private let waiting = Mutex<[PrincipalID: ArraySlice<CheckedContinuation<Void, Never>>]>([:])
 
-    /// - Parameter clock: of the throttle.
+    /// - Parameter clock: the throttle's clock.
     package init(
         store: StateStore, replica: Replica, clock: @escaping @Sendable () -> MonotonicTime = { MonotonicTime.now() }
     ) {
@@ -26,7 +26,7 @@ package final class StewardService: Sendable {
 
     /// The method's answer. That of a change has `index` if an entry was written.
     ///
-    /// - Parameter bytesMax: of the largest frame that the caller takes.
+    /// - Parameter bytesMax: the size of the largest frame that the caller takes.
     package func answer(
         _ method: StewardMethod, _ body: Document, from caller: StewardCaller, bytesMax: Int = Limits.frameBytes
     ) async -> Result<Document, StewardError> {
@@ -61,12 +61,12 @@ package final class StewardService: Sendable {
             let seen = SeenAgreements(catalogue: view.catalogue, time: view.state.time, asker: asker)
             return view.catalogue.agreement(code: code).flatMap { seen.document(of: $0) }
         }
-        // The change stands, whatever goes wrong with looking at it.
+        // The change has taken effect, even if reading it back fails.
         guard case .success(let agreement?) = seen else { return answer }
         return .object((answer.members ?? []) + [.init("agreement", agreement)])
     }
 
-    /// The outcome's document with the entry's index.
+    /// Proposes the command, and returns the outcome's document with the entry's index.
     private func propose(_ command: Command) async throws(StewardError) -> Document {
         let result = await withCheckedContinuation { continuation in
             replica.propose(command.encoded()) { continuation.resume(returning: $0) }
@@ -105,7 +105,7 @@ package final class StewardService: Sendable {
 
     // MARK: Snapshots
 
-    /// Calls on the queue with the newest snapshot, and with what the caller is in it.
+    /// Runs `body` on the queue with the newest snapshot, and with what the caller is in it.
     private func look<T: Sendable>(
         on queue: DispatchQueue, for caller: StewardCaller,
         _ body: @escaping @Sendable (Asker, borrowing ReadView) throws(StewardError) -> T

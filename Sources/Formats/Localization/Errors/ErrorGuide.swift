@@ -1,12 +1,12 @@
-/// What each error number of Kho means, what usually causes it and what to do: for `kho`'s errors,
-/// `kho help KHO-2003`, docs/reference/errors.md and the error pages of `kho-http`. Commands and file names are in backquotes.
+/// What each error number of Kho means, what usually causes it and what to do: for `kho`'s errors, `kho help KHO-2003`,
+/// docs/reference/errors.md and the error pages of `kho-http`. Commands and file names are in backquotes.
 package enum ErrorGuide {
     /// One number, which never changes its meaning.
     package struct Entry: Equatable, Sendable {
         package var number: UInt16
-        /// In the words of the error itself where they are always the same.
+        /// The meaning, in the words of the error itself where they are always the same.
         package var meaning: String
-        /// The usual ones, the most frequent first.
+        /// The usual causes, the most frequent first.
         package var causes: [String]
         /// What to do, in the order in which to try it.
         package var remedies: [String]
@@ -27,7 +27,7 @@ package enum ErrorGuide {
             self.overHTTP = overHTTP
         }
 
-        /// `KHO-2003`.
+        /// The error's name, such as `KHO-2003`.
         package var name: String { ErrorGuide.name(of: number) }
     }
 

@@ -13,10 +13,10 @@ package struct Problem: Error, Equatable, Sendable {
     package var status: HTTPResponseStatus
     package var title: String
     package var titleVietnamese: String
-    /// What to do about this one.
+    /// What the caller can do about this problem.
     package var detail: String?
     package var detailVietnamese: String?
-    /// The place in a batch, from 0.
+    /// The index of the failed operation in its batch.
     package var operation: Int?
     /// The name of the field that breaks a rule or whose value is taken, and the rule.
     package var field: String?
@@ -28,7 +28,7 @@ package struct Problem: Error, Equatable, Sendable {
     package var line: Int?
     /// The parts of a form that settle how a file is read.
     package var remedy: String?
-    /// Records of a file that are written all the same, at least.
+    /// A lower bound of the file's records that were written despite the problem.
     package var written: Int?
     /// Seconds to wait.
     package var retryAfter: Int?
@@ -39,14 +39,14 @@ package struct Problem: Error, Equatable, Sendable {
     /// The first id of the disclosure log that the request has caused all the same; 0 without one.
     package var disclosure: UInt64 = 0
 
-    /// The same after a read with this id.
+    /// The problem after a read with this id.
     func disclosing(_ id: UInt64) -> Problem {
         var problem = self
         problem.disclosure = id
         return problem
     }
 
-    /// The same with this `detail`, in both languages.
+    /// The problem with this `detail` in both languages. Its entry in `vi.po` has the context `web`.
     func saying(_ detail: Message) -> Problem {
         var problem = self
         (problem.detail, problem.detailVietnamese) = (detail.description, detail.webText(in: .vietnamese))
@@ -67,14 +67,14 @@ package struct Problem: Error, Equatable, Sendable {
         if self.status == .serviceUnavailable || self.status == .tooManyRequests { retryAfter = 1 }
     }
 
-    /// The request says something that cannot be.
+    /// The problem of an invalid request.
     package static func invalid(_ detail: String) -> Problem { Problem(.invalidRequest, detail: detail) }
 
     /// There is nothing at this URL, or the caller may not see it.
     package static let nothingHere = Problem(
         .notFound, detail: "there is nothing at this URL, or it is not shown to you: see /v1/openapi.json")
 
-    /// The caller's token is not taken, or has ended.
+    /// The caller's token is refused, or has expired.
     package static let tokenRefused: Problem = {
         var problem = Problem(.unauthenticated, detail: "invalid_token: take a new token")
         problem.headers = [Header(name: "WWW-Authenticate", value: #"Bearer realm="kho", error="invalid_token""#)]
@@ -99,8 +99,7 @@ extension String {
 }
 
 extension ErrorCode {
-    /// As docs/reference/protocol.md has it, but for a condition that does not hold and a file that cannot be read as it is: HTTP has
-    /// a status for each.
+    /// The status that docs/reference/protocol.md gives. A failed precondition and an unreadable file get HTTP's own.
     var webStatus: HTTPResponseStatus {
         switch self {
         case .conflict: .preconditionFailed
@@ -111,7 +110,7 @@ extension ErrorCode {
 }
 
 extension WireError {
-    /// That of its code, but 409 for a changed catalogue and for a unique value that is taken.
+    /// The status of the error's code, but 409 for a changed catalogue and for a unique value that is taken.
     var webStatus: HTTPResponseStatus {
         [Self.catalogueChanged.number, Self.duplicate.number].contains(number)
             ? .conflict : (code ?? .internal).webStatus
@@ -119,7 +118,7 @@ extension WireError {
 }
 
 extension Problem {
-    /// What a call to the cluster ended with.
+    /// The problem of a failed call to the cluster.
     ///
     /// - Parameters:
     ///   - fields: the caller's fields, to name the one that an error is about.

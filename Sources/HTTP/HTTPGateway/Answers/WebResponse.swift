@@ -7,19 +7,19 @@ import NIOHTTP1
 package struct WebResponse: Sendable {
     package enum Body: Sendable {
         case bytes(ByteBuffer)
-        /// Written piece by piece. If it throws, the connection ends without the last chunk, so that nobody takes what
-        /// has come for the whole.
+        /// A body that is written piece by piece. If it throws, the connection ends without the last chunk, so that
+        /// nobody takes what has come for the whole.
         case stream(@Sendable (BodyWriter) async throws -> Void)
     }
 
     package var status: HTTPResponseStatus
     package var headers: HTTPHeaders
     package var body: Body
-    /// The connection ends with it.
+    /// Whether the connection closes after this answer.
     package var closes = false
-    /// Counts for its principal until the last byte was taken.
+    /// The permit, which counts for its principal until the last byte was taken.
     package var permit: ConcurrencyPermit?
-    /// For the log.
+    /// What the request log says about the answer.
     package var note = AnswerNote()
 
     package init(status: HTTPResponseStatus = .ok, type: String, bytes: [UInt8]) {
@@ -36,7 +36,7 @@ package struct WebResponse: Sendable {
         self.init(type: type, bytes: Array((JSONWriter.indented(document) + "\n").utf8))
     }
 
-    /// Without a body.
+    /// An answer without a body.
     package init(status: HTTPResponseStatus) {
         self.status = status
         headers = HTTPHeaders()
@@ -49,7 +49,7 @@ package struct WebResponse: Sendable {
         body = .stream(stream)
     }
 
-    /// The same with this id of the disclosure log in its head and its note; 0 changes nothing.
+    /// The answer with this id of the disclosure log in its head and its note; 0 changes nothing.
     func disclosing(_ id: UInt64) -> WebResponse {
         var response = self
         response.note.disclosure = id
@@ -71,7 +71,7 @@ package struct WebResponse: Sendable {
 package struct AnswerNote: Sendable {
     /// The dataset's code.
     package var dataset = ""
-    /// `role/agency/system`.
+    /// The caller as `role/agency/system`.
     package var principal = ""
     /// The first id of the disclosure log behind the answer; 0 without one.
     package var disclosure: UInt64 = 0
@@ -84,7 +84,7 @@ package struct AnswerNote: Sendable {
         waitedNanoseconds = min(MonotonicTime.now().nanoseconds(since: began), UInt64(milliseconds) * 1_000_000)
     }
 
-    /// As the disclosure log writes it; nil without one.
+    /// The id as the disclosure log writes it; nil without one.
     var disclosureText: String? {
         guard disclosure != 0 else { return nil }
         let digits = String(disclosure, radix: 16)

@@ -52,7 +52,7 @@ extension PublishedDataset {
         return [first] + [schema.fields.nameField()?.id].compactMap { $0 }.filter { $0 != first }
     }
 
-    /// Nil if the record has no name.
+    /// The record's name; nil if the record has no name.
     func name(of record: Record, in language: Language) -> String? {
         nameFields(in: language).map { Readable.value(record[$0], in: language) }.first { !$0.isEmpty }?.cell
     }
@@ -66,7 +66,7 @@ extension FieldDefinition {
 
 /// The names of the codes on one page.
 struct CodeNames: Sendable {
-    /// By code list, then by code.
+    /// The names by code list, then by code.
     var lists: [DatasetID: [String: String]] = [:]
 
     func name(of code: String, in field: FieldDefinition) -> String? { field.codeList.flatMap { lists[$0]?[code] } }

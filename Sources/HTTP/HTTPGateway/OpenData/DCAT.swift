@@ -1,9 +1,10 @@
 import Localization
 import Records
 
-/// The open catalogue as portals harvest it: DCAT-AP 3, the profile of the W3C's Data Catalog Vocabulary that CKAN reads.
+/// The open catalogue as portals harvest it: DCAT-AP 3, the profile of the W3C's Data Catalog Vocabulary that CKAN
+/// reads.
 struct DCAT {
-    /// Where the pages are, without a slash at the end.
+    /// The pages' URL, without a slash at the end.
     let url: String
     let site: Site
 
@@ -97,7 +98,7 @@ struct DCAT {
             say(address + "#contact", "vcard:hasEmail", .resource("mailto:" + contact))
         }
         for format in Download.allCases {
-            // A portal keeps a download's place by its address.
+            // A portal identifies a download by its address.
             let file = "\(address)#\(format.rawValue)"
             say(address, "dcat:distribution", .resource(file))
             say(file, "rdf:type", .term("dcat:Distribution"))
@@ -155,7 +156,7 @@ package enum Download: String, Sendable, CaseIterable {
         }
     }
 
-    /// In the EU's list of file types.
+    /// The format's name in the EU's list of file types.
     fileprivate var fileType: String {
         switch self {
         case .xlsx: "XLSX"

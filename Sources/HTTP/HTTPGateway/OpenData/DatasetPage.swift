@@ -13,11 +13,11 @@ struct DatasetPages {
     var name: String { dataset.published.name(in: language) }
     /// The address of the dataset's own page.
     var address: String { site.root(language) + dataset.path }
-    /// The way to the dataset's own page.
+    /// The breadcrumbs to the dataset's own page.
     private var agencyTrail: [(title: String, path: String)] {
         [(dataset.published.publisher.name, "/agencies/\(dataset.published.publisher.code)")]
     }
-    /// The way to the pages below it.
+    /// The breadcrumbs to the pages below it.
     var trail: [(title: String, path: String)] { agencyTrail + [(name, dataset.path)] }
 
     /// Everything about the dataset, with its first records and its downloads.

@@ -28,7 +28,7 @@ extension DatasetPages {
             """)
     }
 
-    /// Keeps the filters and the order. Empty where the node cannot search.
+    /// The search form, which keeps the filters and the order. Empty where the node cannot search.
     func searchForm(_ choice: RecordChoice) -> HTML {
         guard dataset.hasQuestions else { return "" }
         let key = (name: dataset.published.keyName, title: "\(dataset.published.shownKeyTitle) (\(words.key))")
@@ -111,13 +111,13 @@ extension DatasetPages {
 
     // MARK: Refusals
 
-    /// For an address that asks for what the dataset does not offer. It repeats nothing of the address.
+    /// The page for an address that asks for what the dataset does not offer. It repeats nothing of the address.
     var wrongChoice: HTML {
         let way = link(to: RecordChoice(of: dataset), "", "\(words.allRecords)")
         return site.message(words.wrongChoice, words.wrongChoiceText, way: way, in: language)
     }
 
-    /// For a page token that the node no longer takes.
+    /// The page for a page token that the node no longer takes.
     func placeLost(_ choice: RecordChoice) -> HTML {
         let way = link(to: choice.firstPage, "", "\(words.firstPage)")
         return site.message(words.placeLost, words.placeLostText, way: way, in: language)

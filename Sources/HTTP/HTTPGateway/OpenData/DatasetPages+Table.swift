@@ -11,7 +11,8 @@ extension DatasetPages {
         return "<a href=\"\(target)\"\(relation)\(attributes)>\(content)</a>"
     }
 
-    /// The key is in the query: browsers and proxies would resolve `..` and `//` in a path.
+    /// The address of a record's page. The key is in the query: browsers and proxies would resolve `..` and `//` in a
+    /// path.
     func address(ofRecord key: String, in dataset: PublishedDataset) -> String {
         "\(site.root(language))/datasets/\(dataset.code)/record?key=\(key.percentEncoded)"
     }
@@ -76,7 +77,7 @@ extension DatasetPages {
         return "\(isolated: name) <small>\(isolated: text.cell)</small>"
     }
 
-    /// A scan goes only forwards, so a page does not know where the one before it began.
+    /// The link to the first page. A scan goes only forwards, so a page does not know where the one before it began.
     private func firstPageLink(_ choice: RecordChoice) -> HTML {
         choice.isFirstPage ? "" : link(to: choice.firstPage, "", "\(words.firstPage)")
     }
@@ -104,6 +105,6 @@ extension ValueKind {
 }
 
 extension String {
-    /// As much as a table shows, with an ellipsis where that is not all.
+    /// As much of the text as a table shows, with an ellipsis where that is not all.
     var cell: String { utf8.count <= Limits.webCellBytes ? self : shortened(toBytes: Limits.webCellBytes) + "…" }
 }

@@ -59,7 +59,7 @@ struct DatasetReader {
         }
     }
 
-    /// One batch. The node's scan ends with it.
+    /// Reads one batch. The node's scan ends with it.
     private func step(
         _ choice: RecordChoice, _ limit: Int, _ token: [UInt8]
     ) async throws(Problem) -> (records: [Record], token: [UInt8]) {
@@ -80,7 +80,8 @@ struct DatasetReader {
         FieldCounts(field: field, tally: await tally(choice.filtering(field, by: nil), by: field.name))
     }
 
-    /// Counts only if neither the table, the dataset's figures nor the counts of a filter tell.
+    /// The number of selected records. It is counted only if the table, the dataset's statistics and the filters'
+    /// counts do not give it.
     private mutating func total(of listing: RecordListing) async -> RecordCount {
         let (choice, shown) = (listing.choice, UInt64(listing.found.records.count))
         if choice.isFirstPage, listing.found.ending == .last { return RecordCount(records: shown) }

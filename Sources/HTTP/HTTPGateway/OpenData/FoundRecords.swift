@@ -31,7 +31,7 @@ struct FoundRecords: Sendable {
             return next
         }
         for _ in 0..<steps {
-            // A sorted table goes on by the token after its last row, so the look for another is a step of its own.
+            // A sorted table goes on by the token after its last row, so the check for another is a step of its own.
             let room = size - records.count
             let found = try await step(choice.sort == nil ? room + 1 : max(room, 1), token)
             records += found.records.prefix(room)

@@ -5,9 +5,9 @@ import Synchronization
 /// A count as far as it has come. Until it is complete, each of its numbers is a lower bound.
 struct Tally: Equatable, Sendable {
     var records: UInt64 = 0
-    /// By the value as `RecordChoice.Filter` writes it.
+    /// The counts by the value as `RecordChoice.Filter` writes it.
     var groups: [String: UInt64] = [:]
-    /// What the next step goes on with.
+    /// The token with which the next step continues.
     var token: [UInt8] = []
     var steps = 0
 
@@ -25,7 +25,7 @@ struct Tally: Equatable, Sendable {
 final class KeptCounts: Sendable {
     struct Question: Hashable, Sendable {
         let dataset: DatasetID
-        /// No count outlives a change of rights.
+        /// The policy index: no count outlives a change of rights.
         let policy: LogIndex
         let prefix: [UInt8]
         let filter: String
@@ -45,7 +45,7 @@ final class KeptCounts: Sendable {
         entries.withLock { $0[question].flatMap { Self.isFresh($0, now) ? $0.tally : nil } } ?? Tally()
     }
 
-    /// Keeps a count unless another request has come further with it. The oldest ones make room.
+    /// Keeps a count unless another request has come further with it. The oldest ones are evicted.
     func keep(_ tally: Tally, of question: Question, now: MonotonicTime = .now()) {
         guard tally.groups.count <= Limits.webKeptGroups else { return }
         entries.withLock { entries in

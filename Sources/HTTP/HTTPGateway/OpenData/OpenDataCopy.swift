@@ -8,10 +8,10 @@ import Wire
 /// All open datasets as of one moment, with the pages that were made of them.
 final class OpenDataCopy: Sendable {
     let catalogue: OpenCatalogue
-    /// Nil until the cluster has once said what it publishes.
+    /// The published reports; nil until the cluster has once said what it publishes.
     let publication: Publication?
     let takenAt = MonotonicTime.now()
-    /// By path. As many as there are datasets, publishers and published months, in each language, and a few.
+    /// The rendered pages by path. The datasets, publishers and published months bound their number.
     private let pages = Mutex<[String: ByteBuffer]>([:])
 
     init(_ catalogue: OpenCatalogue, _ publication: Publication?) {
@@ -32,9 +32,9 @@ final class OpenDataCopy: Sendable {
 package final class OpenDataSource: Sendable {
     private struct State {
         var copy: OpenDataCopy?
-        /// Asks for the next one.
+        /// The task that fetches the next copy.
         var asking: Task<OpenDataCopy?, Never>?
-        /// No question is asked before.
+        /// The cluster is not asked again before this time.
         var restsUntil = MonotonicTime.now()
     }
 
@@ -43,7 +43,7 @@ package final class OpenDataSource: Sendable {
 
     let bounds: QuestionBounds
     let counts = KeptCounts()
-    /// Nil where no report is published.
+    /// The source of reports; nil where no report is published.
     let reports: PublishedReports?
     private let question: Question
     private let state = Mutex(State())
@@ -52,7 +52,7 @@ package final class OpenDataSource: Sendable {
         (self.bounds, self.reports, self.question) = (bounds, reports, question)
     }
 
-    /// Asks the cluster.
+    /// A source that asks the cluster.
     convenience init(caller: Caller, bounds: QuestionBounds = QuestionBounds()) {
         let reports = PublishedReports { method, request async throws(Problem) in
             // Every page waits for the first.
@@ -68,7 +68,7 @@ package final class OpenDataSource: Sendable {
         }
     }
 
-    /// Throws if the cluster cannot be asked, and the last copy is too old.
+    /// The current copy. Throws if the cluster cannot be asked, and the last copy is too old.
     func copy() async throws(Problem) -> OpenDataCopy {
         let (known, asking) = state.withLock { state -> (OpenDataCopy?, Task<OpenDataCopy?, Never>?) in
             let now = MonotonicTime.now()
@@ -98,7 +98,7 @@ package final class OpenDataSource: Sendable {
                 state.restsUntil = MonotonicTime.now().adding(milliseconds: 1_000)
                 return nil
             }
-            // The last answer may stand in, since the node judges each question for a report.
+            // The last answer may stand in, since the node judges each query for a report.
             let publication = publication ?? state.copy?.publication
             let copy = OpenDataCopy(OpenCatalogue(datasets.compactMap(PublishedDataset.init)), publication)
             state.copy = copy

@@ -6,7 +6,7 @@ import Reports
 
 /// The pages of open data: HTML without scripts, in two languages.
 package struct OpenDataPages: Sendable {
-    /// Where the pages are, without a slash at the end.
+    /// The pages' URL, without a slash at the end.
     package let url: String
     package let site: Site
     let base: BasePath
@@ -20,7 +20,7 @@ package struct OpenDataPages: Sendable {
     /// What links to pages in the language begin with.
     func root(_ language: Language) -> String { base.text + language.path }
 
-    /// The list of datasets by publisher; `question`: what somebody searches for.
+    /// The list of datasets by publisher; `query` is what somebody searches for.
     package func list(
         _ catalogue: OpenCatalogue, _ publication: Publication = Publication(), question: String = "",
         in language: Language
@@ -188,7 +188,7 @@ extension [HTML] {
 }
 
 extension String {
-    /// For lists, where a whole description is too long.
+    /// The first sentence, for lists, where a whole description is too long.
     fileprivate var firstSentence: String {
         guard let end = unicodeScalars.firstIndex(where: { $0 == "\n" }) else { return sentence }
         return String(String.UnicodeScalarView(unicodeScalars[..<end])).sentence
@@ -208,7 +208,7 @@ extension String {
         return nil
     }
 
-    /// As a part of an address: every byte but letters, digits and `-._~` by its number (RFC 3986, 2.1).
+    /// The text as a part of an address: every byte but letters, digits and `-._~` by its number (RFC 3986, 2.1).
     var percentEncoded: String {
         let plain = Array("-._~".utf8)
         return utf8.reduce(into: "") { out, byte in

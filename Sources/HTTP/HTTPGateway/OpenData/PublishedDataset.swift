@@ -5,7 +5,7 @@ import Records
 
 /// An agency that publishes data.
 package struct Publisher: Hashable, Sendable {
-    /// Its code in the catalogue, which stands in addresses.
+    /// The agency's code in the catalogue, which addresses use.
     package var code: String
     package var name: String
 }
@@ -19,15 +19,15 @@ package struct PublishedDataset: Equatable, Sendable {
     package var publisher: Publisher
     /// What the records' key is called.
     package var keyName: String
-    /// Its heading for people; nil where that is its name.
+    /// The key's heading for people; nil where that is its name.
     package var keyTitle: String?
     /// The fields that everybody sees.
     package var schema: Schema
-    /// Nil where something is hidden from everybody, since the figures would tell of it.
+    /// The dataset's statistics; nil if something is hidden from the public, since they would reveal it.
     package var figures: DatasetSummary.Figures?
     /// The columns by which everybody can sort it, as `licence_date` or `fold(name)`.
     package var orders: [String] = []
-    /// Announced, or in force.
+    /// The pause that is announced or in force.
     package var pause: DatasetSummary.Pause?
     /// The rights under which it was described.
     package var policy = LogIndex(0)
@@ -42,7 +42,7 @@ package struct PublishedDataset: Equatable, Sendable {
 }
 
 extension PublishedDataset {
-    /// Nil for what only its owner may read.
+    /// Returns nil unless the dataset is open and the caller may scan it.
     package init?(_ dataset: DatasetDescription) {
         guard dataset.sharing == .open, dataset.actions.contains(.scan) else { return nil }
         self.init(
@@ -62,7 +62,7 @@ extension Language {
 
 /// All open datasets as of one moment.
 package struct OpenCatalogue: Equatable, Sendable {
-    /// By publisher, then by name.
+    /// The datasets by publisher, then by name.
     package var datasets: [PublishedDataset]
 
     package init(_ datasets: [PublishedDataset]) {
@@ -72,7 +72,7 @@ package struct OpenCatalogue: Equatable, Sendable {
         }
     }
 
-    /// Each once, in the order of the datasets.
+    /// The distinct publishers, in the order of the datasets.
     var publishers: [Publisher] {
         datasets.reduce(into: []) { if $0.last != $1.publisher { $0.append($1.publisher) } }
     }
@@ -81,8 +81,8 @@ package struct OpenCatalogue: Equatable, Sendable {
         datasets.first { $0.code.utf8.elementsEqual(code.utf8) }
     }
 
-    /// The datasets that have each word of the question somewhere in what is said about them, whatever its case and tone
-    /// marks. Everything for a question without words.
+    /// The datasets that have each word of the query somewhere in what is said about them, whatever its case and tone
+    /// marks. Everything for a query without words.
     package func matching(_ question: String) -> [PublishedDataset] {
         let words = question.folded.split(separator: " ")
         guard !words.isEmpty else { return datasets }

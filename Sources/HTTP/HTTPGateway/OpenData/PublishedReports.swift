@@ -15,12 +15,12 @@ final class PublishedReports: Sendable {
 
     private struct Kept {
         let answer: Task<Result<Document, Problem>, Never>
-        /// Nil while the question is in flight.
+        /// When the answer expires; nil while the query is in flight.
         var until: MonotonicTime?
     }
 
     private let question: Question
-    /// By month; the annex has the empty key.
+    /// The answers by month; the annex has the empty key.
     private let kept = Mutex<[String: Kept]>([:])
 
     init(_ question: @escaping Question) { self.question = question }
@@ -28,7 +28,7 @@ final class PublishedReports: Sendable {
     /// What is published; nil if the cluster cannot be asked. It is not kept here, but with each `OpenDataCopy`.
     func publication() async -> Publication? {
         do throws(Problem) { return try Self.decode(try await question(.published, .null)) as Publication } catch {
-            // A node that does not know the question publishes nothing.
+            // A node that does not know the query publishes nothing.
             return [.serviceUnavailable, .gatewayTimeout, .tooManyRequests].contains(error.status) ? nil : Publication()
         }
     }

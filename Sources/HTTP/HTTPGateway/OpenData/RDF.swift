@@ -7,14 +7,14 @@ import Localization
 struct Triple: Equatable, Sendable {
     /// An address, or `_:` and a name for what has none.
     var subject: String
-    /// `prefix:name`.
+    /// The predicate as `prefix:name`.
     var predicate: String
     var object: Object
 
     enum Object: Equatable, Sendable {
         /// An address, or `_:` and a name.
         case resource(String)
-        /// `prefix:name`.
+        /// A term of a vocabulary, as `prefix:name`.
         case term(String)
         /// Text; nil where it is of no language.
         case text(String, Language?)
@@ -90,7 +90,7 @@ enum Turtle {
         }
     }
 
-    /// An address has no signs that could end it: `IRIREF` excludes them, so they are written by their numbers.
+    /// Writes a resource's name. The characters that `IRIREF` excludes are escaped, so none can end the address.
     private static func resource(_ name: String) -> String {
         guard !name.utf8.starts(with: "_:".utf8) else { return name }
         var out = "<"

@@ -23,16 +23,16 @@ struct RecordChoice: Equatable, Sendable {
 
     struct Sort: Equatable, Sendable {
         let field: FieldDefinition
-        /// As the dataset's summary names it.
+        /// The column as the dataset's summary names it.
         let column: String
         let isDescending: Bool
     }
 
     /// What the searched field begins with; empty for no search.
     var text = ""
-    /// Nil for the key.
+    /// The searched field; nil for the key.
     var searched: FieldDefinition?
-    /// In the order of the fields, so that one choice has one address.
+    /// The filters in the order of the fields, so that one choice has one address.
     private(set) var filters: [Filter] = []
     var sort: Sort?
     /// The last key of the page before.
@@ -45,7 +45,8 @@ struct RecordChoice: Equatable, Sendable {
     /// All records from the first on.
     init(of dataset: BrowsedDataset) { searched = dataset.searched.first }
 
-    /// Nil if the parameters ask for what the dataset does not offer. A hidden field is an unknown one.
+    /// Parses a page's query. Returns nil if the parameters ask for what the dataset does not offer. A hidden field is
+    /// an unknown one.
     init?(_ query: [RequestTarget.Parameter], of dataset: BrowsedDataset) {
         self.init(of: dataset)
         for parameter in query {
@@ -128,10 +129,10 @@ struct RecordChoice: Equatable, Sendable {
 
     func value(of field: FieldDefinition) -> String? { filters.first { $0.field.id == field.id }?.value }
 
-    /// Some records are left out.
+    /// Whether some records are left out.
     var isNarrowed: Bool { !text.isEmpty || !filters.isEmpty }
     var isFirstPage: Bool { after.isEmpty && token.isEmpty }
-    /// All records by key. Such a page costs as little as its rows, so crawlers may read it.
+    /// Whether the choice is all records by key. Such a page costs as little as its rows, so crawlers may read it.
     var isPlain: Bool { !isNarrowed && sort == nil && token.isEmpty }
 
     // MARK: For the node
@@ -142,7 +143,7 @@ struct RecordChoice: Equatable, Sendable {
         return query.selection
     }
 
-    /// As SCAN takes it; empty: by key.
+    /// The order as SCAN takes it; empty: by key.
     var order: String { sort.map { $0.column + ($0.isDescending ? " DESC" : "") } ?? "" }
 
     private var condition: String {
@@ -154,7 +155,8 @@ struct RecordChoice: Equatable, Sendable {
         return terms.joined(separator: " AND ")
     }
 
-    /// Works on bytes: a quotation mark with a combining mark after it is one `Character`, and still ends a literal.
+    /// Quotes a text for a filter. Works on bytes: a quotation mark with a combining mark after it is one `Character`,
+    /// and still ends a literal.
     private static func literal(_ text: String) -> String {
         let quote = UInt8(ascii: "'")
         return String(decoding: [quote] + text.utf8.flatMap { $0 == quote ? [$0, $0] : [$0] } + [quote], as: UTF8.self)
@@ -162,7 +164,8 @@ struct RecordChoice: Equatable, Sendable {
 
     // MARK: For addresses
 
-    /// What `init` reads. The place comes last: `robots.txt` tells plain pages by their first parameter.
+    /// The parameters that `init` reads. The position comes last: `robots.txt` tells plain pages by their first
+    /// parameter.
     func parameters(of dataset: BrowsedDataset) -> [(name: String, value: String)] {
         var all: [(name: String, value: String)] = []
         if !text.isEmpty { all += [("q", text), ("in", searched?.name ?? dataset.published.keyName)] }
@@ -181,6 +184,6 @@ struct RecordChoice: Equatable, Sendable {
 }
 
 extension [(name: String, value: String)] {
-    /// With its question mark; empty without parameters.
+    /// The query string with its question mark; empty without parameters.
     var query: String { isEmpty ? "" : "?" + map { "\($0.name)=\($0.value.percentEncoded)" }.joined(separator: "&") }
 }

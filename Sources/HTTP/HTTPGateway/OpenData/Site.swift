@@ -1,6 +1,6 @@
 import Localization
 
-/// What the pages say of themselves: of the settings' part `[site]`.
+/// The site's name, description and publisher, from the configuration's section `[site]`.
 package struct Site: Equatable, Sendable {
     package var name: String
     package var nameEnglish: String

@@ -80,8 +80,8 @@ extension WebService {
         return Self.page(pages.notFound(in: language), status: .notFound)
     }
 
-    /// The whole catalogue or an error: portals delete what a harvest no longer names. So it is empty where nothing is open,
-    /// and what was closed goes there too.
+    /// The whole catalogue or an error: portals delete what a harvest no longer names. So it is empty where nothing is
+    /// open, and what was closed goes there too.
     private func harvest(
         _ type: String, _ name: String, _ write: (OpenDataCopy) -> String
     ) async throws(Problem) -> WebResponse {

@@ -9,7 +9,7 @@ import Tabular
 
 /// The public catalogue and statistics. The node decides what they have.
 extension WebService {
-    /// Nil where nothing is published at this path.
+    /// The report's page or workbook; nil where nothing is published at this path.
     func report(_ path: [String], _ copy: OpenDataCopy, in language: Language) async throws(Problem) -> WebResponse? {
         guard let publication = copy.publication else {
             let name = path.first?.prefix { $0 != "." }
@@ -47,13 +47,13 @@ extension WebService {
     }
 }
 
-/// `/catalogue`, `/statistics` or `/statistics/2026-11`, each also with `.xlsx`.
+/// The address of a report: `/catalogue`, `/statistics` or `/statistics/2026-11`, each also with `.xlsx`.
 struct ReportAddress {
-    /// Nil for the catalogue.
+    /// The month of the statistics; nil for the catalogue.
     let month: String?
     let isWorkbook: Bool
 
-    /// Nil for anything that is neither published nor the open month.
+    /// Returns nil for anything that is neither published nor the open month.
     init?(_ path: [String], _ publication: Publication) {
         guard let last = path.last else { return nil }
         isWorkbook = last.hasSuffix(".xlsx")
@@ -68,7 +68,7 @@ struct ReportAddress {
         }
     }
 
-    /// Of the page, without base and language.
+    /// The path of the page, without base and language.
     var path: String { month.map { "/statistics/\($0)" } ?? "/catalogue" }
 }
 

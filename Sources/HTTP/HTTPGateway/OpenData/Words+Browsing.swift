@@ -70,7 +70,7 @@ extension Words {
 
     var paused: String { say("Paused") }
     var pausedText: String { say("The publisher has paused this dataset.") }
-    /// The reason follows.
+    /// The notice of a pause, which its reason follows.
     func pause(_ pause: DatasetSummary.Pause) -> String {
         let (from, until) = (Readable.time(pause.from, in: language), Readable.time(pause.until, in: language))
         return say("Records are paused from \(from) until \(until). Reason:")

@@ -89,7 +89,7 @@ struct Words: Sendable {
 
 /// Values as people of a language write them.
 enum Readable {
-    /// With groups of three digits: 28.444 in Vietnamese, 28,444 in English.
+    /// The number with groups of three digits: 28.444 in Vietnamese, 28,444 in English.
     static func number(_ number: UInt64, in language: Language) -> String {
         grouped(String(number), by: language == .english ? "," : ".")
     }
@@ -113,7 +113,7 @@ enum Readable {
         return date(CalendarDate(day: Int32(clamping: day)), in: language) + " " + clock
     }
 
-    /// 31/12/2026 in Vietnamese, 2026-12-31 in English.
+    /// The date: 31/12/2026 in Vietnamese, 2026-12-31 in English.
     static func date(_ date: CalendarDate, in language: Language) -> String {
         let text = date.text
         let parts = text.split(separator: "-")

@@ -87,7 +87,7 @@ package final class ClusterProbe: Sendable {
     /// Why callers are not answered, and what to do.
     func explanation(_ error: KhoError) -> String { Self.explanation(error, certificate: certificate) }
 
-    /// The same for a client with this certificate.
+    /// The explanation for a client with this certificate.
     static func explanation(_ error: KhoError, certificate: String) -> String {
         if isOfOwnFiles(error) {
             return "no query node can be reached with \(certificate): \(error)\n"

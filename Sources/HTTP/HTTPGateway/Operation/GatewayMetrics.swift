@@ -8,12 +8,12 @@ package final class GatewayMetrics: Sendable {
         var answers: [UInt: Int] = [:]
         var bytes = 0
         var cut = 0
-        /// By upper bound, the last without one.
+        /// The counts of answers by upper bound, the last without one.
         var durations = [UInt64](repeating: 0, count: GatewayMetrics.bounds.count + 1)
         var microseconds: UInt64 = 0
     }
 
-    /// Seconds.
+    /// The upper bounds of the duration buckets, in seconds.
     private static let bounds = [0.001, 0.0025, 0.005, 0.01, 0.025, 0.05, 0.1, 0.25, 0.5, 1, 2.5, 5, 10, 30]
     private let state = Mutex(State())
 
@@ -31,7 +31,7 @@ package final class GatewayMetrics: Sendable {
         }
     }
 
-    /// In the text format of Prometheus, version 0.0.4.
+    /// The metrics in the text format of Prometheus, version 0.0.4.
     package func text() -> String {
         let state = state.withLock { $0 }
         var page = MetricsText()

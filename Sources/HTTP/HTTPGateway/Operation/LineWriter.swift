@@ -24,7 +24,8 @@ final class LineWriter: Sendable {
     private let queue = DispatchQueue(label: "log")
     private let state = Mutex(State())
 
-    /// - Parameter bytesMax: that may wait beside those being written. The default holds some 12,000 requests.
+    /// - Parameter bytesMax: the bytes that may wait beside those being written. The default holds some 12,000
+    ///   requests.
     init(descriptor: Int32, bytesMax: Int = 1 << 20) {
         self.descriptor = descriptor
         self.bytesMax = bytesMax
@@ -65,7 +66,7 @@ final class LineWriter: Sendable {
         queue.async { self.state.withLock { $0.isStalled = false } }
     }
 
-    /// On `queue`.
+    /// Writes the gathered lines. Runs on `queue`.
     private func write() {
         let bytes = state.withLock { state in
             defer { state.bytes = [] }

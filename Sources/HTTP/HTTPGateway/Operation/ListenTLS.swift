@@ -20,7 +20,7 @@ final class ListenTLS: Sendable {
 
         /// Seconds since 1970 at which the certificate expires.
         var notAfter: Int64 { Int64(chain[0].notValidAfter) }
-        /// The same of the last of the callers' authorities, if there are any.
+        /// When the last of the callers' authorities expires, if there are any.
         var authorityEnd: Int64? { authorities.map { Int64($0.notValidAfter) }.max() }
     }
 
@@ -62,7 +62,7 @@ final class ListenTLS: Sendable {
         }
         var settings = TLSConfiguration.makeServerConfiguration(
             certificateChain: chain.map { .certificate($0) }, privateKey: .privateKey(key))
-        // Buses and proxies of today's installations have it; nothing older.
+        // Buses and proxies in use support this version. Older ones are refused.
         settings.minimumTLSVersion = .tlsv12
         settings.applicationProtocols = ["http/1.1"]
         var authorities: [NIOSSLCertificate] = []
@@ -77,7 +77,7 @@ final class ListenTLS: Sendable {
         return Loaded(content: content, chain: chain, authorities: authorities, context: context)
     }
 
-    /// At least one.
+    /// Parses the certificates of a PEM file, which must have at least one.
     private static func certificates(_ bytes: [UInt8], of path: String) throws(StartError) -> [NIOSSLCertificate] {
         guard !bytes.isEmpty, let all = try? NIOSSLCertificate.fromPEMBytes(bytes), !all.isEmpty else {
             throw StartError(text: "\(path): expected certificates (PEM)")

@@ -20,7 +20,7 @@ package final class Monitor: Responder {
         self.certificates = certificates
     }
 
-    /// Health checks often send none.
+    /// Health checks often send no `Host`.
     package var needsHost: Bool { false }
 
     package func respond(to request: WebRequest) async -> WebResponse {

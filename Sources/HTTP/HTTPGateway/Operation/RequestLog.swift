@@ -9,7 +9,7 @@ import Records
 package final class RequestLog: Sendable {
     private let lines: LineWriter
 
-    /// To the standard output, if nothing else is said.
+    /// A log on this descriptor, by default the standard output.
     package init(descriptor: Int32 = 1) { lines = LineWriter(descriptor: descriptor) }
 
     func write(_ answer: EndedAnswer) {
@@ -25,7 +25,7 @@ package final class RequestLog: Sendable {
     /// Writes what has gathered, unless the log's reader hangs.
     package func flush() { lines.flush() }
 
-    /// In the text format of Prometheus.
+    /// The log's metrics in the text format of Prometheus.
     var metrics: String {
         var page = MetricsText()
         page.add(

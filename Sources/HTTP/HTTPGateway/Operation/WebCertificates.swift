@@ -64,7 +64,7 @@ final class WebCertificates: Sendable {
         }
     }
 
-    /// In the text format of Prometheus.
+    /// The certificates' metrics in the text format of Prometheus.
     var metrics: String {
         let (own, callers) = (client.certificates.current, listen?.current)
         let ends: [(file: String, seconds: Int64?)] = [

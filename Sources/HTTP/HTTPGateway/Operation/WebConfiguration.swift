@@ -2,10 +2,11 @@ import Configuration
 import Core
 import NIOHTTP1
 
-/// What `kho-http` is started with. Read from a TOML file; every key that is not known and every value that is not right is an error with
-/// its line.
+/// What `kho-http` is started with. Read from a TOML file; every key that is not known and every value that is not
+/// right is an error with its line.
 package struct WebConfiguration: Equatable, Sendable {
-    /// PEM files of a service: its certificate, its key, and the authority that the other side's certificate must be of.
+    /// PEM files of a service: its certificate, its key, and the authority that the other side's certificate must be
+    /// of.
     package struct Files: Equatable, Sendable {
         package var certificate: String
         package var key: String
@@ -16,16 +17,16 @@ package struct WebConfiguration: Equatable, Sendable {
     package var nodes: [String]
     /// What links and errors begin with, without a slash at the end.
     package var url: String
-    /// Towards the nodes.
+    /// The TLS files for connections to the nodes.
     package var tls: Files
     package var listen: Endpoint
-    /// Towards callers; nil for plain HTTP.
+    /// The TLS files for callers' connections; nil for plain HTTP.
     package var listenTLS: Files?
     /// Where `/livez`, `/readyz` and `/metrics` are.
     package var monitor: Endpoint
     /// The header field that brings tokens; nil: everybody is anonymous.
     package var tokenHeader: String?
-    /// Bytes of a file that callers send.
+    /// The size limit of an uploaded file, in bytes.
     package var fileBytes = Limits.webFileBytes
     /// What the pages say of themselves.
     package var site = Site()

@@ -9,8 +9,9 @@ import Transport
 
 /// The life of `kho-http` as a process: from its configuration to its exit status.
 package enum WebProcess {
-    /// Runs until SIGTERM, SIGINT or a failure. The exit status: 0 after a stop that was asked for, 69 if a port cannot be had, 78 if the
-    /// configuration or a certificate is wrong. It reads its certificate files every 5 s, and at SIGHUP.
+    /// Runs until SIGTERM, SIGINT or a failure. The exit status: 0 after a stop that was asked for, 69 if a port cannot
+    /// be had, 78 if the configuration or a certificate is wrong. It reads its certificate files every 5 s, and at
+    /// SIGHUP.
     ///
     /// Call it on the main thread before any other thread is there, since it takes the signals.
     package static func run(configurationPath path: String, patience: Patience = Patience()) -> Int32 {
@@ -49,7 +50,7 @@ package enum WebProcess {
             await service.stop()
             stopped.finish()
         }
-        // Who takes longer is cut off, as at a query node.
+        // A request that takes longer is cut off, as at a query node.
         var limit = timespec(tv_sec: Limits.stopMilliseconds / 1_000, tv_nsec: 0)
         while !stopped.isFinished {
             let signal = sigtimedwait(&signals, nil, &limit)
@@ -72,7 +73,7 @@ package enum WebProcess {
         }
     }
 
-    /// Says what is wrong with a configuration and what to do; the exit status.
+    /// Says what is wrong with a configuration and what to do, and returns the exit status.
     package static func refuse(_ error: ConfigurationError) -> Int32 {
         let path = error.file
         let remedy =
@@ -84,13 +85,13 @@ package enum WebProcess {
 
     private static let standardError = LineWriter(descriptor: 2)
 
-    /// A line on the standard error. It is written before this returns, unless the reader hangs.
+    /// Writes a line on the standard error. It is written before this returns, unless the reader hangs.
     package static func say(_ text: String) {
         standardError.add("kho-http: \(text)\n")
         standardError.flush()
     }
 
-    /// Each connection is a descriptor.
+    /// Raises the limit of open files, since each connection is a descriptor.
     private static func raiseDescriptors() {
         var limit = rlimit()
         guard getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 else { return }
@@ -150,7 +151,7 @@ package final class RunningService: Sendable {
         probe.askIfFailing()
     }
 
-    /// Listens on both ports; their addresses.
+    /// Listens on both ports, and returns their addresses.
     package func start() async throws(StartError) -> String {
         let open = [
             try await Self.open(port, configuration.listen), try await Self.open(monitor, configuration.monitor),
@@ -164,7 +165,7 @@ package final class RunningService: Sendable {
         }
     }
 
-    /// Answers what is under way, and closes.
+    /// Answers what is in flight, and closes.
     package func stop() async {
         service.waits.end()
         async let served: Void = port.stop()

@@ -1,4 +1,5 @@
-/// The path of the configured `url`, below which a proxy serves this service: `/du-lieu` of `https://example.vn/du-lieu`.
+/// The path of the configured `url`, below which a proxy serves this service: `/du-lieu` of
+/// `https://example.vn/du-lieu`.
 struct BasePath: Sendable {
     /// What links begin with: empty, or a path without a slash at its end.
     let text: String

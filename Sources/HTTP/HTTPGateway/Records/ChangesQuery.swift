@@ -5,14 +5,14 @@ import Wire
 
 /// What a request for a dataset's changes asks, from the parameters of its URL.
 struct ChangesQuery: Sendable {
-    /// Of the last answer that the caller has taken in; empty for none.
+    /// The position of the last answer that the caller has taken in; empty for none.
     let position: [UInt8]
     let waitMilliseconds: Int
     let prefix: [UInt8]
     /// Names of fields; nil for all.
     let fields: [String]?
     let limit: Int
-    /// Without a good position only later changes are told.
+    /// Whether only later changes are returned when there is no valid position.
     let fromNow: Bool
 
     private static let parameters = ["since", "wait", "prefix", "fields", "limit", "from"]
@@ -59,7 +59,7 @@ extension Problem {
     static let anonymousWait = Problem(.invalidRequest).saying(
         "a caller without a token cannot wait: leave out wait, and ask again later")
 
-    /// The same with the way on, if it is a node's refusal of WATCH.
+    /// The problem with advice, if it is a node's refusal of WATCH.
     var ofChanges: Problem {
         switch number {
         case ErrorCode.invalidToken.rawValue: .wrongPosition

@@ -18,7 +18,8 @@ extension DatasetView {
         return selection
     }
 
-    /// A node's refusal of this filter, with what is wrong and where in the caller's own bytes. Other problems stay as they are.
+    /// A node's refusal of this filter, with what is wrong and where in the caller's own bytes. Other problems stay as
+    /// they are.
     func explained(_ problem: Problem, filter: String) -> Problem {
         guard problem.number == ErrorCode.invalidCondition.rawValue, !filter.isEmpty else { return problem }
         var problem = problem

@@ -25,7 +25,7 @@ extension DatasetView {
                 + (names.isEmpty ? "this dataset has none: count with where" : "here: \(names)"))
     }
 
-    /// A node's refusal of a page, with the way on.
+    /// A node's refusal of a page, with advice.
     func explained(_ problem: Problem, of query: PageQuery) -> Problem {
         var problem = explained(problem, filter: query.condition)
         guard !query.order.isEmpty, problem.detail == nil else { return problem }

@@ -3,7 +3,8 @@ import KhoClient
 
 /// Values of fields as callers write them in JSON: as they are shown; times may have another zone too.
 enum FieldValues {
-    /// The fields of an object by their names. Throws for a field that the caller does not see, and for a value of another kind.
+    /// The fields of an object by their names. Throws for a field that the caller does not see, and for a value of
+    /// another kind.
     static func fields(_ document: Document?, _ view: DatasetView) throws(Problem) -> [WriteOperation.Field] {
         guard let members = document?.members else {
             throw .invalid(#"fields must be an object, such as {"name": "…"}"#)
@@ -26,7 +27,7 @@ enum FieldValues {
         return fields
     }
 
-    /// Nil if it is none of the field's kind.
+    /// The field's value; nil if the document is not of the field's kind.
     private static func value(_ document: Document, _ field: FieldDefinition) -> Value? {
         switch (field.kind, document) {
         case (_, .null): return .null

@@ -10,21 +10,21 @@ struct PageQuery: Sendable, Equatable {
     var prefix = ""
     /// Names of fields; nil for all.
     var fields: [String]?
-    /// As `licence_date DESC`; empty: by key.
+    /// The order, such as `licence_date DESC`; empty for key order.
     var order = ""
-    /// Of a count: the name of the field to count by; empty for none.
+    /// The name of the field to count by; empty for none.
     var group = ""
     /// The last key of the page before; with an order its page token, in base64url.
     var after = ""
     var limit = Limits.webPageRecordsUsual
-    /// Of a CSV file.
+    /// The options of a CSV file.
     var dialect = CSVDialect()
 
     static let parameters = ["where", "prefix", "fields", "order", "after", "limit"]
 
     init() {}
 
-    /// From the body of a POST, otherwise from the URL. Throws for a name that is not among `known`.
+    /// Reads the query from the body of a POST, otherwise from the URL. Throws for a name that is not among `known`.
     init(_ request: WebRequest, known: [String] = parameters) throws(Problem) {
         guard request.method != .POST else {
             _ = try request.parameters([])
@@ -72,14 +72,14 @@ struct PageQuery: Sendable, Equatable {
         }
     }
 
-    /// What an ordered page goes on with; empty for the first, and without an order.
+    /// The token with which an ordered page continues; empty for the first, and without an order.
     func token() throws(Problem) -> [UInt8] {
         let text = order.isEmpty ? [] : Array(after.utf8)
         guard let token = Base64.decode(text.span), token.count <= Limits.pageTokenBytes else { throw .wrongPageToken }
         return token
     }
 
-    /// Without an order, from the next key that there can be behind `after`.
+    /// The records to scan. Without an order they begin at the first possible key after `after`.
     var selection: Selection {
         var from = order.isEmpty ? Array(after.utf8) : []
         if from.count == Limits.recordKeyBytes {
@@ -94,7 +94,8 @@ struct PageQuery: Sendable, Equatable {
 
 /// Keys as callers write them.
 enum RecordKey {
-    /// Throws for text that no key can be. A key in another normalisation form would find nothing, and nobody would see why.
+    /// Throws for text that no key can be. A key in another normalisation form would find nothing, and nobody would see
+    /// why.
     static func check(_ key: String, _ name: String, mayBeEmpty: Bool = false) throws(Problem) {
         guard mayBeEmpty || !key.isEmpty, key.utf8.count <= Limits.recordKeyBytes else {
             throw .invalid("\(name) must have 1 to \(Limits.recordKeyBytes) bytes")

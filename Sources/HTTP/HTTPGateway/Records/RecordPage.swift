@@ -10,16 +10,16 @@ struct RecordPage: Sendable {
     var count = 0
     /// The `after` of the next page, if there may be one: the last record's key, or under an order the page token.
     var next: String?
-    /// Its first id in the disclosure log; 0 without one.
+    /// The page's first id in the disclosure log; 0 without one.
     var disclosure: UInt64 = 0
 
-    /// It has as many bytes as a request may hold.
+    /// Whether the page has as many bytes as a request may hold.
     var isFull: Bool { records.bytes.count >= Limits.webBodyBytes }
 }
 
 extension Caller {
-    /// Finds a page. What takes longer than `milliseconds` ends with what was found, if that is anything; so does what would
-    /// need more memory than a request may, or meets a daily limit.
+    /// Finds a page. What takes longer than `milliseconds` ends with what was found, if that is anything; so does what
+    /// would need more memory than a request may, or meets a daily limit.
     ///
     /// An ordered page has whole batches only, since a token goes on after a batch.
     func page(
@@ -66,7 +66,7 @@ extension Caller {
                 }
                 if batches.token.isEmpty { break }
                 if page.count == asked {
-                    // A look behind a page that was logged could be logged and charged too: keys may be personal, which
+                    // A read past a page that was logged could be logged and charged too: keys may be personal, which
                     // no description says. An empty last page costs less.
                     goesOn = true
                     if page.disclosure == 0 {
@@ -91,14 +91,14 @@ extension Caller {
         }.value
     }
 
-    /// Looks for one record behind a page that needed no line, so neither its keys nor its filter are personal.
-    /// False only if there is none: no page fails for this look.
+    /// Checks for one record after a page that was not logged, so neither its keys nor its filter are personal. Returns
+    /// false only if there is none: a failure of this read does not fail the page.
     private func mayHaveMore(
         _ view: DatasetView, _ selection: Selection, _ order: String, _ options: ReadOptions, after last: [UInt8],
         _ token: [UInt8], until end: MonotonicTime
     ) async -> Bool {
         var (selection, options, token) = (selection, options, token)
-        // The page's token makes the look no request of its own, but holds for the page's fields alone.
+        // The page's token makes this read no request of its own, but holds for the page's fields alone.
         let personal = view.description.schema.fields.filter { $0.sensitivity >= .personal }
         if personal.contains(where: { options.fields?.contains($0.id) ?? true }) {
             guard order.isEmpty else { return true }

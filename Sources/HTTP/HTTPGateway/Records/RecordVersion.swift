@@ -4,9 +4,9 @@ import Records
 
 /// The version of a record that its reader sees whole, as an entity tag: the log index of its last change.
 ///
-/// A record reads otherwise once a field of its dataset is added, renamed or deleted. So a record that is older than the
-/// schema has the schema's version before the 14 digits of its index. The tag stays one number of 63 bits, which is what
-/// programs and their OpenAPI documents expect. A condition looks at the index alone.
+/// A record reads otherwise once a field of its dataset is added, renamed or deleted. So a record that is older than
+/// the schema has the schema's version before the 14 digits of its index. The tag stays one number of 63 bits, which is
+/// what programs and their OpenAPI documents expect. A condition looks at the index alone.
 struct RecordVersion: Equatable, Sendable {
     /// More entries than a log gets: 150 years at 20,000 a second.
     private static let indexes: UInt64 = 100_000_000_000_000
@@ -14,15 +14,15 @@ struct RecordVersion: Equatable, Sendable {
     private static let schemas: UInt32 = 90_000
 
     let index: LogIndex
-    /// 0 if the record was written under today's schema.
+    /// The schema's version; 0 if the record was written under today's schema.
     private var schema: UInt32 = 0
 
     var tag: String { "\"\(UInt64(schema) * Self.indexes + index.rawValue)\"" }
 
-    /// Of a record that was just written.
+    /// The version of a record that was just written.
     init(_ index: LogIndex) { self.index = index }
 
-    /// Nil where something of the record is hidden: it would tell that the hidden part was changed.
+    /// Returns nil where something of the record is hidden: it would tell that the hidden part was changed.
     init?(_ record: RawSpan, shownAs today: Schema) {
         guard let view = try? RecordView(record), view.flags & RecordLayout.flagFiltered == 0 else { return nil }
         index = view.modifiedAt

@@ -1,5 +1,5 @@
 extension String {
-    /// Names of header fields are ASCII; so are those of schemes.
+    /// Compares ASCII without case, as header names and schemes need.
     func equalsIgnoringCase(_ other: String) -> Bool {
         utf8.count == other.utf8.count && zip(utf8, other.utf8).allSatisfy { $0.lowercased == $1.lowercased }
     }
@@ -10,6 +10,6 @@ extension String {
 }
 
 extension UInt8 {
-    /// Changes only the letters of ASCII.
+    /// The byte in lower case, if it is an ASCII letter.
     var lowercased: UInt8 { (UInt8(ascii: "A")...UInt8(ascii: "Z")).contains(self) ? self | 0x20 : self }
 }

@@ -1,7 +1,8 @@
 /// Entity tags as callers send them back (RFC 9110, 8.8.3), after proxies have changed them.
 ///
 /// A proxy that compresses an answer marks its tag: nginx as `W/"82"`, Apache and Caddy as `"82-gzip"`, Jetty as
-/// `"82--gzip"`, others as `"82;gzip"` or `"82"-gzip`. Kho's own tags have only letters and digits, so the rest is left out.
+/// `"82--gzip"`, others as `"82;gzip"` or `"82"-gzip`. Kho's own tags have only letters and digits, so the rest is left
+/// out.
 enum EntityTag {
     /// Each tag of a list as Kho gave it, without quotation marks. Nil for an element that is no tag.
     static func values(in list: String) -> [String?] {

@@ -1,7 +1,7 @@
-/// The value of a header field with its parameters (RFC 9110, 5.6.6), as `form-data; name="file"; filename="list.xlsx"`.
-/// Parameters are bytes, since names of files come in any encoding.
+/// The value of a header field with its parameters (RFC 9110, 5.6.6), as
+/// `form-data; name="file"; filename="list.xlsx"`. Parameters are bytes, since names of files come in any encoding.
 struct HeaderParameters {
-    /// What stands before the parameters, in lower case.
+    /// The text before the parameters, in lower case.
     let value: String
     private var parameters: [(name: String, value: [UInt8])] = []
 
@@ -50,7 +50,7 @@ struct HeaderParameters {
         throw malformed
     }
 
-    /// Without the blanks around it, and with ASCII letters in lower case.
+    /// The text without the blanks around it, and with ASCII letters in lower case.
     private static func word(_ text: ArraySlice<UInt8>) -> String {
         var word = text.drop(while: isSpace)
         while let last = word.last, isSpace(last) { word.removeLast() }

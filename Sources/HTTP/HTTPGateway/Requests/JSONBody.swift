@@ -17,7 +17,7 @@ extension Document {
 struct JSONBody {
     private let members: [Document.Member]
 
-    /// Throws for another type than JSON, for what is none, and for members that are not among `known`.
+    /// Parses the body. Throws for another media type, for malformed JSON, and for members that are not among `known`.
     init(_ request: WebRequest, types: [String] = ["application/json"], known: [String]) throws(Problem) {
         let type = try request.header("Content-Type")?.utf8.split(
             separator: UInt8(ascii: ";"), omittingEmptySubsequences: false
@@ -45,7 +45,7 @@ struct JSONBody {
 
     subscript(name: String) -> Document? { members.first { $0.name.utf8.elementsEqual(name.utf8) }?.value }
 
-    /// A wrong name must not turn a request into another one.
+    /// Throws for an unknown member: a wrong name must not turn a request into another one.
     static func check(_ members: [Document.Member], _ known: [String], _ place: String) throws(Problem) {
         for member in members where !known.contains(where: { $0.utf8.elementsEqual(member.name.utf8) }) {
             let list = known.joined(separator: ", ")
@@ -74,8 +74,8 @@ struct JSONBody {
 }
 
 extension Limits {
-    /// Values of a JSON body, objects and lists among them. Where a body has its most bytes that is one for every 32: a batch
-    /// of 4,096 records with 60 fields each.
+    /// The most values in a JSON body, objects and lists among them. Where a body has its most bytes that is one for
+    /// every 32: a batch of 4,096 records with 60 fields each.
     package static let webBodyValues = 1 << 18
 }
 

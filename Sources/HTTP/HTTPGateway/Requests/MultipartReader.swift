@@ -1,8 +1,8 @@
 import Core
 import Glibc
 
-/// Takes the body of a form, `multipart/form-data` (RFC 7578), apart while it comes, in blocks of any size. Holds a block and
-/// at most a part's head more.
+/// Takes the body of a form, `multipart/form-data` (RFC 7578), apart while it comes, in blocks of any size. Holds a
+/// block and at most a part's head more.
 struct MultipartReader {
     enum Event: Equatable {
         case part(Part)
@@ -13,23 +13,23 @@ struct MultipartReader {
 
     struct Part: Equatable {
         var name = ""
-        /// It has a file name, which is not looked at: what a file is called says little about it, in an unknown encoding.
+        /// Whether the part has a file name. The name is ignored: it says little, and its encoding is unknown.
         var isFile = false
     }
 
     private enum Place {
-        /// Before the first boundary, where anything may stand.
+        /// The text before the first boundary, which is ignored.
         case preamble
         case behindBoundary
         case head
         case content
-        /// Behind the last boundary, likewise.
+        /// The text after the last boundary, which is ignored.
         case epilogue
     }
 
     /// A line's end, two hyphens and the boundary.
     private let delimiter: [UInt8]
-    /// What was not taken apart yet stands from `start` on. The line's end lets the first boundary be found like the others.
+    /// The buffer, unparsed from `start` on. The line's end lets the first boundary be found like the others.
     private var bytes: [UInt8] = [13, 10]
     private var start = 0
     private var place = Place.preamble
@@ -85,7 +85,7 @@ struct MultipartReader {
         }
     }
 
-    /// To be called behind the last block.
+    /// Checks that the form is complete. Call it after the last block.
     func finish() throws(RequestFault) {
         guard place == .epilogue else { throw .invalid("the form has no end: its last boundary is missing") }
     }
@@ -106,7 +106,7 @@ struct MultipartReader {
         }
     }
 
-    /// Goes to the part behind a boundary, or to the epilogue. False if that needs another block.
+    /// Goes to the part after a boundary, or to the epilogue. False if that needs another block.
     private mutating func skipBoundary() throws(RequestFault) -> Bool {
         guard bytes.count - start >= 2 else { return false }
         switch (bytes[start], bytes[start + 1]) {
@@ -116,7 +116,7 @@ struct MultipartReader {
             parts += 1
             guard parts <= Limits.webFormParts else { throw .formTooLarge }
             (place, part, headBytes) = (.head, nil, 0)
-        // Blanks may stand behind it.
+        // Blanks may follow the boundary.
         case (0x20, _), (0x09, _): start += 1
         default: throw .invalid("behind a form's boundary a line must end, with CR and LF")
         }
@@ -136,7 +136,7 @@ struct MultipartReader {
         return nil
     }
 
-    /// The part that the lines up to an empty one tell of.
+    /// Parses a part's header lines, up to the empty one.
     private mutating func head() throws(RequestFault) -> Part? {
         while true {
             guard let end = lineEnd() else {
@@ -164,7 +164,7 @@ struct MultipartReader {
 }
 
 extension Limits {
-    /// Parts of a form, and bytes of what each says before its content.
+    /// The most parts of a form, and the most bytes of each part's headers.
     package static let webFormParts = 1_000
     package static let webPartHeadBytes = 8 << 10
     /// Bytes of a form beside its file.

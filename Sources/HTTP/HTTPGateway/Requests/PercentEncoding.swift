@@ -1,11 +1,11 @@
 /// The `%` escapes of URLs (RFC 3986, 2.1).
 package enum PercentEncoding {
     private static let digits = Array("0123456789ABCDEF".utf8)
-    /// What means nothing where a part of a path or a value of a query stands.
+    /// The bytes that need no escape in a path segment or a query value.
     private static let plain = Set(
         "ABCDEFGHIJKLMNOPQRSTUVWXYZabcdefghijklmnopqrstuvwxyz0123456789-._~'(),*:@!".utf8)
 
-    /// What the text stands for; nil where an escape is none, or the bytes are not UTF-8.
+    /// The decoded text; nil if an escape is malformed or the bytes are not UTF-8.
     package static func decoded(_ part: some Collection<UInt8>, plusIsSpace: Bool = false) -> String? {
         var bytes: [UInt8] = []
         bytes.reserveCapacity(part.count)

@@ -3,9 +3,9 @@ import Core
 /// A URL as a request's first line has it, taken apart: the path's parts and the query's, with their `%` escapes
 /// resolved. Nothing is normalised, so that a key with a slash or two dots in it is that key.
 package struct RequestTarget: Equatable, Sendable {
-    /// Without the slashes between them. `/` is one empty part.
+    /// The path's parts, without slashes. `/` is one empty part.
     package var path: [String]
-    /// In their order.
+    /// The query's parameters in their order.
     package let query: [Parameter]
 
     /// A part of the query, `name=value`.
@@ -16,8 +16,8 @@ package struct RequestTarget: Equatable, Sendable {
         package let isBare: Bool
     }
 
-    /// Throws if it does not begin with a slash (or with a scheme and a host), if an escape is none, or if what the
-    /// escapes stand for is not UTF-8.
+    /// Parses a target. Throws if it does not begin with a slash (or a scheme and a host), if an escape is malformed,
+    /// or if the decoded bytes are not UTF-8.
     package init(_ text: String) throws(RequestFault) {
         var rest = Array(text.utf8)[...]
         // A proxy may send the whole URL. Who it was sent to does not matter.

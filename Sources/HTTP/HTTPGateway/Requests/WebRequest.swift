@@ -33,7 +33,7 @@ package struct WebRequest: Sendable {
         self.began = began
     }
 
-    /// The value of a header field that may stand once; nil if it is not there.
+    /// The value of a header field that may occur once; nil if it is not there.
     package func header(_ name: String) throws(Problem) -> String? {
         var found: String?
         for (other, value) in headers where other.equalsIgnoringCase(name) {
@@ -43,7 +43,7 @@ package struct WebRequest: Sendable {
         return found
     }
 
-    /// Whether the caller says with `If-None-Match` that it has what this entity tag, in quotation marks, is of.
+    /// Whether `If-None-Match` has this entity tag, which is given in quotation marks.
     package func knows(_ tag: String) -> Bool {
         headers["If-None-Match"].flatMap(EntityTag.values).contains { $0.map { "\"\($0)\"" } == tag }
     }
@@ -61,7 +61,7 @@ package struct WebRequest: Sendable {
     }
 
     /// The parameters of the query by their names. Throws for one that is not among `known`, or there twice: a wrong
-    /// name must not turn a question into another one. `fields` is a list, which programs write as `fields=a,b` or as
+    /// name must not turn a query into another one. `fields` is a list, which programs write as `fields=a,b` or as
     /// `fields=a&fields=b`.
     package func parameters(_ known: [String]) throws(Problem) -> [String: String] {
         var all: [String: String] = [:]
@@ -78,10 +78,10 @@ package struct WebRequest: Sendable {
         return all
     }
 
-    /// For whom and why, from the header fields `Kho-Purpose`, `Kho-Case` and `Kho-End-User`, in which everything but
-    /// ASCII is escaped as in URLs.
+    /// The request's end user and purpose, from the header fields `Kho-Purpose`, `Kho-Case` and `Kho-End-User`, in
+    /// which everything but ASCII is escaped as in URLs.
     package func context() throws(Problem) -> RequestContext {
-        // Most requests have none of them, and a search costs a look at each field.
+        // Most requests have none of them, and a search reads each field.
         guard headers.contains(where: { $0.name.utf8.count >= 8 && $0.name.lowercasedHasPrefix("kho-") }) else {
             return RequestContext()
         }

@@ -2,14 +2,14 @@ import Core
 import NIOCore
 
 /// Gives the pieces of a request's body as they come. The connection is read only while somebody waits for the next
-/// piece: nothing is taken from the sender before it is wanted, and a body costs what one look at the socket gives.
+/// piece: nothing is taken from the sender before it is wanted, and a body costs what one read of the socket gives.
 package final class BodyReader: Sendable {
     private let connection: NIOLoopBound<HTTPConnection>
 
     init(connection: NIOLoopBound<HTTPConnection>) { self.connection = connection }
 
-    /// The next piece; nil at the end. Throws if the sender is too slow, has gone, or breaks the rules of HTTP. One task
-    /// at a time.
+    /// The next piece; nil at the end. Throws if the sender is too slow, has gone, or breaks the rules of HTTP. One
+    /// task at a time.
     package func next() async throws(Problem) -> ByteBuffer? {
         let piece = connection.eventLoop.makePromise(of: ByteBuffer?.self)
         connection.eventLoop.execute { [connection] in connection.value.read(into: piece) }
@@ -19,24 +19,24 @@ package final class BodyReader: Sendable {
 
 /// A body of which pieces wait for their reader, or the reader for them. Used on its connection's event loop only.
 struct IncomingBody {
-    /// Where its bytes count until they are taken.
+    /// The budget in which the body's bytes count until they are read.
     private let room: BodyBytes
-    /// What has come and was not taken.
+    /// The bytes that have arrived and are unread.
     private var bytes = ByteBuffer()
     private var reader: EventLoopPromise<ByteBuffer?>?
-    /// Nil as long as more can come.
+    /// How the body ended; nil as long as more can come.
     private var end: Result<Void, Problem>?
-    /// Nobody has asked for it yet.
+    /// Whether nobody has asked for the body yet.
     private(set) var isUntouched = true
 
-    /// Bytes of the step under way, and how long the reader has waited for it before it asked for the last time.
+    /// Bytes of the step in flight, and how long the reader has waited for it before it asked for the last time.
     private var stepBytes = 0
     private var stepMilliseconds = 0.0
     private var asked = MonotonicTime.now()
 
     init(in room: BodyBytes) { self.room = room }
 
-    /// The reader waits.
+    /// Whether the reader waits.
     var isAwaited: Bool { reader != nil }
 
     /// How long the sender has been waited for since a step of `Limits.webStepBytes` was there.
@@ -58,13 +58,13 @@ struct IncomingBody {
         if stepBytes >= Limits.webStepBytes { (stepBytes, stepMilliseconds) = (0, 0) }
     }
 
-    /// Nothing more comes.
+    /// Marks the end of the body.
     mutating func finish(_ result: Result<Void, Problem>) {
         end = end ?? result
         deliver()
     }
 
-    /// Nobody reads it any more.
+    /// Discards the body, which nobody reads any more.
     mutating func abandon() {
         room.remove(bytes.readableBytes)
         bytes = ByteBuffer()

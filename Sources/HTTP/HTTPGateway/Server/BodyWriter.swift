@@ -1,15 +1,15 @@
 import NIOCore
 import Synchronization
 
-/// Writes the pieces of an answer that is streamed. Holds its caller up until the connection has taken the piece before the last, so that
-/// a slow reader costs two pieces of memory.
+/// Writes the pieces of an answer that is streamed. Holds its caller up until the connection has taken the piece before
+/// the last, so that a slow reader costs two pieces of memory.
 package final class BodyWriter: Sendable {
     private let connection: NIOLoopBound<HTTPConnection>
     private let last = Mutex<EventLoopFuture<Void>?>(nil)
 
     init(connection: NIOLoopBound<HTTPConnection>) { self.connection = connection }
 
-    /// Throws if the connection has ended. One task at a time.
+    /// Writes one piece. Throws if the connection has ended. One task at a time.
     package func write(_ bytes: [UInt8]) async throws {
         guard !bytes.isEmpty else { return }
         let loop = connection.eventLoop

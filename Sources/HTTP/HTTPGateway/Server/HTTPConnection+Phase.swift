@@ -14,10 +14,10 @@ extension HTTPConnection {
     }
 
     struct Outgoing {
-        /// Without its body, which the channel has.
+        /// The answer without its body, which the channel has.
         let response: WebResponse
         let began: MonotonicTime
-        /// The connection ends with it.
+        /// Whether the connection closes after this answer.
         let closes: Bool
         var bytes = 0
     }

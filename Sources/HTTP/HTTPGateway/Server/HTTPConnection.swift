@@ -6,7 +6,8 @@ import NIOSSL
 
 /// A connection's requests and answers, one after the other. Used on its event loop only.
 ///
-/// NIO's handlers before it take bytes apart: they refuse what is no HTTP, and hold back a second request until the first is answered.
+/// NIO's handlers before it take bytes apart: they refuse what is no HTTP, and hold back a second request until the
+/// first is answered.
 final class HTTPConnection: ChannelDuplexHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundIn = HTTPServerResponsePart
@@ -21,7 +22,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     /// When the head of the latest request came; nil before the first.
     private var headCame: MonotonicTime?
     private var head: HTTPRequestHead?
-    /// NIO's parser reads nothing behind a request for another protocol, such as Java's client makes of its first ones.
+    /// NIO's parser reads nothing after a request for another protocol, such as Java's client makes of its first ones.
     private var isLastRead: Bool { head?.method == .CONNECT || head?.headers.contains(name: "Upgrade") == true }
     private var body = ByteBuffer()
     /// The body, if it is taken while it comes.
@@ -35,7 +36,7 @@ final class HTTPConnection: ChannelDuplexHandler {
     private var current: Outgoing?
     /// The system resets the connection when it is closed.
     private var isReset = false
-    /// Everything of it was written, and the reader has still to take much of it.
+    /// Whether the whole answer is written, and ends when the reader has taken most of it.
     private var endsWhenWritable = false
     private var tick: Scheduled<Void>?
     private var progress = ReaderProgress()
@@ -128,7 +129,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         askForBody()
     }
 
-    /// Some wait for a word before they send a body.
+    /// Sends `100 Continue` to a client that waits for it.
     private func askForBody() {
         guard let context, head?.headers.first(name: "expect")?.equalsIgnoringCase("100-continue") == true else {
             return
@@ -191,7 +192,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         if !isReadHeld { context.read() }
     }
 
-    /// The next piece is wanted.
+    /// Requests the body's next piece.
     func read(into piece: EventLoopPromise<ByteBuffer?>) {
         guard let context, let isFirst = incoming?.isUntouched else {
             return piece.fail(ChannelError.ioOnClosedChannel)
@@ -203,7 +204,7 @@ final class HTTPConnection: ChannelDuplexHandler {
 
     // MARK: Answers
 
-    /// What a connection may hold uncounted.
+    /// The bytes that a connection may hold uncounted.
     private static let smallBytes = 1 << 16
 
     private func write(_ response: WebResponse) {
@@ -246,25 +247,27 @@ final class HTTPConnection: ChannelDuplexHandler {
             }
             endAnswer()
         case .stream:
-            // HTTP/1.0 has no last chunk: whatever ends this program before the answer's end has to reset the connection.
+            // HTTP/1.0 has no last chunk: whatever ends this program before the answer's end has to reset the
+            // connection.
             if !isHead { resetsAtEnd(true) }
             context.writeAndFlush(wrapOutboundOut(.head(head)), promise: nil)
             if isHead { endAnswer() }
         }
     }
 
-    /// A piece of a stream. `done` succeeds when the connection has taken it.
+    /// Writes a piece of a stream. `done` succeeds when the connection has taken it.
     func write(_ bytes: ByteBuffer, done: EventLoopPromise<Void>) {
         guard phase == .answering, current != nil, let context else { return done.fail(ChannelError.ioOnClosedChannel) }
         current?.bytes += bytes.readableBytes
         context.writeAndFlush(wrapOutboundOut(.body(.byteBuffer(bytes))), promise: done)
     }
 
-    /// Everything of the answer was written. Its end lets the next request in, so it waits until the reader has taken most: otherwise
-    /// who sends requests and reads no answers would fill the memory.
+    /// Everything of the answer was written. Its end lets the next request in, so it waits until the reader has taken
+    /// most: otherwise a client that sends requests and reads no answers would fill the memory.
     func endAnswer() {
         guard phase == .answering, let current, let context else { return }
-        // TLS keeps what is not flushed, and the channel does not know of it. A small answer goes out together with its end.
+        // TLS keeps what is not flushed, and the channel does not know of it. A small answer goes out together with its
+        // end.
         if current.bytes > Self.smallBytes || !context.channel.isWritable { context.flush() }
         if context.channel.isWritable { return writeEnd() }
         endsWhenWritable = true
@@ -328,8 +331,9 @@ final class HTTPConnection: ChannelDuplexHandler {
         _ = (context?.channel as? any SocketOptionProvider)?.setSoLinger(option)
     }
 
-    /// Ends the connection after what was written. If it closed while bytes are still coming, the system would take the answer back: so
-    /// the caller has some time to end it, from when the answer has gone out. `look` gives up a reader that takes nothing.
+    /// Ends the connection after what was written. If it closed while bytes are still coming, the system would take the
+    /// answer back: so the caller has some time to end it, from when the answer has gone out. `checkTimeouts` drops a
+    /// reader that takes nothing.
     private func closeSoon() {
         guard let context else { return }
         let own = NIOLoopBound(self, eventLoop: context.eventLoop)

@@ -16,7 +16,7 @@ enum HTTPDate {
         }
     }
 
-    /// As `Thu, 24 Dec 2026 08:00:00 GMT`.
+    /// The time in the form `Thu, 24 Dec 2026 08:00:00 GMT`.
     static func text(milliseconds: Int64) -> String {
         let iso = Array(TimestampText.write(milliseconds).utf8)
         let day = CalendarDate(day: Int32(clamping: milliseconds / 86_400_000))

@@ -7,24 +7,24 @@ import ServerSockets
 import Synchronization
 import Transport
 
-/// How long connections are waited for.
+/// The timeouts of connections and requests.
 package struct Patience: Sendable, Equatable {
-    /// For a request to come.
+    /// The time for a request to come.
     package var requestMilliseconds = Limits.webRequestSeconds * 1_000
-    /// For the next request of a connection.
+    /// The wait for the next request of a connection.
     package var idleMilliseconds = Limits.webIdleSeconds * 1_000
-    /// For a reader to take something of its answer.
+    /// The time for a reader to take something of its answer.
     package var stallMilliseconds = Limits.webStallSeconds * 1_000
-    /// For a page to be found.
+    /// The time for a page to be found.
     package var pageMilliseconds = Limits.webRequestSeconds * 1_000
-    /// Since the last change of a dataset, until its files have a tag: `FileTag`.
+    /// The time from the last change of a dataset, until its files have a tag: `FileTag`.
     package var restMilliseconds = Limits.webRestSeconds * 1_000
-    /// For a caller that has the last answer of its connection to end it.
+    /// The time for a caller that has the last answer of its connection to end it.
     package var closingMilliseconds = 2_000
 
     package init() {}
 
-    /// Each of them so many milliseconds, for tests.
+    /// Sets the timeouts to one value, for tests.
     package init(milliseconds: Int) {
         requestMilliseconds = milliseconds
         idleMilliseconds = milliseconds
@@ -44,7 +44,7 @@ final class BodyBytes: Sendable {
 
     init(most: Int) { self.most = most }
 
-    /// False if there is no room; nothing is counted then.
+    /// Counts the bytes. Returns false and counts nothing if they exceed the budget.
     func add(_ count: Int) -> Bool {
         if bytes.wrappingAdd(count, ordering: .relaxed).newValue <= most { return true }
         remove(count)
@@ -65,7 +65,7 @@ final class PortSettings: Sendable {
         bodies = BodyBytes(most: bodyBytes)
     }
 
-    /// Each connection ends with its next answer.
+    /// Whether the port is stopping: each connection ends with its next answer.
     var isStopping: Bool { stops.load(ordering: .relaxed) }
     func stop() { stops.store(true, ordering: .relaxed) }
 }
@@ -92,7 +92,7 @@ package final class HTTPPort: Sendable {
         settings = PortSettings(patience: patience, bodyBytes: bodyBytes)
     }
 
-    /// Listens. The port, which is the system's choice if 0 was asked for.
+    /// Listens, and returns the port, which is the system's choice if 0 was asked for.
     package func start(_ address: Endpoint) async throws -> Int {
         let channel = try await ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .serverChannelOption(.backlog, value: 1_024)
@@ -129,12 +129,12 @@ package final class HTTPPort: Sendable {
         }
     }
 
-    /// Takes no new connections, and waits until the requests under way are answered.
+    /// Takes no new connections, and waits until the requests in flight are answered.
     package func stop() async {
         settings.stop()
         try? await listener.withLock { $0.take() }?.close()
         let open = connections.withLock { Array($0.values) }
-        // NIO's handler for pipelining closes a connection that waits for a request, and others behind their answers.
+        // NIO's handler for pipelining closes a connection that waits for a request, and others after their answers.
         for channel in open { channel.pipeline.fireUserInboundEventTriggered(ChannelShouldQuiesceEvent()) }
         for channel in open { try? await channel.closeFuture.get() }
     }

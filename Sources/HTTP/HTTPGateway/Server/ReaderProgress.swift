@@ -2,8 +2,8 @@ import NIOCore
 
 /// How far the reader of a connection has come. It differs from an earlier value if the reader has taken something.
 struct ReaderProgress: Equatable {
-    /// Bytes in the channel's own queue. They alone do not show a slow reader: Linux takes more of them only when a third
-    /// of a send buffer of up to 4 MiB is free.
+    /// Bytes in the channel's own queue. They alone do not show a slow reader: Linux takes more of them only when a
+    /// third of a send buffer of up to 4 MiB is free.
     private(set) var waitingBytes = 0
     /// Bytes that the other side has acknowledged.
     private var acknowledgedBytes: UInt64 = 0

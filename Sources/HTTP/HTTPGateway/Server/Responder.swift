@@ -1,7 +1,7 @@
 import Core
 import NIOHTTP1
 
-/// Whoever answers requests.
+/// Answers the requests of a port.
 package protocol Responder: Sendable {
     /// Whether a request of HTTP/1.1 without exactly one `Host` is refused, as RFC 9112 §3.2 demands.
     var needsHost: Bool { get }
@@ -9,7 +9,7 @@ package protocol Responder: Sendable {
     func readsBody(of head: HTTPRequestHead) -> Bool
     /// Answers a request. The task is cancelled when its connection ends.
     func respond(to request: WebRequest) async -> WebResponse
-    /// The answer to a request that is none, which `problem` explains.
+    /// The answer to a malformed request, which `problem` explains.
     func refuse(_ problem: Problem) -> WebResponse
     /// An answer has gone out, whole or not.
     func ended(_ answer: EndedAnswer)
@@ -20,7 +20,7 @@ extension Responder {
     package func readsBody(of head: HTTPRequestHead) -> Bool { false }
 }
 
-/// What is left of an answer, for the log and the figures.
+/// What the log and the metrics record of a finished answer.
 package struct EndedAnswer: Sendable {
     package let status: UInt
     package let note: AnswerNote

@@ -3,7 +3,7 @@ import KhoClient
 import Synchronization
 import Wire
 
-/// Who asks, with what is known of the datasets that it has asked for. Shared by the requests of one token.
+/// A caller, with what is known of the datasets that it has asked for. Shared by the requests of one token.
 package final class Caller: Sendable {
     package enum Kind: Sendable, Equatable {
         case anonymous
@@ -11,12 +11,13 @@ package final class Caller: Sendable {
     }
 
     package let kind: Kind
-    /// Asks as this caller.
+    /// The client that asks as this caller.
     package let client: KhoClient
-    /// `role/agency/system`, or `anonymous`.
+    /// The caller as `role/agency/system`, or `anonymous`.
     package let principal: String
     let load: PrincipalLoad
-    /// What its counts and its scans with a condition or an order pass. Only the anonymous caller has one.
+    /// The gate that the caller's counts and its scans with a condition or an order pass. Only the anonymous caller has
+    /// one.
     let gate: QuestionGate?
     private let views = Mutex<[String: DatasetView]>([:])
     private let over = Atomic(false)
@@ -29,7 +30,7 @@ package final class Caller: Sendable {
         self.gate = gate
     }
 
-    /// The token has ended, or may stand for somebody else now: the next request asks the cluster who it is.
+    /// Whether the token has expired, or may stand for somebody else now: the next request asks the cluster who it is.
     var isOver: Bool { over.load(ordering: .relaxed) }
 
     /// The caller for the rest of one long request, which the expiry of its token does not end. Use it only after this
@@ -45,22 +46,23 @@ package final class Caller: Sendable {
         guard try await client.identity().principal == principal else { throw .node(WireError(.unauthenticated)) }
     }
 
-    /// Open data may be read from a copy.
+    /// The consistency of the caller's reads: open data may be read from a copy.
     var consistency: Consistency {
         kind == .anonymous ? .stale(maxAgeMilliseconds: Limits.webAnonymousStalenessMilliseconds) : .linearizable
     }
 
-    /// What a failed call is for this caller.
+    /// The problem that this caller is told for a failed call.
     func problem(_ error: KhoError, _ view: DatasetView? = nil) -> Problem {
         if case let .node(error) = error, error.errorClass == .unauthenticated { over.store(true, ordering: .relaxed) }
         return Problem(error, fields: view?.description.schema.fields ?? [], hasToken: kind == .token)
     }
 
-    /// The dataset as the caller sees it; from memory, if it is there. One that there is not and one that it does not see
-    /// are the same.
+    /// The dataset as the caller sees it; from memory, if it is there. An unknown and a hidden dataset give the same
+    /// error.
     func view(_ code: String) async throws(Problem) -> DatasetView {
         guard let view = views.withLock({ $0[code] }) else { return try await freshView(code) }
-        // A pause begins and ends without a new policy index: an agreement's changes the fields, a dataset's the figures.
+        // A pause begins and ends without a new policy index: an agreement's changes the fields, a dataset's the
+        // statistics.
         guard let pause = view.description.summary?.pause, kind == .token || pause.hasBegun else { return view }
         return try await freshView(code)
     }
@@ -68,7 +70,7 @@ package final class Caller: Sendable {
     /// Whether it has seen the dataset.
     func knows(_ code: String) -> Bool { views.withLock { $0[code] != nil } }
 
-    /// The same as the cluster has it now.
+    /// The dataset as the cluster has it now.
     func freshView(_ code: String) async throws(Problem) -> DatasetView {
         guard !code.isEmpty, code.utf8.count <= Limits.nameBytes, code.utf8.allSatisfy({ $0 < 0x80 }) else {
             throw .noDataset
@@ -120,7 +122,7 @@ package final class Caller: Sendable {
             && newer.description.schema.version == view.description.schema.version
     }
 
-    /// How the dataset looks now, after an error: one that was closed meanwhile must look as one that there is not. Nil if
+    /// How the dataset looks now, after an error: one that was closed meanwhile must look like an unknown one. Nil if
     /// nothing has changed.
     func newer(than view: DatasetView, _ code: String) async throws(Problem) -> DatasetView? {
         let newer = try await freshView(code)

@@ -10,22 +10,23 @@ struct CallerScan {
     let caller: Caller
     let dataset: DatasetID
     let selection: Selection
-    /// Empty: by key.
+    /// The order; empty for key order.
     var order = ""
     /// The records that may still come; nil for all.
     var limit: Int?
     let batchRecords: Int
     let options: ReadOptions
-    /// Goes on after the last batch. Empty at the beginning and at the end.
+    /// The token that continues after the last batch. Empty at the beginning and at the end.
     var token: [UInt8] = []
-    /// Fails when the caller's rights change, as `KhoScan.steadyBatches` does. A scan through a gate always does.
+    /// Whether the scan fails when the caller's rights change, as `KhoScan.steadyBatches` does. A scan through a gate
+    /// always does.
     var isSteady = true
     var isDownload = false
-    /// As `QuestionGate.pass` takes it.
+    /// Whether an earlier step of the same answer has passed the gate.
     var hasBegun = false
     /// What the node said about the last batch; nil before the first.
     var info: ReplyInfo?
-    /// Reads ahead. Nil before the first batch, and for a scan through a gate.
+    /// The iterator that reads ahead. Nil before the first batch, and for a scan through a gate.
     var stream: KhoScan.Batches.Iterator?
 
     /// The next batch; nil at the end. It is empty where the node has looked for a while and found nothing.

@@ -4,15 +4,16 @@ import NIOHTTP1
 import Synchronization
 import Wire
 
-/// Who asks, by the token that a request brings.
+/// Identifies callers by the tokens of their requests.
 package final class Callers: Sendable {
     private struct State {
-        /// By token. All of it is ASCII, so that equal texts are equal bytes.
+        /// The callers by token. Tokens are ASCII, so that equal texts are equal bytes.
         var callers: [String: Entry] = [:]
         var loads: [String: PrincipalLoad] = [:]
         var uses: UInt64 = 0
 
-        /// Those that were not used for longest, and what nobody needs any more. A quarter at a time, since it costs a look at each.
+        /// Evicts the least recently used callers and unneeded state. It takes a quarter at a time, since it visits
+        /// every entry.
         mutating func forget() {
             let oldest = callers.sorted { $0.value.lastUse < $1.value.lastUse }.prefix(Limits.webCallers / 4)
             for (token, _) in oldest { callers[token] = nil }
@@ -37,7 +38,7 @@ package final class Callers: Sendable {
     /// Tokens that the cluster is asked about for the first time, or that it refuses again and again.
     private let strangers = PrincipalLoad(requestsMax: Limits.webRequestsAnonymous, filesMax: 0)
 
-    /// - Parameter gate: for the questions of all anonymous callers.
+    /// - Parameter gate: for the queries of all anonymous callers.
     init(client: KhoClient, header: String?, gate: QuestionGate = QuestionGate()) {
         self.client = client
         self.header = header
@@ -47,7 +48,7 @@ package final class Callers: Sendable {
             gate: gate)
     }
 
-    /// Throws if the request has no token and should, or one that the cluster does not take.
+    /// The request's caller. Throws if the request has no token and should, or one that the cluster does not take.
     ///
     /// - Parameter lateSeconds: how long ago the token came. It is judged as of then.
     func caller(of request: WebRequest, lateSeconds: UInt64 = 0) async throws(Problem) -> Caller {
@@ -75,7 +76,7 @@ package final class Callers: Sendable {
     private func token(in headers: HTTPHeaders, _ name: String) throws(Problem) -> String {
         var found: String?
         for (other, value) in headers where other.equalsIgnoringCase(name) {
-            // Whoever stands before this program may have looked at one of them alone.
+            // A proxy in front of this program may have checked only one of them.
             guard found == nil else {
                 var problem = Problem.invalid("the header field \(name) is there twice")
                 problem.closes = true

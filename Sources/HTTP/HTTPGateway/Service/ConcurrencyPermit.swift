@@ -1,7 +1,7 @@
 import Core
 import Synchronization
 
-/// How much a principal has under way. All its tokens count together.
+/// How much a principal has in flight. All its tokens count together.
 package final class PrincipalLoad: Sendable {
     let requestsMax: Int
     let filesMax: Int
@@ -14,7 +14,7 @@ package final class PrincipalLoad: Sendable {
         self.filesMax = filesMax
     }
 
-    /// Nothing is under way.
+    /// Whether nothing is in flight.
     var isIdle: Bool {
         requests.load(ordering: .relaxed) == 0 && files.load(ordering: .relaxed) == 0
             && waits.load(ordering: .relaxed) == 0
@@ -29,7 +29,7 @@ package final class PrincipalLoad: Sendable {
         return ConcurrencyPermit(self, .request)
     }
 
-    /// The same of a file that goes or comes.
+    /// Counts an upload or a download until its permit is released.
     func file() throws(Problem) -> ConcurrencyPermit {
         guard files.wrappingAdd(1, ordering: .relaxed).newValue <= filesMax else {
             files.wrappingSubtract(1, ordering: .relaxed)
@@ -38,8 +38,8 @@ package final class PrincipalLoad: Sendable {
         return ConcurrencyPermit(self, .file)
     }
 
-    /// The same of a request that may wait for a change. There may be as many as of the others, and beside them. How
-    /// many of them really wait is bounded by the node.
+    /// Counts a request that may wait for a change. There may be as many as of the others, and beside them. How many of
+    /// them really wait is bounded by the node.
     func wait() throws(Problem) -> ConcurrencyPermit {
         guard waits.wrappingAdd(1, ordering: .relaxed).newValue <= requestsMax else {
             waits.wrappingSubtract(1, ordering: .relaxed)
@@ -57,7 +57,7 @@ package final class PrincipalLoad: Sendable {
     }
 }
 
-/// Something under way, which counts as long as this lives.
+/// Counts one request or file as in flight for as long as it lives.
 package final class ConcurrencyPermit: Sendable {
     fileprivate enum Kind { case request, file, wait }
 

@@ -8,11 +8,11 @@ import Tabular
 final class FileStream: @unchecked Sendable {
     private var writer: RecordWriter
     private var hasBegun = false
-    /// Made and not sent.
+    /// The bytes that are made and not yet sent.
     private var piece: [UInt8] = []
-    /// Read and not written.
+    /// The rows that are read and not yet written.
     private var rows: ArraySlice<ScanBatch.Row>
-    /// Nil at the scan's end.
+    /// The scan; nil at its end.
     private var batches: CallerScan?
 
     /// Bytes of a piece, of which a slow reader costs two.

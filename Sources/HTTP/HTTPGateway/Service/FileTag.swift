@@ -2,19 +2,20 @@ import Core
 import KhoClient
 import Tabular
 
-/// The entity tag of a dataset as a file: other bytes have another one (RFC 9110, 8.8.3). It is made of what the cluster tells
-/// of the dataset, so that no record is read for it.
+/// The entity tag of a dataset as a file: other bytes have another one (RFC 9110, 8.8.3). It is made of what the
+/// cluster tells of the dataset, so that no record is read for it.
 ///
-/// A file that is streamed while records change holds some of them as they were and others as they are. So it has the tag
-/// of the state before, and that must not come back: beside the records' digest, which does when a record is added and
-/// deleted, the tag has the time of the last change. Two changes may have the same time, and a copy that anonymous callers
-/// read may lack the last one. Both are ruled out once the change is older than any copy may be.
+/// A file that is streamed while records change holds some of them as they were and others as they are. So it has the
+/// tag of the state before, and that must not come back: beside the records' digest, which does when a record is added
+/// and deleted, the tag has the time of the last change. Two changes may have the same time, and a copy that anonymous
+/// callers read may lack the last one. Both are ruled out once the change is older than any copy may be.
 struct FileTag: Equatable, Sendable {
-    /// In quotation marks.
+    /// The tag in quotation marks.
     let text: String
 
-    /// Nil where something of the dataset is hidden from the caller, whose changes must not show; where the cluster does not
-    /// keep the time of the last change, or that was just now; and for a workbook, which tells when it was read.
+    /// Returns nil where something of the dataset is hidden from the caller, whose changes must not show; where the
+    /// cluster does not keep the time of the last change, or that was just now; and for a workbook, which tells when it
+    /// was read.
     ///
     /// - Parameters:
     ///   - view: known before the first record is asked for.
@@ -46,7 +47,7 @@ struct FileTag: Equatable, Sendable {
 }
 
 extension Limits {
-    /// Seconds without a change until a dataset's files have a tag: the most that an anonymous caller's copy may be old, and
-    /// as much for clocks that differ.
+    /// Seconds without a change until a dataset's files have a tag: the most that an anonymous caller's copy may be
+    /// old, and as much for clocks that differ.
     package static let webRestSeconds = 2 * Int(webAnonymousStalenessMilliseconds) / 1_000
 }

@@ -3,9 +3,9 @@ import KhoClient
 import Synchronization
 import Wire
 
-/// Lets a few steps of costly questions run at a time. Others wait in the order of their arrival, up to a bound.
+/// Lets a few steps of costly queries run at a time. Others wait in the order of their arrival, up to a bound.
 ///
-/// A step is one request to a node. Each step waits anew, so a long question does not keep short ones waiting.
+/// A step is one request to a node. Each step waits anew, so a long query does not keep short ones waiting.
 final class QuestionGate: Sendable {
     private struct State {
         var running = 0

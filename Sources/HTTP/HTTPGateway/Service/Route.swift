@@ -22,7 +22,7 @@ package enum Route: Equatable, Sendable {
         case csv, ndjson, xlsx
     }
 
-    /// Nil where there is nothing.
+    /// Returns nil for an unknown URL.
     init?(_ target: RequestTarget) {
         guard target.path[0] == "v1" else { return nil }
         let parts = Array(target.path[1...])
@@ -62,7 +62,7 @@ package enum Route: Equatable, Sendable {
         }
     }
 
-    /// What may be done with it, beside HEAD and OPTIONS.
+    /// The route's methods, beside HEAD and OPTIONS.
     var methods: [HTTPMethod] {
         switch self {
         case .datasets, .dataset, .openAPI, .serviceOpenAPI, .records, .changes: [.GET]
@@ -81,7 +81,7 @@ package enum Route: Equatable, Sendable {
         }
     }
 
-    /// For the header field `Allow`.
+    /// The methods for the header field `Allow`.
     var allowed: [HTTPMethod] {
         (methods.contains(.GET) ? [.GET, .HEAD] : []) + methods.filter { $0 != .GET } + [.OPTIONS]
     }

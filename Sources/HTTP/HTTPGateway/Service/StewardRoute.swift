@@ -4,7 +4,7 @@ import NIOHTTP1
 /// A URL below `/v1` that stands for methods of stewardship.
 package enum StewardRoute: Equatable, Sendable {
     case catalogue
-    /// Lists them, and takes a proposal.
+    /// Lists agreements, and takes a proposal.
     case agreements
     case agreement(String)
     /// A verb on the agreement of this code.
@@ -13,7 +13,7 @@ package enum StewardRoute: Equatable, Sendable {
     case due
     case usage
 
-    /// From the parts of the path after `v1`; nil where there is nothing.
+    /// Parses the parts of the path after `v1`; nil for an unknown URL.
     init?(_ parts: [String]) {
         guard !parts.contains("") else { return nil }
         switch (parts.first ?? "", parts.count) {

@@ -21,7 +21,7 @@ extension WebService {
         let permit = try caller.load.file()
         // By an outdated view the first records would be read, logged and charged twice.
         if current == nil, caller.kind == .token { _ = try await caller.freshView(code) }
-        // The first records come before the answer's head, since what is wrong with the question can be said there alone.
+        // The first records come before the answer's head, since what is wrong with the query can be said there alone.
         let (view, download) = try await caller.consistent(code) { view throws(Problem) in
             try await FileDownload.begin(query, view, caller, context, isDownload: request.method != .HEAD)
         }
@@ -54,7 +54,7 @@ extension WebService {
 }
 
 extension Caller {
-    /// What it is for this caller that a file cannot be made.
+    /// The problem that this caller is told when a file cannot be made.
     fileprivate func problem(ofFile error: any Error, _ view: DatasetView) -> Problem {
         if case .limit(let text)? = error as? RecordWriterError {
             return Problem(.tooLarge, detail: "\(text): narrow the condition, or take records.csv")
@@ -66,7 +66,7 @@ extension Caller {
         return problem(error, view)
     }
 
-    /// The tag that the file has now. Costs a question to the cluster, if there can be one.
+    /// The tag that the file has now. Costs a query to the cluster, if there can be one.
     fileprivate func tagNow(
         of code: String, _ kind: Route.FileKind, _ query: PageQuery, _ now: Int64, _ patience: Patience
     ) async throws(Problem) -> FileTag? {
@@ -93,7 +93,7 @@ private struct FileDownload {
     /// What was found before the answer began, and the scan that goes on after it; nil if that was all.
     let first: [ScanBatch.Row]
     let rest: CallerScan?
-    /// Of the first records.
+    /// The disclosure id of the first records.
     let disclosure: UInt64
 
     /// Records of a batch, of which a slow reader costs two.

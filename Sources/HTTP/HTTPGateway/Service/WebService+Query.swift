@@ -3,7 +3,7 @@ import JSON
 import KhoClient
 
 extension WebService {
-    /// `POST /v1/datasets/D/query`: what must not stand in a URL, since proxies log those.
+    /// `POST /v1/datasets/D/query`: queries that must not be in a URL, since proxies log those.
     func query(_ code: String, _ request: WebRequest, _ caller: Caller) async throws(Problem) -> WebResponse {
         _ = try request.parameters([])
         let body = try JSONBody(request, known: PageQuery.parameters + ["keys"])
@@ -56,8 +56,8 @@ extension PageQuery {
 }
 
 extension Caller {
-    /// The records of these keys in their order, as a JSON array; without those that there are not, or that the caller does not see.
-    /// So a daily limit refuses them all: a key that was left out would look like one without a record.
+    /// The records of these keys in their order, as a JSON array; without those that do not exist, or that the caller
+    /// does not see. So a daily limit refuses them all: a key that was left out would look like one without a record.
     func records(
         of code: String, _ keys: [String], fields names: [String]?, context: RequestContext, until end: MonotonicTime
     ) async throws(Problem) -> (records: JSONText, disclosure: UInt64) {

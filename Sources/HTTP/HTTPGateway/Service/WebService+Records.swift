@@ -51,7 +51,7 @@ extension WebService {
         }.disclosing(page.disclosure)
     }
 
-    /// The same question for the next page. It is relative, since proxies have other paths.
+    /// The same query for the next page. It is relative, since proxies have other paths.
     private static func next(_ request: WebRequest, after place: String) -> String {
         let kept = request.query.filter { $0.name != "after" }.map {
             "\($0.name)=\(PercentEncoding.encoded($0.value))"

@@ -48,8 +48,8 @@ extension WebService {
         return WebResponse(type: "application/json", bytes: Array(JSONWriter.compact(answer).utf8))
     }
 
-    /// Also a verb without members needs a JSON body: a form of another site cannot send that type, and a bus may know
-    /// its users by a cookie.
+    /// Carries out a verb. Even a verb without members needs a JSON body: a form of another site cannot send that type,
+    /// and a bus may know its users by a cookie.
     private func change(
         _ verb: StewardVerb, code: String?, _ request: WebRequest, _ caller: Caller
     ) async throws(Problem) -> Document {
@@ -69,7 +69,7 @@ extension WebService {
         return value.whole.map { .int($0) } ?? value
     }
 
-    /// The cursor is called as the parameter that takes it. Elsewhere `next` is a URL.
+    /// Renames the cursor after the parameter that takes it. Elsewhere `next` is a URL.
     private static func page(_ answer: Document) -> Document {
         .object((answer.members ?? []).map { $0.name == "next" ? .init("after", $0.value) : $0 })
     }
@@ -85,7 +85,8 @@ extension Caller {
 }
 
 extension Problem {
-    /// With the `detail` that a steward needs. These methods say in a refusal only what their caller may know.
+    /// The problem with the `detail` that a steward needs. These methods say in a refusal only what their caller may
+    /// know.
     func explained(_ error: KhoError, of method: StewardMethod) -> Problem {
         let sentence: Message
         switch error {

@@ -2,7 +2,8 @@ import Core
 import KhoClient
 import NIOHTTP1
 
-// The cluster applies a write once, however often this program has to send it: `KhoClient` has a session for each principal.
+// The cluster applies a write once, however often this program has to send it: `KhoClient` has a session for each
+// principal.
 extension WebService {
     /// `PUT`, `PATCH` and `DELETE /v1/datasets/D/records/KEY`
     func write(
@@ -123,7 +124,8 @@ extension WebService {
     }
 }
 
-/// An operation of a batch: `{"put": "KEY", "dataset": "D", "fields": {…}, "ifMatch": 82}`, or `patch`, or `delete` without fields.
+/// An operation of a batch: `{"put": "KEY", "dataset": "D", "fields": {…}, "ifMatch": 82}`, or `patch`, or `delete`
+/// without fields.
 private struct BatchStep {
     let kind: WriteOperation.Kind
     let key: String
@@ -177,7 +179,7 @@ private struct BatchStep {
 }
 
 extension WriteCondition {
-    /// From `If-Match` and `If-None-Match`.
+    /// Reads the condition from `If-Match` and `If-None-Match`.
     init(_ request: WebRequest) throws(Problem) {
         switch (try request.header("If-Match"), try request.header("If-None-Match")) {
         case (nil, nil): self = .none

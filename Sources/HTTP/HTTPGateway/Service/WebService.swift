@@ -115,21 +115,21 @@ package final class WebService: Responder {
         }
     }
 
-    /// Who may keep the answer, and who may read it.
+    /// Sets the headers that say who may cache and read the answer.
     private func decorate(_ response: inout WebResponse, mayBeKept: Bool) {
         let isKept = mayBeKept && [.ok, .notModified].contains(response.status)
         response.headers.add(name: "Cache-Control", value: isKept ? "public, max-age=60" : "no-store")
         letPagesRead(&response)
     }
 
-    /// Any web page may read what everybody may.
+    /// Lets any web page read a public answer (CORS).
     private func letPagesRead(_ response: inout WebResponse) {
         guard tokenHeader == nil else { return }
         response.headers.add(name: "Access-Control-Allow-Origin", value: "*")
         response.headers.add(name: "Access-Control-Expose-Headers", value: "ETag, Content-Disposition, Retry-After")
     }
 
-    /// What a browser asks before it lets another site's page send JSON or a tag.
+    /// Answers a CORS preflight, which a browser sends before another site's page may send JSON or a tag.
     private func options(_ route: Route) -> WebResponse {
         let methods = route.allowed.map(\.rawValue).joined(separator: ", ")
         var response = WebResponse(status: .noContent)
@@ -144,7 +144,7 @@ package final class WebService: Responder {
         return response
     }
 
-    /// What people read.
+    /// Answers a request for a page.
     private func page(_ request: WebRequest) async throws(Problem) -> WebResponse {
         guard request.method == .GET || request.method == .HEAD else { throw .method(allowed: [.GET, .HEAD]) }
         let path = request.target.path

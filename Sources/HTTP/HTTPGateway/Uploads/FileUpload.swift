@@ -41,7 +41,8 @@ struct FileUpload: Sendable {
 
     // MARK: Answering
 
-    /// Also where records were rejected: the others are written, and who sees an error would take none for written.
+    /// The import's summary. It is a success even if records were rejected: the others are written, which an error
+    /// would hide.
     private func answer(_ summary: ImportSummary, _ input: OpenedFile) -> WebResponse {
         let progress = summary.progress
         var members: [Document.Member] = [
@@ -102,7 +103,7 @@ extension Problem {
         return "\(cause); \(done); the same file may be sent again"
     }
 
-    /// The same where it is not known whether a batch was written. A 503 then has the code that says so.
+    /// The problem where it is not known whether a batch was written. A 503 then has the code that says so.
     var ofUnknownUpload: Problem {
         var problem = status == .serviceUnavailable ? Problem(.outcomeUnknown) : self
         problem.written = written
@@ -113,7 +114,7 @@ extension Problem {
         return problem
     }
 
-    /// A file that is not read, or not any further.
+    /// The problem of a file that is refused, at once or partway.
     init(_ refusal: FileRefusal, written: Int) {
         if let cause = refusal.cause {
             self = .noDisk("\(cause)")

@@ -3,18 +3,18 @@ import Imports
 import NIOCore
 import Tabular
 
-/// Takes the body of an upload apart while it comes: the file goes to the disk, and options are kept. The body is a form with
-/// a part `file`, or the file itself; options stand in the URL, and in the form's other parts.
+/// Takes the body of an upload apart while it comes: the file goes to the disk, and options are kept. The body is a
+/// form with a part `file`, or the file itself; options are in the URL, and in the form's other parts.
 struct UploadReader {
     private(set) var arguments = ImportArguments()
     private let room: UploadRoom
-    /// Nil where the body is the file.
+    /// The form's parser; nil where the body is the file.
     private var form: MultipartReader?
     private var part: MultipartReader.Part?
     /// The option whose part is coming.
     private var text: [UInt8] = []
     private var file: UploadedFile?
-    /// Of the body.
+    /// The bytes of the body so far.
     private var bytes = 0
 
     /// Reads the request's head alone.
@@ -82,8 +82,8 @@ struct UploadReader {
         }
     }
 
-    /// An option that is left empty says nothing: browsers send what nobody has filled in, and scripts their unset variables.
-    /// Only a name alone in the URL, `?whole`, says yes.
+    /// An option that is left empty says nothing: browsers send what nobody has filled in, and scripts their unset
+    /// variables. Only a name alone in the URL, `?whole`, says yes.
     private mutating func set(_ name: String, _ text: String, isBare: Bool = false) throws(Problem) {
         guard ImportArguments.names.contains(where: { $0.utf8.elementsEqual(name.utf8) }) else {
             let list = ImportArguments.names.joined(separator: ", ")
@@ -99,8 +99,8 @@ struct UploadReader {
         }
     }
 
-    /// An option as it was meant. The curl of older versions of Windows 10 sends the letters of the system, in Vietnam mostly
-    /// those of windows-1258; and the console of Windows leaves quotation marks like these: 'Ghi chú'.
+    /// An option as it was meant. The curl of older versions of Windows 10 sends the letters of the system, in Vietnam
+    /// mostly those of windows-1258; and the console of Windows leaves quotation marks like these: 'Ghi chú'.
     private static func option(_ bytes: [UInt8]) -> String {
         let isQuoted = bytes.count > 1 && bytes.first == UInt8(ascii: "'") && bytes.last == UInt8(ascii: "'")
         let bytes = isQuoted ? Array(bytes[1..<(bytes.count - 1)]) : bytes

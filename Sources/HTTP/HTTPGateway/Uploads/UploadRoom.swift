@@ -2,7 +2,7 @@ import Core
 import NIOPosix
 import Synchronization
 
-/// What files that callers send have in common: room on the disk, and the places in which they are read and sent on.
+/// What all uploads share: disk space, and the slots in which files are read and imported.
 final class UploadRoom: Sendable {
     /// Bytes that a file may have.
     let fileBytes: Int
@@ -16,7 +16,7 @@ final class UploadRoom: Sendable {
     }
 }
 
-/// Lets some in at a time, and the others in their order.
+/// A semaphore that admits waiting uploads in their order.
 final class UploadPlaces: Sendable {
     private struct State {
         var free: Int
@@ -27,7 +27,7 @@ final class UploadPlaces: Sendable {
 
     init(_ count: Int) { state = Mutex(State(free: count)) }
 
-    /// Waits for a place, which has to be given back.
+    /// Waits for a slot, which has to be given back.
     func take() async {
         await withCheckedContinuation { continuation in
             let isFree = state.withLock { state in
@@ -52,8 +52,8 @@ final class UploadPlaces: Sendable {
     }
 }
 
-/// Threads on which files are written, read and made into records. That takes seconds, in which other requests would wait
-/// if it were done where they are answered.
+/// Threads on which files are written, read and made into records. That takes seconds, in which other requests would
+/// wait if it were done where they are answered.
 final class UploadThreads: TaskExecutor {
     static let shared = UploadThreads()
     private let pool = NIOThreadPool(numberOfThreads: Limits.webUploadsInWork)
@@ -67,7 +67,8 @@ final class UploadThreads: TaskExecutor {
 }
 
 extension Limits {
-    /// Bytes of a file, unless the configuration says otherwise. All files together may have as many as are in work at a time.
+    /// The most bytes of a file, unless the configuration says otherwise. All files together may have as many as are in
+    /// work at a time.
     package static let webFileBytes = 256 << 20
     /// Files that are read and sent on at a time. Each can take 100 MB of memory.
     package static let webUploadsInWork = 4

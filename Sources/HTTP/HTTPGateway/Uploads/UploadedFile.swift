@@ -2,7 +2,7 @@ import Core
 import Glibc
 import Tabular
 
-/// A file that a caller sends, in a temporary one without a name. It is gone with this. Owned by one task.
+/// An uploaded file, kept in a nameless temporary file for as long as this object lives. Owned by one task.
 final class UploadedFile {
     private let room: UploadRoom
     private let descriptor: Int32
@@ -40,7 +40,7 @@ extension Problem {
         Problem(.tooLarge, detail: "the file has more than \(ByteSize.text(most)): divide it")
     }
 
-    /// The caller can do nothing about it; who runs the service reads the cause.
+    /// The problem of a file that cannot be stored. Its cause is logged for the operator.
     static func noDisk(_ cause: String) -> Problem {
         WebProcess.say("warning: a file could not be kept: \(cause)")
         return Problem(.unavailable, detail: "the service has no room for files now")

@@ -3,7 +3,7 @@ import KhoClient
 import NIOHTTP1
 
 extension WebService {
-    /// A file is too large to be held, and nothing of it is taken from who may not write.
+    /// Whether the request is an upload. A file is too large to hold, and is not read from a caller that may not write.
     package func readsBody(of head: HTTPRequestHead) -> Bool {
         guard head.method == .POST, let target = try? base.local(RequestTarget(head.uri)) else { return false }
         if case .files? = Route(target) { return true }
@@ -32,8 +32,8 @@ extension WebService {
         }
     }
 
-    /// Browsers send forms to other sites without asking these, with the certificate or the cookie by which a bus knows who
-    /// sits there.
+    /// Refuses forms of other sites. Browsers send them without a preflight, with the certificate or cookie by which a
+    /// bus knows the user.
     private func checkOrigin(of request: WebRequest) throws(Problem) {
         guard let origin = try request.header("Origin") else { return }
         let own = url.utf8.split(separator: UInt8(ascii: "/"), maxSplits: 3, omittingEmptySubsequences: false).prefix(3)

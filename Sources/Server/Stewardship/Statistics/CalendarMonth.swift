@@ -8,7 +8,7 @@ struct CalendarMonth: Hashable, Comparable {
 
     private init(ordinal: Int) { self.ordinal = ordinal }
 
-    /// From `2026-11`; nil for anything else.
+    /// Parses `2026-11`; nil for anything else.
     init?(text: String) {
         guard let date = CalendarDate(text: text + "-01")?.components, (1970...9998).contains(date.year) else {
             return nil
@@ -22,11 +22,11 @@ struct CalendarMonth: Hashable, Comparable {
     }
 
     var year: Int { ordinal / 12 }
-    /// 1 to 12.
+    /// The month of the year, 1 to 12.
     var number: Int { ordinal % 12 + 1 }
     var text: String { "\(year)-\(number < 10 ? "0" : "")\(number)" }
 
-    /// From its first moment to that of the next month.
+    /// The month's times, from its first moment to that of the next month.
     var times: Range<LogTime> { start..<adding(1).start }
 
     private var start: LogTime {
@@ -42,6 +42,6 @@ struct CalendarMonth: Hashable, Comparable {
 }
 
 extension LocalDay {
-    /// As `2026-11-30`.
+    /// The day as `2026-11-30`.
     var dateText: String { CalendarDate(day: rawValue).text }
 }

@@ -3,10 +3,10 @@ import AdminWire
 import Catalogue
 import Core
 
-/// The datasets that a report is about, and whether it is for the public. Every figure is taken through it.
+/// The datasets that a report is about, and whether it is for the public. Every statistic is taken through it.
 struct FigureScope {
     let catalogue: Catalogue
-    /// Nil for the datasets of all agencies.
+    /// The agency that owns the datasets; nil for the datasets of all agencies.
     private let owner: Agency?
     let isPublished: Bool
 
@@ -41,12 +41,12 @@ struct FigureScope {
         guard case .anonymous = asker else {
             return try FigureScope(asker, agency: agency, forStewards: false, in: catalogue)
         }
-        // The figures of one agency would show which of them is "another agency".
+        // The statistics of one agency would show which of them is "another agency".
         guard agency == nil, let scope = FigureScope(publishing: page, in: catalogue) else { throw .denied }
         return scope
     }
 
-    /// By code.
+    /// The scope's datasets, by code.
     var datasets: [Dataset] {
         catalogue.datasets.filter { isPublished ? $0.listed || $0.isOpenData : owner == nil || $0.owner == owner?.id }
             .sorted { $0.code < $1.code }

@@ -21,7 +21,8 @@ extension ReadView {
         return hash.finish().description
     }
 
-    /// A place up to which all marks of a log are older than `time`, by bisecting its files: times ascend with places.
+    /// A position up to which all marks of a log are older than `time`. It bisects the files: times ascend with
+    /// positions.
     private func position(before time: LogTime, upTo newest: DisclosureMark) throws(StoreError)
         -> DisclosureMark.Position
     {

@@ -84,12 +84,12 @@ extension StewardQueries {
         return publication
     }
 
-    /// Those that may be published, the oldest first.
+    /// The months that may be published, the oldest first.
     private static func closedMonths(at time: LogTime) -> [CalendarMonth] {
         CalendarMonth(at: time).adding(-1).last(Limits.publishedMonths)
     }
 
-    /// Zeros would look as if nothing had been read.
+    /// Throws if the cluster keeps no disclosure log: zeros would look as if nothing had been read.
     private static func requireLog(_ catalogue: Catalogue) throws(StewardError) {
         guard !catalogue.level.logsDisclosures else { return }
         let detail = "the cluster keeps no disclosure log below level 3; `kho cluster upgrade` begins it"

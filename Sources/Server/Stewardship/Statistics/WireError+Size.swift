@@ -13,7 +13,7 @@ extension WireError {
         return WireError(.tooLarge, detail: detail)
     }
 
-    /// The same for sums of reads.
+    /// `TOO_LARGE` with what to do; nil if the sums of reads fit a frame of so many bytes.
     package static func excess(of sums: [UsageSum], bytesMax: Int) -> WireError? {
         if fits(sums, bytesMax) { return nil }
         let count = sums.count
