@@ -7,7 +7,7 @@ import Core
 @Conductor final class ChangesTrial {
     private let kho: ChangesTarget
     private let session: TargetSession
-    /// Its shape is that of the readers.
+    /// The request of the readers' load.
     private let request: TargetSession.Request
     private let rounds: Int
     private let findings: Findings
@@ -130,7 +130,7 @@ import Core
         }
     }
 
-    /// Of a known number of writes: a run does not count those of its warm-up.
+    /// Measures a change's size over a known number of writes: a run does not count those of its warm-up.
     private func bytesOfAChange(isImport: Bool) async throws -> Double {
         try await kho.keepChanges(true)
         let before = try await kho.changeBytes()

@@ -6,7 +6,7 @@ import Records
 
 /// The parts of `kho-bench indexes`, on a cluster that has loaded a register. They run in the order of this file.
 @Conductor final class IndexesTrial {
-    /// As the workloads of a register have it.
+    /// The size of a value in the workloads of a register.
     nonisolated static let valueBytes = 168
     /// The load beside a build.
     nonisolated static let readers = LoadShape(
@@ -14,7 +14,7 @@ import Records
 
     private let kho: IndexesTarget
     private let session: TargetSession
-    /// Its shape is that of the readers beside a build.
+    /// The request of the readers' load beside a build.
     private let request: TargetSession.Request
     private let rounds: Int
     private let findings: Findings
@@ -52,7 +52,7 @@ import Records
         }
     }
 
-    /// In microseconds; none if the run had too few answers.
+    /// A run's p99 in microseconds; none if the run had too few answers.
     private func p99(_ request: TargetSession.Request, as name: String) async throws -> [Double] {
         let run = try await findings.measure("lgsp-lookup", on: session, request, as: name)
         return run.own.compactMap { ($0.response ?? $0.service).p99.map { Double($0) / 1e3 } }
@@ -91,8 +91,8 @@ import Records
         }
     }
 
-    /// That both give the same rows to a sample of questions. Records with equal values may come in another order, and
-    /// the limit may cut them elsewhere, so ordered answers are compared by their order's values.
+    /// Checks that both give the same rows to a sample of questions. Records with equal values may come in another
+    /// order, and the limit may cut them elsewhere, so ordered answers are compared by their order's values.
     private func compareAnswers(_ workload: Workload, with peer: TargetSession) async throws {
         guard let question = workload.question else { return }
         let asked = (0..<UInt64(session.records)).striding(question == .count ? 1 : 100)

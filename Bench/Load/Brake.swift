@@ -9,15 +9,15 @@ package final class Brake: Sendable {
     /// What one thread has seen since its last report.
     struct Report {
         var answered: UInt64 = 0
-        /// Of the answered requests, those that failed or took longer than the limit.
+        /// The answered requests that failed or took longer than the limit.
         var slow: UInt64 = 0
         /// Requests in flight that are older than the limit.
         var overdue: UInt64 = 0
     }
 
-    /// That the load must end, and why.
+    /// The decision that the load must end, and why.
     struct Verdict {
-        /// So far ahead that every thread learns of it in time.
+        /// When the load ends: far enough ahead that every thread learns of it in time.
         var end: UInt64
         var reason: String
     }
@@ -25,12 +25,12 @@ package final class Brake: Sendable {
     private struct State {
         var began: UInt64 = 0
         var reports: [(at: UInt64, report: Report)] = []
-        /// By thread, as last reported.
+        /// The overdue requests of each thread, as last reported.
         var overdue: [UInt64] = []
         var verdict: Verdict?
     }
 
-    /// Between two reports of a thread.
+    /// The time between two reports of a thread.
     static let interval: UInt64 = 50_000_000
     /// The time that is judged.
     static let window: UInt64 = 1_000_000_000

@@ -16,7 +16,7 @@ package struct LoadControl: Sendable {
         self.brake = brake
     }
 
-    /// For a load beside the measured one, which begins and ends with it.
+    /// The control for a load beside the measured one, which begins and ends with it.
     package var beside: LoadControl {
         var control = self
         control.isJudged = false

@@ -1,6 +1,7 @@
 import Core
 
-/// What is asked of a `Register` by other fields than the key. Its literal comes from a record, so it finds at least that.
+/// What is asked of a `Register` by other fields than the key. Its literal comes from a record, so it finds at least
+/// that.
 package enum Question: String, Sendable, CaseIterable {
     /// The record of a citizen's number, under the row condition of a commune.
     case citizen

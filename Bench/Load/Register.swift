@@ -6,7 +6,7 @@ package enum Register {
     package static let citizenField = 2, communeField = 3, dayField = 4, holderField = 5
     /// The codes of the code list of `communeField`.
     package static let communes: [String] = (0..<99).map { "c\($0 / 10)\($0 % 10)" }
-    /// The place in `communes` of the commune that asks under a row condition.
+    /// The index in `communes` of the commune that asks under a row condition.
     package static let askingCommune = 7
 
     private static let familyNames = spelled(

@@ -57,6 +57,6 @@ package struct Buckets: Codable, Sendable, Equatable {
         try container.encode(words.joined(separator: " "))
     }
 
-    /// Of all buckets together.
+    /// The samples of all buckets together.
     package var samples: UInt64 { buckets.reduce(0) { $0 + $1.samples } }
 }

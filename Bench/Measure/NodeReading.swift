@@ -3,7 +3,7 @@ package struct NodeReading: Sendable, Equatable {
     /// Role and name: `query q1`.
     package var name: String
     package var version: String
-    /// Since the process began.
+    /// The processor time since the process began.
     package var processorSeconds: Double
     package var residentBytes: UInt64
 

@@ -9,7 +9,7 @@ package struct Placement: Codable, Sendable, Equatable, CustomStringConvertible 
         self.targets = targets
     }
 
-    /// As `--cpus` takes it: `generator=0-3,8,targets=4-7`.
+    /// The placement as `--cpus` takes it: `generator=0-3,8,targets=4-7`.
     package var description: String {
         "generator=\(Self.list(generator))" + (targets.isEmpty ? "" : ",targets=\(Self.list(targets))")
     }

@@ -9,13 +9,13 @@ import Records
 @Conductor package final class ChangesTarget {
     /// What can be followed.
     package enum Dataset: String, Sendable {
-        /// Gets the loads.
+        /// The dataset that gets the loads.
         case things
-        /// Gets none.
+        /// The dataset that gets no load.
         case secrets
     }
 
-    /// To be started, loaded and stopped like any other.
+    /// The target, to be started, loaded and stopped like any other.
     package var target: any Target { kho }
     /// The query node's state.
     package var queryNodeFiles: [String] { kho.filesInMemory.filter { $0.hasPrefix(kho.cluster.queryNodes[0].folder) } }

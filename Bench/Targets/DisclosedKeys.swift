@@ -10,7 +10,7 @@ struct DisclosedKeys {
     private var closed: Set<String> = []
 
     /// Prints the bytes and the keys of the whole lines of file `$1` from byte `$2` on. A key takes 15 bytes: twelve
-    /// digits, two quotes and the sign that follows.
+    /// digits, two quotes and the character that follows.
     private static let script = #"""
         set -o pipefail
         { tail -c "+$2" "$1" 2>/dev/null || gzip -cd "$1.gz" | tail -c "+$2"; } | LC_ALL=C awk '

@@ -73,7 +73,7 @@ package final class Followers: Sendable {
     }
 
     /// Writes until `end`, once at least: 5 times a second for all, or 20 times for one principal. The pauses are
-    /// random, so that writes do not fall into step with the node's looks.
+    /// random, so that writes do not fall into step with the node's polls.
     package func keepWriting(forAll: Bool, until end: MonotonicTime, seed: UInt64) async throws {
         var random = SeededRandom(seed: seed)
         repeat {

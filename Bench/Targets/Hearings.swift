@@ -11,7 +11,7 @@ package struct Hearings: Sendable {
         let acknowledged: MonotonicTime
     }
 
-    /// By key.
+    /// The notices, by key.
     var notices: [[UInt8]: Notice] = [:]
     /// Every row of every answer, with the time of its answer.
     var rows: [(consumer: Int, key: [UInt8], time: MonotonicTime)] = []

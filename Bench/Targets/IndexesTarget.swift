@@ -1,6 +1,6 @@
 /// The target `kho` with one storage node and one query node, whose indexes are built on request.
 @Conductor package final class IndexesTarget {
-    /// To be started, loaded and stopped like any other.
+    /// The target, to be started, loaded and stopped like any other.
     package var target: any Target { kho }
     private let kho: KhoTarget
 

@@ -61,7 +61,7 @@ struct StartOptions: ParsableArguments {
 
     func validate() throws { _ = try milliseconds() }
 
-    /// Since 1970 UTC.
+    /// The start in milliseconds since 1970 UTC.
     func milliseconds(now: Int64 = WallClock.now()) throws -> Int64? {
         guard let startAt else { return nil }
         let present = Date(timeIntervalSince1970: Double(now) / 1_000)
@@ -78,7 +78,7 @@ struct StartOptions: ParsableArguments {
         return Int64((time.timeIntervalSince1970 * 1_000).rounded())
     }
 
-    /// A time without a zone is none: two machines could read it differently.
+    /// Parses a time, which must have a zone: two machines could read it differently.
     private static func time(_ text: String) -> Date? {
         if text.wholeMatch(of: /[0-9]+(\.[0-9]+)?/) != nil {
             return Double(text).map(Date.init(timeIntervalSince1970:))

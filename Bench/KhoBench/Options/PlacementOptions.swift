@@ -73,7 +73,7 @@ extension Placement {
         }
     }
 
-    /// `4` or `4-7`.
+    /// Parses `4` or `4-7`.
     private static func range(_ text: String) -> ClosedRange<Int>? {
         let ends = text.split(separator: "-", omittingEmptySubsequences: false).map { Int($0) }
         guard ends.count <= 2, let first = ends[0], let last = ends[ends.count - 1], first <= last else { return nil }

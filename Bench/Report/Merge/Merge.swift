@@ -60,7 +60,7 @@ package struct Merge {
         return (result, operations.map { ($0.result.kind, $0.histogram) })
     }
 
-    /// Of one kind of operation; the histogram is that of the reported latencies.
+    /// Sums the results of one kind of operation; the histogram is that of the reported latencies.
     private static func sum(_ all: [OperationResult]) -> (result: OperationResult, histogram: LatencyHistogram) {
         func total(_ count: (OperationResult) -> UInt64) -> UInt64 { all.reduce(0) { $0 &+ count($1) } }
         func histogram(_ latencies: [Latencies]) -> LatencyHistogram {
@@ -76,7 +76,8 @@ package struct Merge {
         return (result, response ?? service)
     }
 
-    /// Each line once. A round trip is one generator's, and names it; one generator's metrics are enough.
+    /// The runs' configuration, with each line once. A round trip is one generator's, and names it; one generator's
+    /// metrics are enough.
     private var configuration: [String] {
         func isTrip(_ line: String) -> Bool { line.contains(", \(TargetDescription.roundTrip) ") }
         let trips = parts.flatMap { part in
@@ -91,7 +92,7 @@ package struct Merge {
         return Array(others.prefix(1)) + trips + others.dropFirst()
     }
 
-    /// A run that began later is shifted by whole seconds.
+    /// The merged series. A run that began later is shifted by whole seconds.
     private var series: [SeriesPoint] {
         let begin = parts.map(\.begin).min() ?? 0
         let shifted = parts.map { (by: Int(($0.begin - begin).rounded()), points: $0.run.series) }

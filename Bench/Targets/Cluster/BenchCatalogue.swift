@@ -3,7 +3,7 @@ import Core
 
 /// What an administrator adds to a cluster so that a tester can measure it. Every code begins with the agency's.
 package struct BenchCatalogue: Sendable, Equatable {
-    /// Owns both datasets.
+    /// The agency that owns both datasets.
     package let agency: String
 
     /// The names of `yaml` and `script` in the tester's folder.
@@ -32,7 +32,7 @@ package struct BenchCatalogue: Sendable, Equatable {
     func agency(of rights: Workload.Rights) -> String { rights == .none ? agency : readers }
     static func system(of rights: Workload.Rights) -> String { rights == .none ? "owner" : rights.rawValue }
     func principal(of rights: Workload.Rights) -> String { "\(agency(of: rights))/\(Self.system(of: rights))" }
-    /// Of a principal's certificate and key without their extensions, and of a reader's agreement.
+    /// The name of a principal's certificate and key without their extensions, and of a reader's agreement.
     func name(of rights: Workload.Rights) -> String { "\(agency)-\(Self.system(of: rights))" }
 
     /// The command that begins anew with other codes.

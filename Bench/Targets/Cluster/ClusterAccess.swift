@@ -13,12 +13,12 @@ package struct ClusterAccess: Sendable {
 
     /// A query node as a consumer finds it.
     struct Node: Sendable {
-        /// As the tester named it.
+        /// The endpoint as the tester named it.
         let endpoint: Endpoint
         /// The one of the name's addresses that answers.
         let address: Endpoint
         let welcome: Welcome
-        /// Of the network alone: the fastest of a few TCP handshakes.
+        /// The round trip of the network alone: the fastest of a few TCP handshakes.
         let roundTripMilliseconds: Double
     }
 
@@ -64,12 +64,12 @@ package struct ClusterAccess: Sendable {
         return isPlain ? word : "'" + word.replacing("'", with: "'\\''") + "'"
     }
 
-    /// The way on when the catalogue or the certificates are not as `prepare` has them.
+    /// The remedy when the catalogue or the certificates are not as `prepare` has them.
     var askAdministrator: String {
         "an administrator of the cluster runs: sh \(Self.quoted("\(folder)/\(BenchCatalogue.scriptFile)"))"
     }
 
-    /// The way on when a principal or an agreement has no rights.
+    /// The remedy when a principal or an agreement has no rights.
     var regainRights: String {
         "\(askAdministrator)\n  if its rights were withdrawn or deleted since, begin anew: \(catalogue.prepareAnother)"
     }

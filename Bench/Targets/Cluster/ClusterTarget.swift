@@ -21,7 +21,7 @@ package final class ClusterTarget: Target {
     private var readers: Set<Workload.Rights> = []
     /// Whether the keys that inserts begin with were taken before the first run; nil until one inserts.
     private var insertsReplace: Bool?
-    /// The place in `nodes` of the one that checks read from.
+    /// The index in `nodes` of the node that checks read from.
     private var checked = 0
 
     /// Connects to every endpoint and reads every metrics page once, so that what is wrong shows before any load.
@@ -101,7 +101,7 @@ package final class ClusterTarget: Target {
         throw BenchError(failures.joined(separator: ". "))
     }
 
-    /// Of each endpoint, the time that the network alone takes.
+    /// The network's round trip to each endpoint.
     package var roundTrips: [(endpoint: Endpoint, milliseconds: Double)] {
         nodes.map { ($0.endpoint, $0.roundTripMilliseconds) }
     }
@@ -114,7 +114,7 @@ package final class ClusterTarget: Target {
 
     // MARK: What is known
 
-    /// None if a page fails during a run: that must not cost the run its other figures.
+    /// The nodes' metrics; none if a page fails during a run: that must not cost the run its other figures.
     package func nodeReadings() -> [NodeReading] { (try? metrics.read()) ?? [] }
 
     package func warnings(lacksUsage: Bool) -> [String] {

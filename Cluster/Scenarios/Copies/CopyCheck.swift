@@ -1,6 +1,6 @@
 /// Replays each consumer's answers, and compares its copy with the history of writes and rights and with real scans.
 package struct CopyCheck {
-    /// At most one for each consumer: its later ones would follow from the first.
+    /// The violations, at most one for each consumer: its later ones would follow from the first.
     package private(set) var violations: [String] = []
     /// Whole copies that were compared with the history, and those of them that were compared with a SCAN too.
     package private(set) var wholes = 0, scans = 0

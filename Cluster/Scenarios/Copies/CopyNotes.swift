@@ -21,7 +21,7 @@ package struct CopyNotes: Sendable {
         let index: UInt64
         let policyIndex: UInt64
         let begins: Bool
-        /// Without values: the key alone.
+        /// The rows. One without values is a key alone.
         let rows: [(key: String, values: Values?)]
         let isWhole: Bool
         /// A SCAN right after it, by the same principal.
@@ -51,7 +51,7 @@ package struct CopyNotes: Sendable {
 
     /// What took effect, by the index of its entry.
     package var writes: [UInt64: [Write]] = [:]
-    /// In the order of their entries.
+    /// The rights, in the order of their entries.
     package var rights: [(index: UInt64, right: CopyRight)] = []
     package var consumers: [Consumer] = []
 

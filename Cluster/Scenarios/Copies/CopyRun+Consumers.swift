@@ -6,7 +6,7 @@ extension CopyRun {
     struct Habit {
         let consumer: CopyNotes.Consumer
         var waitMilliseconds = 0
-        /// Of an answer; 0 leaves it to the node.
+        /// The most rows of an answer; 0 leaves it to the node.
         var rows = 0
         /// The longest pause after a whole answer.
         var pauseMilliseconds: UInt64 = 0
@@ -73,7 +73,7 @@ extension CopyRun {
         return answer
     }
 
-    /// Nil if its batches are of different moments.
+    /// Scans the records; nil if its batches are of different moments.
     private func scan(_ client: KhoClient, prefix: [UInt8]) async throws -> (index: UInt64, records: CopyNotes.Copy)? {
         var batches = client.scan(households.dataset, Selection(prefix: prefix)).batches.makeAsyncIterator()
         var (records, indexes) = (CopyNotes.Copy(), Set<UInt64>())

@@ -5,7 +5,7 @@ import KhoClient
 struct Households: Sendable {
     static let code = "ho-kinh-doanh"
     static let receiptsCode = "bien-nhan"
-    /// Few, so that each is written often and a scan has one batch.
+    /// The keys are few, so that each is written often and a scan has one batch.
     static let keys = (10..<42).map { "h\($0)" }
     static let districts = ["bac", "nam", "dong"]
     /// `holder` is personal, so answers pass the disclosure log.
@@ -61,7 +61,7 @@ package struct CopyRight: Equatable, Sendable {
 
     package init() {}
 
-    /// Nil if the record is hidden.
+    /// The values that the partner sees; nil if the record is hidden.
     func shown(of record: CopyNotes.Values) -> CopyNotes.Values? {
         guard isApproved, (record["district"] == district) != showsOtherDistricts else { return nil }
         return record.filter { $0.key == "holder" || $0.key == "revenue" && showsRevenue }

@@ -6,7 +6,7 @@ package struct DisclosureCheck {
     /// The lines that have an id, by it.
     private var lines: [UInt64: [Line]] = [:]
     package private(set) var lineCount = 0
-    /// The places of lines that are not a whole JSON object.
+    /// The locations of lines that are not a whole JSON object.
     package private(set) var brokenLines: [String] = []
     /// The records of the `counts` lines, by `PersonalRead.account`.
     private(set) var counted: [String: Int] = [:]

@@ -4,7 +4,7 @@ import Harness
 import JSON
 
 extension DisclosureRun {
-    /// Has the programs of the Java, Python and HTTP clients.
+    /// The checkout, which has the programs of the Java, Python and HTTP clients.
     private static let checkout = #filePath.split(separator: "/", omittingEmptySubsequences: false).dropLast(4)
         .joined(separator: "/")
 
@@ -50,7 +50,7 @@ extension DisclosureRun {
         }
     }
 
-    /// Returns its port.
+    /// Starts `kho-http` and returns its port.
     private func startHTTP() throws -> Int {
         let system = PersonalRegisters.gateway
         try stage.cluster.issue(.client(role: "gateway", agency: Register.agency, system: system, name: system))

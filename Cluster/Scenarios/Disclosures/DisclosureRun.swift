@@ -11,7 +11,7 @@ import KhoClient
     let stage: Stage
     private(set) var clients: [StepClient] = []
     private(set) var phases: [DisclosurePhase] = []
-    /// The last figures of `kho disclosure report`.
+    /// The last counts of `kho disclosure report`.
     private(set) var reported: [String: Int] = [:]
     private var phase = DisclosurePhase()
     private var isLoading = false
@@ -155,7 +155,7 @@ import KhoClient
 
     func logFolder(of name: String) -> String { "\(stage.folder)/\(name)/log-disk/disclosures" }
 
-    /// In their order. Of a file that is being compressed, the plain form.
+    /// A node's log files in order. A file that is being compressed is listed in its plain form.
     func logFiles(of name: String) -> [String] {
         let names = Files.names(in: logFolder(of: name))
         return names.filter {
@@ -164,7 +164,7 @@ import KhoClient
         .map { logFolder(of: name) + "/" + $0 }
     }
 
-    /// Its path is without `.gz`.
+    /// A node's last log file. Its path is without `.gz`.
     private func lastFile(of name: String) -> (path: String, bytes: Int) {
         var status = stat()
         guard let path = logFiles(of: name).last, stat(path, &status) == 0 else { return ("", 0) }

@@ -24,21 +24,21 @@ package struct PersonalRead: Sendable {
     package var caller: String
     package var dataset: String
     package var operation: Operation
-    /// Of a GET or MULTIGET.
+    /// The keys of a GET or MULTIGET.
     package var keys: [String] = []
-    /// Of a scan: ten records, or without it all.
+    /// A scan's prefix, which selects ten records; empty for all.
     package var prefix = ""
     package var filter = ""
-    /// Nil for all.
+    /// The requested fields; nil for all.
     var fields: [String]?
-    /// Nil if the read ended with an error.
+    /// The received records; nil if the read ended with an error.
     package var records: [Record]?
 
     package init(way: String, caller: String, dataset: String, operation: Operation) {
         (self.way, self.caller, self.dataset, self.operation) = (way, caller, dataset, operation)
     }
 
-    /// A random one.
+    /// A random read.
     init(way: String, caller: String, _ random: inout SeededRandom) {
         func pick<T>(_ choices: [T]) -> T { choices[Int(random.next() % UInt64(choices.count))] }
         self.init(
@@ -65,7 +65,7 @@ package struct PersonalRead: Sendable {
     /// The most records that one answer to it has.
     var recordsMax: Int { operation != .scan ? keys.count : prefix.isEmpty ? PersonalRegisters.records : 10 }
 
-    /// As a step of Sources/Clients/Conformance/README.md.
+    /// The read as a step of Sources/Clients/Conformance/README.md.
     var step: Document {
         var members: [Document.Member] = [.init("do", .string(operation.rawValue)), .init("dataset", .string(dataset))]
         switch operation {

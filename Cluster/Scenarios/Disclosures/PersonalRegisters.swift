@@ -1,12 +1,12 @@
 /// Two datasets with personal data and the three systems that read them. Record `n` follows from its number, so a
 /// check knows which agreements show it.
 enum PersonalRegisters {
-    /// Its keys are public, and a field names the person.
+    /// A dataset whose keys are public, and in which a field names the person.
     static let households = "ho-kinh-doanh"
-    /// Its keys are the persons' numbers.
+    /// A dataset whose keys are the persons' numbers.
     static let citizens = "cong-dan"
     static let datasets = [households, citizens]
-    /// More than one batch of a scan.
+    /// The number of records: more than one batch of a scan.
     static let records = 600
     static let personalFields = ["holder", "personal_id", "health"]
 
@@ -22,11 +22,11 @@ enum PersonalRegisters {
         let code: String
         let caller: String
         let fields: [String]
-        /// Its condition; nil for all records.
+        /// The commune of the row condition; nil for all records.
         let commune: String?
     }
 
-    /// Each is made for both datasets.
+    /// Each agreement is made for both datasets.
     private static let agreements = [
         Agreement(code: "thue", caller: "thue", fields: ["name", "commune", "holder"], commune: nil),
         Agreement(code: "thue-kin", caller: "thue", fields: ["health"], commune: "c0"),

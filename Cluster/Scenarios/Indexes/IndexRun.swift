@@ -9,14 +9,14 @@ import KhoClient
     let stage: Stage
     let build: Scenario.IndexBuild
     let load: IndexLoad
-    /// Its deadline outlasts every fault.
+    /// The owner's client, whose deadline outlasts every fault.
     let owner: KhoClient
     let loadSeconds: Double
-    /// Nil until the leader has said that all indexes are built.
+    /// The duration of the build; nil until the leader has said that all indexes are built.
     private(set) var buildSeconds: Double?
     /// What had happened when the leader last said that it was building.
     private(set) var during = (kills: 0, writes: 0)
-    /// Of all indexes, as the leader last said.
+    /// The entries of all indexes, as the leader last said.
     private(set) var entries: Int64 = 0
     private var following: Task<Void, Never>?
 

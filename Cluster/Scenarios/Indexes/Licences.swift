@@ -17,7 +17,7 @@ struct Licences: Sendable {
 
     let dataset: DatasetID
     let slots: Int
-    /// Each has about 8 records, spread over all keys.
+    /// The number of holders. Each has about 8 records, spread over all keys.
     let holders: Int
     /// The number of records.
     private(set) var count: Int
@@ -43,7 +43,7 @@ struct Licences: Sendable {
 
     static func slot(of key: [UInt8]) -> Int { (Int(String(decoding: key, as: UTF8.self)) ?? 0) - 1_000_000_000 }
 
-    /// One to one, and in an order that has nothing to do with that of the numbers.
+    /// Maps numbers one to one, and in an order that has nothing to do with that of the numbers.
     static func scattered(_ number: Int) -> Int64 { Int64(number) &* 0x1E37_79B9_7F4A_7C15 & .max }
 
     /// A write of a slot. A delete has no holder.
@@ -70,7 +70,7 @@ struct Licences: Sendable {
 
     // MARK: What the writes imply
 
-    /// Nil if the slot has no record.
+    /// The slot's holder; nil if the slot has no record.
     func holder(of slot: Int) -> Int? { written[slot] ?? (slot % 2 == 0 ? slot / 2 % holders : nil) }
 
     func isAsLoaded(_ slot: Int) -> Bool { !written.keys.contains(slot) }

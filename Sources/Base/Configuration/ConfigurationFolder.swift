@@ -7,7 +7,7 @@ import Glibc
 /// warning.
 package struct ConfigurationFolder {
     private let file: String
-    /// With a slash at its end; empty for the working directory.
+    /// The folder, with a slash at its end; empty for the working directory.
     private let folder: String
     /// A line for each path that was found in the working directory: what it is, and what to write instead.
     package private(set) var warnings: [String] = []
@@ -20,7 +20,7 @@ package struct ConfigurationFolder {
         folder = isFile ? Self.folder(of: file) : ""
     }
 
-    /// The path without a look at the working directory.
+    /// The path relative to the file's folder, without trying the working directory.
     package func beside(_ path: String) -> String { path.utf8.starts(with: "/".utf8) ? path : folder + path }
 
     /// The path as the program has to use it.

@@ -15,6 +15,6 @@ package enum ProgramArguments {
             .map { String(decoding: $0, as: UTF8.self) }
     }()
 
-    /// Without the program's name.
+    /// The arguments without the program's name.
     package static var words: [String] { Array(all.dropFirst()) }
 }

@@ -34,7 +34,7 @@ package final class Certificate {
 
     deinit { X509_free(x509) }
 
-    /// Ends with a line feed.
+    /// The certificate as PEM, with a final line feed.
     package var pem: String { PEM.text { PEM_write_bio_X509($0, x509) } }
 
     /// Whether its basic constraints make it a certificate authority.
@@ -43,7 +43,7 @@ package final class Certificate {
         return X509_get_extension_flags(x509) & UInt32(EXFLAG_CA) != 0
     }
 
-    /// In the certificate's order; none if the extension is missing or malformed.
+    /// The subject's alternative names, in the certificate's order; none if the extension is missing or malformed.
     package var names: [Name] {
         guard let list = OpaquePointer(X509_get_ext_d2i(x509, NID_subject_alt_name, nil, nil)) else {
             ERR_clear_error()

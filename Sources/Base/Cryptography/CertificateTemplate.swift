@@ -56,7 +56,7 @@ package struct CertificateTemplate {
         return Certificate(owning: x509)
     }
 
-    /// Positive and of 20 bytes, the most that RFC 5280 §4.1.2.2 allows.
+    /// Sets a positive serial number of 20 bytes, the most that RFC 5280 §4.1.2.2 allows.
     private func setSerialNumber(_ x509: OpaquePointer) {
         let number = BN_new()
         defer { BN_free(number) }
@@ -99,7 +99,7 @@ package struct CertificateTemplate {
         add(identifier, as: NID_authority_key_identifier, to: x509)
     }
 
-    /// Built as values: in the configuration syntax a comma within a name would begin another name.
+    /// Adds the names as values: in the configuration syntax a comma within a name would begin another name.
     private func addNames(_ x509: OpaquePointer) {
         let list = GENERAL_NAMES_new()
         defer { GENERAL_NAMES_free(list) }
@@ -119,7 +119,7 @@ package struct CertificateTemplate {
         check(X509_add1_ext_i2d(x509, kind, value, 0, UInt(X509V3_ADD_APPEND)))
     }
 
-    /// The caller frees it, or gives it to an owner.
+    /// Makes an ASN.1 string. The caller frees it or passes its ownership on.
     private func string(_ bytes: [UInt8], _ type: Int32) -> UnsafeMutablePointer<ASN1_STRING> {
         guard let string = ASN1_STRING_type_new(type) else { unreachable("libcrypto has no memory") }
         check(ASN1_STRING_set(string, bytes, Int32(bytes.count)))
@@ -134,7 +134,7 @@ package struct CertificateTemplate {
         return hash
     }
 
-    /// As strong as the key's curve. Edwards curves hash by themselves.
+    /// A digest that is as strong as the key's curve. Edwards curves hash by themselves.
     private static func digest(for key: OpaquePointer) -> OpaquePointer? {
         switch (EVP_PKEY_get_base_id(key), EVP_PKEY_get_bits(key)) {
         case (NID_ED25519, _), (NID_ED448, _): nil

@@ -11,11 +11,11 @@ package final class PrivateKey {
         /// No private key in PEM.
         case unreadable
         case encrypted
-        /// Of a kind or size that signs no tokens.
+        /// The key is of a kind or size that signs no tokens.
         case unsupported
     }
 
-    /// From PEM: PKCS #8, or the older forms of openssl.
+    /// Reads PEM: PKCS #8, or the older forms of openssl.
     package convenience init(pem: [UInt8]) throws(Failure) { try self.init(KeyPair(pem: pem)) }
 
     /// Throws `unsupported` for a key that is no `SignatureKind`.

@@ -1,7 +1,7 @@
 import COpenSSL
 import Core
 
-/// What a key pair for signatures is: it decides how they are made.
+/// The kind of a key pair, which decides how signatures are made.
 package enum SignatureKind: Equatable, Sendable {
     /// RSASSA-PKCS1-v1_5 with SHA-256 (RFC 8017, 8.2): RS256.
     case rsa(bits: Int)
@@ -16,7 +16,7 @@ package enum SignatureKind: Equatable, Sendable {
         }
     }
 
-    /// nil for any other key: RSA of less than 2,048 or more than 4,096 bits, other curves, RSA-PSS, Ed25519.
+    /// Returns nil for any other key: RSA of less than 2,048 or more than 4,096 bits, other curves, RSA-PSS, Ed25519.
     init?(_ key: OpaquePointer) {
         switch EVP_PKEY_get_base_id(key) {
         case EVP_PKEY_RSA:
@@ -34,13 +34,14 @@ package enum SignatureKind: Equatable, Sendable {
     }
 }
 
-/// Checks signatures: some 19 µs for RSA with 2,048 bits, 73 µs for P-256. Owned by one thread, as its context is used again.
+/// Checks signatures: some 19 µs for RSA with 2,048 bits, 73 µs for P-256. Owned by one thread, as its context is used
+/// again.
 package final class PublicKey {
     package let kind: SignatureKind
     private let key: OpaquePointer
     private let context: OpaquePointer
 
-    /// From a SubjectPublicKeyInfo in DER (RFC 5280, 4.1); nil if it is none, or of a kind that is not checked here.
+    /// Reads a SubjectPublicKeyInfo in DER (RFC 5280, 4.1); nil if it is none, or of a kind that is not checked here.
     package init?(subjectPublicKeyInfo der: [UInt8]) {
         let parsed = der.withUnsafeBufferPointer { bytes -> OpaquePointer? in
             var next = bytes.baseAddress

@@ -5,13 +5,13 @@
 package enum JSONEscaping: Sendable, CaseIterable {
     /// Only what JSON requires. A control character is `\u00xx`.
     case minimal
-    /// As `minimal`, but a line feed is `\n`.
+    /// Like `minimal`, but a line feed is `\n`.
     case http
-    /// Also `<`, so that the text cannot end a `script` element of HTML. Hexadecimal digits are in upper case.
+    /// Also escapes `<`, so that the text cannot end a `script` element of HTML. Hexadecimal digits are in upper case.
     case script
-    /// Also DEL, the C1 controls, the bidirectional controls and the line and paragraph separators.
+    /// Also escapes DEL, the C1 controls, the bidirectional controls and the line and paragraph separators.
     case audit
-    /// Also every character that `isHidden`. Has the short forms `\n`, `\r` and `\t`.
+    /// Also escapes every character that `isHidden`. Has the short forms `\n`, `\r` and `\t`.
     case terminal
 
     /// The most bytes that one byte of a text becomes.

@@ -130,7 +130,7 @@ package struct JSONText: Sendable {
         text.withUTF8Buffer { bytes.append(contentsOf: $0) }
     }
 
-    /// With leading zeros up to `width`, which is at most 20.
+    /// Writes the digits, with leading zeros up to `width`, which is at most 20.
     private mutating func digits(_ value: UInt64, atLeast width: Int = 1) {
         withUnsafeTemporaryAllocation(byteCount: 20, alignment: 1) { room in
             var (rest, place) = (value, room.count)

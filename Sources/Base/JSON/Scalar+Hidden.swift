@@ -6,8 +6,8 @@ extension Unicode.Scalar {
         if (0xC0...0x24F).contains(value) || (0x300...0x36F).contains(value) || (0x1E00...0x1EFF).contains(value) {
             return false
         }
-        // The marks that join and separate in Indic and Arabic text and emoji are controls too: nothing of a name hangs
-        // on them here.
+        // The marks that join and separate in Indic and Arabic text and emoji are controls too: no name here depends on
+        // them.
         return switch properties.generalCategory {
         case .control, .format, .lineSeparator, .paragraphSeparator, .surrogate, .privateUse, .unassigned: true
         default: false

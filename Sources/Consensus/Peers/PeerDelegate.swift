@@ -10,9 +10,9 @@ package protocol PeerDelegate: AnyObject, Sendable {
     func received(_ bytes: [UInt8], from node: NodeID, lane: PeerLane)
     /// This node's consensus lane to the other is open: `send` reaches it from now on.
     func connected(_ node: NodeID)
-    /// This node's consensus lane to the other is lost, and messages under way with it.
+    /// This node's consensus lane to the other is lost, and messages in flight with it.
     func disconnected(_ node: NodeID)
-    /// What this node says of its own place, in each handshake.
+    /// The standing that this node reports in each handshake.
     var standing: PeerStanding { get }
     /// Whether the other side of a handshake may go on: is it a member, with this incarnation and this certificate? The
     /// cluster's id, the node's number and the certificate's cluster and role are checked already; binding the last

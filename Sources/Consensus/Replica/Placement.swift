@@ -3,7 +3,7 @@ import Core
 /// Where a leader has put a command in its log, or why it has not.
 typealias Placement = Result<LogPosition, ProposalRefusal>
 
-/// Told what became of commands that were proposed together, in their order.
+/// Receives the results of commands that were proposed together, in their order.
 package typealias ProposalCompletion = @Sendable ([ProposalResult]) -> Void
 
 extension [Placement] {

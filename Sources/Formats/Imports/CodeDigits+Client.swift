@@ -4,7 +4,7 @@ import KhoClient
 extension CodeDigits {
     private static let keysMax: UInt32 = 1_000
 
-    /// Looks at the first keys of the dataset and of the code lists that its fields name. What the caller may not see says nothing.
+    /// Reads the first keys of the dataset and of its fields' code lists. Keys that the caller may not see are ignored.
     package init(of dataset: DatasetDescription, by client: KhoClient, context: RequestContext = RequestContext()) async
     {
         self.init()

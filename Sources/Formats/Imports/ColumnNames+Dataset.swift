@@ -2,7 +2,8 @@ import Inference
 import KhoClient
 
 extension ColumnNames {
-    /// What the caller may only write stands in no export of its own, and stays where a record is there.
+    /// The names of a dataset's columns. Write-only fields are not in the caller's exports, and keep their values in
+    /// existing records.
     package init(_ dataset: DatasetDescription) {
         let fields = dataset.schema.fields.map { field in
             var field = field

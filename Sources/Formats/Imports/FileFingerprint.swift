@@ -3,9 +3,9 @@ import Glibc
 
 /// Tells whether a file is still the one whose import was interrupted.
 package struct FileFingerprint: Equatable, Sendable {
-    /// In bytes.
+    /// The file's size in bytes.
     package let size: Int
-    /// Nanoseconds since 1970.
+    /// The modification time, in nanoseconds since 1970.
     package let modified: Int64
     /// CRC-32C of the first 64 KiB.
     package let prefix: UInt32
@@ -17,7 +17,7 @@ package struct FileFingerprint: Equatable, Sendable {
 
     private static let prefixBytes = 1 << 16
 
-    /// Of the file as it is; nil if the path names no regular file, whose import cannot be resumed.
+    /// The file's current fingerprint; nil if the path names no regular file, whose import cannot be resumed.
     package init?(of path: String) {
         let descriptor = open(path, O_RDONLY | O_CLOEXEC | O_NONBLOCK)
         guard descriptor >= 0 else { return nil }

@@ -2,13 +2,13 @@ import Core
 import Inference
 import KhoClient
 
-/// Records of a code list that name codes of the same list, as a unit its parent unit. A node takes such a record when
-/// the code is there, so these wait until the others are written, and then follow each other by what they name.
+/// Records of a code list that refer to codes of the same list, such as a parent unit. A node accepts such a record
+/// only when the code exists, so these are written last, in the order of their references.
 struct HeldRecords {
     /// The fields whose code list is the dataset itself.
     private let fields: Set<FieldID>
     private var records: [MappedRecord] = []
-    /// About as many bytes as they take in frames.
+    /// The approximate size of the held records in frames.
     private(set) var bytes = 0
 
     init(of dataset: DatasetDescription) {
@@ -30,8 +30,8 @@ struct HeldRecords {
         }
     }
 
-    /// All records, which are held no longer. Each group is to be written before the next is sent, and is in the order
-    /// of the file. `circle`: those that wait for each other, and whoever waits for them.
+    /// Returns all records and stops holding them. Each group is in file order, and must be written before the next is
+    /// sent. `circle` has the records that wait for each other, and those that wait for them.
     mutating func release() -> (groups: [[MappedRecord]], circle: [MappedRecord]) {
         let records = records
         (self.records, bytes) = ([], 0)
@@ -61,7 +61,7 @@ struct HeldRecords {
 }
 
 extension MappedRecord {
-    /// About as many bytes as it takes in a frame.
+    /// The record's approximate size in a frame.
     var wireBytes: Int {
         values.reduce(32 + key.count) { sum, field in
             switch field.1 {

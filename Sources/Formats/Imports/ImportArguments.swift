@@ -1,8 +1,8 @@
 import Inference
 import Tabular
 
-/// What somebody says of an import, in words. The options of `kho import` and the parts of a form over HTTP have the same
-/// names and values.
+/// The options of an import, as text. The options of `kho import` and the parts of a form over HTTP have the same names
+/// and values.
 package struct ImportArguments: Equatable, Sendable {
     package private(set) var hints = ReadingHints()
     /// Nothing is written.
@@ -12,10 +12,10 @@ package struct ImportArguments: Equatable, Sendable {
     private var given: Set<String> = []
     private var keyTexts: [String] = []
 
-    /// Why an option is not taken.
+    /// Why an option is refused.
     package struct Fault: Error, Equatable {
         package let name: String
-        /// Behind the name: `is ymd, dmy or mdy`.
+        /// The text after the option's name: `is ymd, dmy or mdy`.
         package let message: String
     }
 
@@ -23,7 +23,7 @@ package struct ImportArguments: Equatable, Sendable {
         "dry-run", "whole", "encoding", "decimal", "dates", "columns", "ignore", "key-from", "sheet", "header",
         "separator", "lists", "digits", "zone", "null", "format", "exact", "normalise",
     ]
-    /// These hold for several columns or words.
+    /// The options that may be repeated, for several columns or words.
     private static let repeatable = ["decimal", "dates", "ignore", "key-from", "lists", "digits", "null"]
     private static let signs: [String: UInt8] = [
         ",": UInt8(ascii: ","), ";": UInt8(ascii: ";"), "|": UInt8(ascii: "|"), "tab": 9, "\t": 9, "\\t": 9,
@@ -99,12 +99,12 @@ private struct Option {
         return value
     }
 
-    /// The name alone says yes. Python and .NET write `True`.
+    /// The option as a Boolean. The name alone means true. Python and .NET write `True`.
     func truth() throws(ImportArguments.Fault) -> Bool {
         try value("is true or false") { ["": true, "true": true, "false": false][$0.lowercased()] }
     }
 
-    /// `comma` for all columns, or `dien_tich=comma` for one.
+    /// Parses `comma` for all columns, or `dien_tich=comma` for one.
     func add<Value>(
         to option: inout ColumnOption<Value>, _ rule: String, _ read: (String) -> Value?
     ) throws(ImportArguments.Fault) {

@@ -3,13 +3,13 @@ import Inference
 import KhoClient
 import Tabular
 
-/// How far an import has come. Up to and with `line` every record is acknowledged or rejected.
+/// How far an import has come. Every record up to and including `line` is acknowledged or rejected.
 package struct ImportProgress: Equatable, Sendable {
     package var line = 0
     package var read = 0
     package var written = 0
     package var rejected = 0
-    /// Of the last write.
+    /// The log index of the last write.
     package var index: UInt64 = 0
 
     package init() {}
@@ -19,39 +19,39 @@ package struct ImportProgress: Equatable, Sendable {
 package struct ImportOptions: Sendable {
     /// Records that are written together; fewer where they are large.
     package var batchRecords = 512
-    /// Batches under way at a time.
+    /// The most batches in flight.
     package var concurrency = 8
-    /// Without an acknowledgement for so long, the import fails.
+    /// The import fails after this time without an acknowledgement.
     package var timeout = Duration.seconds(60)
-    /// Only the rules are checked that can be without a node; nothing is written.
+    /// Nothing is written, and only the rules that need no node are checked.
     package var isDryRun = false
     /// A field that the file does not name becomes null, instead of staying as it is.
     package var isWhole = false
-    /// For whom and why, for the log of disclosures.
+    /// For whom and why the import runs, for the disclosure log.
     package var context = RequestContext()
 
     package init() {}
 }
 
-/// Keeps what an import must not forget: which lines were not taken, and how far it is.
+/// Stores the rejected lines and the progress of an import.
 package protocol ImportJournal: AnyObject {
     func write(_ rejects: [Reject]) throws(FileError)
     /// - Parameter isLast: nothing comes behind it.
     func save(_ progress: ImportProgress, isLast: Bool) throws(FileError)
 }
 
-/// What an import did, those before it that it goes on with included.
+/// What an import did, including the interrupted runs that it resumes.
 package struct ImportSummary: Sendable {
     package var progress: ImportProgress
     package var milliseconds: Double
     /// Records that this run wrote.
     package var writtenNow: Int
     package var rejects: RejectGroups
-    /// Of a dry run: the first records that are not rejected.
+    /// The first records of a dry run that are not rejected.
     package var sample: [MappedRecord] = []
     /// Records that this run rejected because others have their unique values.
     package var duplicates = 0
-    /// So many of the first records of a mirror's surplus are removed already.
+    /// How many records at the start of a mirror's surplus are removed already.
     package var removed = 0
 
     package var recordsPerSecond: Double { milliseconds > 0 ? Double(writtenNow) * 1_000 / milliseconds : 0 }
@@ -73,7 +73,7 @@ package struct RejectGroups: Equatable, Sendable {
         package var firstLine: Int
     }
 
-    /// In the order in which they came.
+    /// The groups, in order of first occurrence.
     package private(set) var groups: [Group] = []
     /// Rejects that were too many to be counted by their cause.
     package private(set) var others = 0

@@ -36,7 +36,7 @@ final class ImportTarget: Sendable {
         try adopt(found)
     }
 
-    /// Goes on by this description, if it is the newest. Throws `CATALOGUE_CHANGED` if the import cannot.
+    /// Continues with this description, if it is the newest. Throws `CATALOGUE_CHANGED` if the import cannot.
     func adopt(_ found: DatasetDescription) throws(KhoError) {
         // Without the right to read, updates would become whole records and clear what the file does not name.
         // A whole import keeps the fields that are write-only, and would clear them once they can be read.

@@ -2,12 +2,12 @@ import Core
 import Inference
 import KhoClient
 
-/// The records of a dataset that a file does not have: to be removed so that the dataset holds the file's records and no
-/// others.
+/// The records of a dataset that a file does not have: to be removed so that the dataset holds the file's records and
+/// no others.
 package struct MirrorPlan: Sendable {
     package struct Surplus: Equatable, Sendable {
         package var key: [UInt8]
-        /// The record's last change when it was looked at. One that changed since is spared.
+        /// The record's last change when it was scanned. A record that has changed since is kept.
         var modifiedAt: LogIndex
 
         /// The key as text; `0x` and hexadecimal digits if it is not UTF-8.
@@ -22,7 +22,7 @@ package struct MirrorPlan: Sendable {
     /// Records that the dataset had.
     package private(set) var records = 0
 
-    /// Looks at the key of each record that the caller sees. Keeps those that are too many.
+    /// Scans the key of each record that the caller sees, and keeps those that the file lacks.
     ///
     /// - Parameter keys: of the file.
     package init(of dataset: DatasetDescription, keeping keys: KeyHashes, by client: KhoClient, timeout: Duration)
@@ -31,7 +31,7 @@ package struct MirrorPlan: Sendable {
         for try await record in client.scan(dataset.id, Selection(), ReadOptions(fields: [], deadline: timeout)) {
             records += 1
             guard !keys.contains(record.key) else { continue }
-            // Whoever sees a part of a record sees a part of the records too.
+            // A caller that sees only part of a record may also see only some of the records.
             guard let modifiedAt = record.modifiedAt else { throw KhoError.invalid(Self.needsAll) }
             surplus.append(Surplus(key: record.key, modifiedAt: modifiedAt))
         }
@@ -42,7 +42,7 @@ package struct MirrorPlan: Sendable {
 
     private static let needsAll = "only who sees every field of every record can mirror a file"
 
-    /// Removes what is too many, but for records that changed meanwhile. Gives how many were removed.
+    /// Removes the surplus, except for records that have changed meanwhile. Returns how many were removed.
     ///
     /// - Parameter done: `ImportSummary.removed`. These are skipped, and counted in the result.
     package func remove(from dataset: DatasetDescription, by client: KhoClient, timeout: Duration, after done: Int = 0)

@@ -12,7 +12,8 @@ package struct OpenedFile {
     package private(set) var keys: KeyHashes?
     /// The line of the last record. Nil with the hint `isExact`.
     package private(set) var lastLine: Int?
-    /// Fields that the file does not name and that keep their values in existing records. Empty with the hint `isExact`.
+    /// Fields that the file does not name and that keep their values in existing records. Empty with the hint
+    /// `isExact`.
     package private(set) var kept: [FieldDefinition] = []
     /// Fields that the file does not name and that become null. Empty with the hint `isExact`.
     package private(set) var cleared: [FieldDefinition] = []

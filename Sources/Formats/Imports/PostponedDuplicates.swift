@@ -6,16 +6,16 @@ import Tabular
 ///
 /// What became of the lines after the first of them waits here too, so that rejects stay in the order of the file.
 struct PostponedDuplicates {
-    /// Of all lines that wait. The duplicates are still among its rejects.
+    /// The outcome of all lines that wait. The duplicates are still among its rejects.
     private(set) var outcome = BatchOutcome()
     private var bytes = 0
 
-    /// Half a frame. The rest is for the keys of removals, and for the nulls of whole records.
+    /// The records take at most half a frame. The rest is for the keys of removals, and for the nulls of whole records.
     private static let bytesMax = Limits.frameBytes / 2
-    /// Some 32 MiB.
+    /// This many rejects take about 32 MiB.
     private static let rejectsMax = 1 << 17
 
-    /// Takes the next outcome of the file, and gives what can be settled now. Duplicates that outgrow a batch stay
+    /// Takes the next outcome of the file, and returns what can be settled now. Duplicates that outgrow a batch stay
     /// rejected.
     mutating func pass(_ next: BatchOutcome) -> BatchOutcome? {
         guard !outcome.duplicates.isEmpty || !next.duplicates.isEmpty else { return next }
@@ -34,7 +34,7 @@ struct PostponedDuplicates {
         outcome.rejects.count == outcome.duplicates.count ? Limits.batchOperations - outcome.duplicates.count : 0
     }
 
-    /// The last try has written them all.
+    /// Notes that the last try has written them all.
     mutating func accept(at index: LogIndex) {
         let lines = Set(outcome.duplicates.map(\.line))
         outcome.rejects.removeAll { lines.contains($0.line) }

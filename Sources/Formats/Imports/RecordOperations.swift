@@ -2,8 +2,8 @@ import Core
 import Inference
 import KhoClient
 
-/// The writes that bring records of a file into a dataset. A field that the file does not name keeps its value: a record that
-/// is there is updated, and one that is not is added only as long as nobody else does.
+/// The writes that bring records of a file into a dataset. A field that the file does not name keeps its value: a
+/// record that is there is updated, and one that is not is added only as long as nobody else does.
 struct RecordOperations: Sendable {
     let client: KhoClient
     let dataset: DatasetDescription
@@ -45,13 +45,13 @@ struct RecordOperations: Sendable {
         dataset.fieldsKept(isWhole: isWhole).filter { field in !record.values.contains { $0.0 == field } }
     }
 
-    /// Those of the keys that have records which the caller sees.
+    /// The keys whose records exist and are visible to the caller.
     private func existing(among keys: [[UInt8]]) async throws(KhoError) -> Set<[UInt8]> {
         if dataset.actions.contains(.get) {
             let found = try await client.multiGet(keys, from: dataset.id, options).value
             return Set(zip(keys, found).filter { $0.1 != nil }.map(\.0))
         }
-        // Who may scan and not get asks for ranges of one key.
+        // A caller that may scan but not get asks for ranges of one key.
         var existing: Set<[UInt8]> = []
         for part in stride(from: 0, to: keys.count, by: 64).map({ keys[$0..<min($0 + 64, keys.count)] }) {
             let answers = await withTaskGroup(of: Result<[UInt8]?, KhoError>.self) { group in

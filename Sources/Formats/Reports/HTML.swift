@@ -2,7 +2,7 @@
 ///
 ///     let row: HTML = "<td class=\"name\">\(dataset.name)</td>"
 ///
-/// Works on scalars: a quotation mark with a combining mark behind it is one `Character`, and still ends an attribute.
+/// Works on scalars: a quotation mark with a combining mark after it is one `Character`, and still ends an attribute.
 package struct HTML: ExpressibleByStringInterpolation, Sendable {
     package var text: String
     package var bytes: [UInt8] { Array(text.utf8) }
@@ -20,7 +20,7 @@ package struct HTML: ExpressibleByStringInterpolation, Sendable {
         package mutating func appendInterpolation(_ pieces: [HTML]) { for piece in pieces { text += piece.text } }
         package mutating func appendInterpolation(_ value: String) { HTML.append(value, to: &text) }
 
-        /// Somebody's own words: signs in it that turn the direction of writing turn nothing behind it.
+        /// Appends a user's text in isolation, so that its bidi controls do not affect what follows.
         package mutating func appendInterpolation(isolated value: String) {
             text += "<bdi>"
             HTML.append(value, to: &text)

@@ -2,16 +2,16 @@ import Core
 import Localization
 import Records
 
-/// What a report has in one place of a table.
+/// One cell of a report's table.
 package enum ReportCell: Equatable, Sendable {
     case empty
     /// Users' text or a code. It is never translated.
     case text(String)
-    /// The same, as a link where the report is a page of a site.
+    /// Users' text that becomes a link where the report is a page of a site.
     case link(String, to: String)
     /// Words of Kho's own, in the reader's language. `Message.word` finds an entry of the context `word`.
     case message(Message)
-    /// The same where something is overdue or wrong. It is emphasised.
+    /// A message about something that is overdue or wrong. It is emphasised.
     case alert(Message)
     case count(Int64)
     /// Thousandths, shown as a percentage.
@@ -44,7 +44,7 @@ package enum ReportCell: Equatable, Sendable {
         }
     }
 
-    /// As the reader writes it, without any escapes.
+    /// The cell in the reader's notation, without escapes.
     package func text(in localization: Localization) -> String {
         switch self {
         case .empty: return ""
@@ -62,7 +62,7 @@ package enum ReportCell: Equatable, Sendable {
         }
     }
 
-    /// Of a count or a percentage.
+    /// The value of a count or a percentage.
     var number: Int64? {
         switch self {
         case .count(let number), .permille(let number): number
@@ -70,7 +70,7 @@ package enum ReportCell: Equatable, Sendable {
         }
     }
 
-    /// Whether it is a number, day or time, which no line break divides.
+    /// Whether the cell is a number, day or time, which no line break divides.
     var isFigure: Bool {
         switch self {
         case .count, .permille, .day, .time: true

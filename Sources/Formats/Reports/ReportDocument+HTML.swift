@@ -101,7 +101,7 @@ extension ReportCell {
         }
     }
 
-    /// The number beside it says the same, so readers of screens skip it.
+    /// The bar of a number. Screen readers skip it, since the number beside it says the same.
     fileprivate func bar(of scale: Int64) -> HTML {
         guard let number, number > 0, scale > 0 else { return "" }
         let length = max(5, Int(Double(min(number, scale)) / Double(scale) * 1_000))

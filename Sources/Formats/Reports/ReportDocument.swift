@@ -7,11 +7,11 @@ import Records
 /// It has no language until it is written. A `Message` is translated; users' text goes into one as an argument.
 package struct ReportDocument: Sendable {
     package var title: Message
-    /// Of the state that it describes, in milliseconds since 1970.
+    /// The time of the state that it describes, in milliseconds since 1970.
     package var time: Int64
     /// The reader is told only the day of `time`, which was rounded.
     var showsDayAlone = false
-    /// Of that state; nil where the reader is not told.
+    /// The log index of that state; nil where the reader is not told.
     package var logIndex: UInt64?
     /// Paragraphs below the title.
     package var notes: [Message]
@@ -48,7 +48,7 @@ package struct ReportSection: Sendable {
     package struct Group: Sendable {
         package var title: Message?
         package var notes: [Message]
-        /// Each has a cell for each column; missing ones are empty.
+        /// Each row has a cell for each column; missing ones are empty.
         package var rows: [[ReportCell]]
 
         package init(title: Message? = nil, notes: [Message] = [], rows: [[ReportCell]]) {
@@ -61,7 +61,7 @@ package struct ReportSection: Sendable {
     package var title: Message
     /// Paragraphs above the table.
     package var notes: [Message]
-    /// None for a section of notes alone.
+    /// The columns; none for a section of notes alone.
     package var columns: [ReportColumn]
     package var groups: [Group]
     /// A last row, in bold and without bars.
@@ -129,7 +129,7 @@ package struct ReportColumn: Sendable, ExpressibleByStringLiteral {
 }
 
 extension String {
-    /// As a heading begins.
+    /// The text with a capital first letter.
     package var capitalisedFirst: String {
         guard let first = unicodeScalars.first else { return self }
         return first.properties.uppercaseMapping + String(unicodeScalars.dropFirst())

@@ -10,9 +10,9 @@ struct TableLayout {
     static let wordCharacters = 24
     private static let paddingCharacters = 2, barCharacters = 12
 
-    /// With which few cells have a second line.
+    /// The widths with which few cells have a second line.
     private(set) var widths: [Int] = []
-    /// With which no word is divided.
+    /// The widths with which no word is divided.
     private var narrowest: [Int] = []
     private let bars: Int
 

@@ -46,7 +46,7 @@ package enum BrokenRights {
         return numbers
     }
 
-    /// Its agency and its role never change.
+    /// A principal's agency and its role never change.
     private static func continues(_ before: Principal?, as after: Principal) -> Bool {
         guard let before else { return false }
         return before.active == after.active && before.attributes.count == after.attributes.count
@@ -59,7 +59,7 @@ package enum BrokenRights {
             && before.kind == after.kind && AccessPlan.fields(ofClassOf: before) == AccessPlan.fields(ofClassOf: after)
     }
 
-    /// By what may differ, so that a new member of agreements is a break until it is named here.
+    /// Lists what may differ, so that a new member of agreements is a break until it is named here.
     private static func continues(
         _ before: Agreement?, as after: Agreement, _ existing: FieldMask, at time: LogTime
     ) -> Bool {

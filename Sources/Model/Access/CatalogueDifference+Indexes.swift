@@ -72,7 +72,7 @@ extension Catalogue {
         return barred.intersection(agreement.fields)
     }
 
-    /// Those that are barred newly, if an older dataset has got a unique index.
+    /// The newly barred fields, if an older dataset has got a unique index.
     fileprivate func fieldsBarred(byIndexesSince old: Catalogue, to agreement: Agreement, at time: LogTime) -> FieldMask
     {
         guard let before = old.dataset(agreement.dataset), let after = dataset(agreement.dataset),

@@ -3,7 +3,7 @@ import Core
 import Records
 
 extension CatalogueDifference {
-    /// Whoever holds a token that was none before may read, and write, as the system that it names.
+    /// Compares an issuer. The holder of a newly accepted token may read, and write, as the system that it names.
     mutating func compareIssuer(_ old: Catalogue, _ new: Catalogue) {
         guard let after = new.issuer(code: code) else { return }
         guard let before = old.issuer(code: code) else {

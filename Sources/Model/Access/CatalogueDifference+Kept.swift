@@ -2,8 +2,8 @@ import Catalogue
 import Core
 
 extension CatalogueDifference {
-    /// Members that say less than they would if nobody had set them, so that a file which leaves them out is no picture of
-    /// the object.
+    /// Members that say less than they would if nobody had set them, so that a file which leaves them out is no picture
+    /// of the object.
     private static let telling: [ObjectKind: [(name: String, usual: Document)]] = [
         .dataset: [
             ("keySensitivity", "public"), ("person", .null), ("changes", .null), ("indexes", .null), ("listed", .null),

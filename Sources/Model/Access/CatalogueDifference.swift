@@ -2,12 +2,12 @@ import Catalogue
 import Core
 import Records
 
-/// What a change of one object does, line by line, for whoever applies it and for the auditor.
+/// What a change of one object does, line by line, for the administrator and the auditor.
 package struct CatalogueDifference: Equatable, Sendable {
     package enum Effect: String, Sendable {
         case none = ""
         case losesData = "LOSES DATA"
-        /// Somebody may see, or write, what was closed to them. Said where it cannot be excluded, too.
+        /// A principal may see or write more than before. This is also reported where it cannot be ruled out.
         case showsMore = "SHOWS MORE"
         /// A consumer can no longer put or delete records.
         case stopsWrites = "STOPS WRITES"
@@ -16,8 +16,8 @@ package struct CatalogueDifference: Equatable, Sendable {
     }
 
     package struct Line: Equatable, Sendable {
-        /// `+` added, `-` gone, `~` changed, `=` kept against the document. Has no text that people wrote but codes and fields' names, so that it can
-        /// stand in the audit file.
+        /// `+` added, `-` gone, `~` changed, `=` kept against the document. Has no text that people wrote but codes and
+        /// fields' names, so that it can be written to the audit file.
         package var change: String
         package var effect: Effect
         package var detail: String
@@ -30,7 +30,7 @@ package struct CatalogueDifference: Equatable, Sendable {
     }
 
     package var kind: ObjectKind
-    /// A principal's is `agency/system`.
+    /// The object's code; `agency/system` for a principal.
     package var code: String
     package var lines: [Line]
     /// What has to be asked of the dataset's records: fields whose values go, and new rules that they may break.
@@ -39,7 +39,7 @@ package struct CatalogueDifference: Equatable, Sendable {
     package var codeLists: [(field: FieldID, list: DatasetID)] = []
     /// The dataset's fields after the change.
     private var fields: [FieldDefinition] = []
-    /// The names of those that are new.
+    /// The names of the new fields.
     private var added: [String] = []
 
     package static func == (a: CatalogueDifference, b: CatalogueDifference) -> Bool {
@@ -132,7 +132,8 @@ package struct CatalogueDifference: Equatable, Sendable {
             return lines.append(
                 Line(after.steward ? "+ principal, steward" : "+ principal", isReader ? .showsMore : .none))
         }
-        // An attribute that is gone makes conditions unknown, which shows nothing; any other value may fit other records.
+        // An attribute that is gone makes conditions unknown, which shows nothing; any other value may fit other
+        // records.
         let isNewValue = after.attributes.contains { !before.attributes.contains($0) }
         let isNewIdentity = after.identities.contains { !before.identities.contains($0) }
         compare(old, new) { member in
@@ -258,7 +259,7 @@ package struct CatalogueDifference: Equatable, Sendable {
     private static let texts: Set<String> = [
         "name", "purpose", "where", "attributes", "identities", "about", "reference",
     ]
-    /// Those of an issuer, whose `consumer` is the name of a claim.
+    /// The text members of an issuer, whose `consumer` is the name of a claim.
     private static let issuerTexts: Set<String> = ["issuer", "consumer", "require", "endUser", "purpose", "case"]
 
     private func line(_ sign: String, _ member: String, _ value: String, _ effect: Effect) -> Line {
@@ -266,7 +267,7 @@ package struct CatalogueDifference: Equatable, Sendable {
             ? Line("\(sign) \(member)", effect, detail: value) : Line("\(sign) \(member) \(value)", effect)
     }
 
-    /// A value in a line, shortened: a condition may have thousands of letters.
+    /// A value in a line, shortened: a condition may have thousands of characters.
     private static func shown(_ value: Document) -> String {
         let text =
             switch value {

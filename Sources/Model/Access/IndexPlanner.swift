@@ -2,22 +2,22 @@ import Catalogue
 import Core
 import Records
 
-/// Decides which ranges of which indexes a caller may read for a question. **A security boundary**: the time of an
-/// answer tells how many entries were read, so a range must hold nothing that the caller does not see.
+/// Decides which ranges of which indexes a caller may read for a query. **A security boundary**: the time of an answer
+/// tells how many entries were read, so a range must hold nothing that the caller does not see.
 ///
-/// Pure. It knows the catalogue and the question, never a record or a statistic. The selection's keys play no part:
-/// they narrow what is read, and imply no visibility.
+/// Pure. It knows the catalogue and the query, never a record or a statistic. The selection's keys play no part: they
+/// narrow what is read, and imply no visibility.
 package struct IndexPlanner {
     let question: Query
     let filter: ColumnTest
-    /// The grants of the question's action.
+    /// The grants of the query's action.
     private let grants: [(fields: FieldMask, condition: ColumnTest)]
     /// The fields that every visible record shows.
     private let alwaysShown: FieldMask
     /// The fields that the filter names.
     private let named: FieldMask
 
-    /// Nodes and intervals that are looked at for one index: about a millisecond. Beyond it nothing is implied.
+    /// Nodes and intervals that are examined for one index: about a millisecond. Beyond it nothing is implied.
     static let workMax = 50_000
 
     /// - Parameter schema: the whole dataset's, since row conditions see hidden fields too.
@@ -115,7 +115,8 @@ package struct IndexPlanner {
         }
     }
 
-    /// Nil unless the entries alone decide filter and group. They pass no mask, so each of their columns must be shown.
+    /// The filter on entries; nil unless the entries alone decide filter and group. They pass no mask, so each of their
+    /// columns must be shown.
     private func entryFilter(of path: IndexPath, _ work: inout Int) -> [ValueSet]? {
         let columns = path.index.columns
         guard question.group.map({ columns.contains(Column($0)) }) ?? true, filter.isSeparable(by: columns),

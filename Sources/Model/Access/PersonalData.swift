@@ -6,11 +6,11 @@ import Records
 package final class PersonalData: Sendable {
     /// What a grant of the plan rests on.
     package struct Right: Sendable {
-        /// Nil for the owner and for the dataset's class.
+        /// The agreement's code; nil for the owner and for the dataset's class.
         package let agreement: String?
         package let purpose: String
         package let recordsADay: UInt32?
-        /// A class shows nothing personal.
+        /// Whether the right comes from the dataset's class, which shows nothing personal.
         let isClass: Bool
     }
 
@@ -19,7 +19,7 @@ package final class PersonalData: Sendable {
     /// The keys are personal, so every record and every absence of one tells of a person.
     package let hasKeys: Bool
     package let person: Dataset.Person?
-    /// One for each grant of the plan.
+    /// One right for each grant of the plan.
     package let rights: [Right]
     /// Some right has `recordsADay`.
     package let isLimited: Bool
@@ -46,7 +46,7 @@ package final class PersonalData: Sendable {
     }
 }
 
-/// Grants are named by their places in `grants`.
+/// Grants are named by their indices in `grants`.
 extension AccessPlan {
     /// The agreements and the ownership by which the principal may do the action.
     package func rightPlaces(for action: Actions) -> [Int] {

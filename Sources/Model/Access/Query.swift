@@ -4,17 +4,17 @@ import Records
 
 /// What a SCAN or a COUNT asks about fields: its filter, and its order or its group.
 package struct Query: Sendable {
-    /// By one column, null lowest, then by key. Descending is the exact reverse.
+    /// An order by one column, null lowest, then by key. Descending is the exact reverse.
     package struct Order: Sendable {
         package let column: Column
         package let isDescending: Bool
     }
 
-    /// Why a request is no question. It repeats nothing of the request.
+    /// Why a request is not a valid query. It repeats nothing of the request.
     package struct Failure: Error, Sendable {
         /// The group's field is visible, but has neither truth values nor a code list that the caller sees.
         package var isUnfitGroup = false
-        /// In the filter.
+        /// The position of the error in the filter.
         package var position: Int?
         package let message: String
     }
@@ -73,7 +73,7 @@ package struct Query: Sendable {
         }
     }
 
-    /// `column`, `column ASC` or `column DESC`, the words in either case.
+    /// Parses `column`, `column ASC` or `column DESC`, the words in either case.
     private static func order(_ text: String, _ plan: AccessPlan) throws(Failure) -> Order {
         var words = Array(text.utf8).split(separator: 0x20)
         let last = words.count > 1 ? words[words.count - 1].map { $0 | 0x20 } : []

@@ -2,20 +2,20 @@ import Catalogue
 import Core
 import Records
 
-/// Questions that no index served and that differ in their literals only: what `kho index advise` shows.
+/// Queries that no index served and that differ in their literals only: what `kho index advise` shows.
 package struct QueryShape: Equatable, Sendable {
     /// The dataset's code.
     package let dataset: String
     /// Fields and operators, as `SCAN WHERE owner = ? UNDER commune = ? ORDER BY licence_date`. `UNDER` has the row
     /// conditions.
     package let text: String
-    /// Of an index that would be permitted, as a dataset's document writes them; empty if none was found.
+    /// The columns of an index that would be permitted, as a dataset's document writes them; empty if none was found.
     package var columns: [String] = []
     package var requests: UInt64 = 0
-    /// That event loops spent on them.
+    /// The time that event loops spent on these queries.
     package var nanoseconds: UInt64 = 0
 
-    /// Without columns and figures.
+    /// The shape of one query, without columns and statistics.
     package init(_ question: Query, through plan: AccessPlan, dataset: Dataset) {
         func name(_ field: FieldID) -> String { dataset.schema.field(field)?.name ?? "deleted_\(field)" }
         func shape(_ node: Condition.Node, isFolded: Bool = false) -> String {
@@ -45,8 +45,8 @@ package struct QueryShape: Equatable, Sendable {
 }
 
 extension IndexPlanner {
-    /// The columns of an index that would be permitted for the question, by their names; empty if none is found
-    /// or the dataset has it. Those bound to values come first, then a range's, the order's or the group's.
+    /// The columns of an index that would be permitted for the query, by their names; empty if none is found or the
+    /// dataset has it. Those bound to values come first, then a range's, the order's or the group's.
     package func advice(for dataset: Dataset) -> [String] {
         var shown = filter.neededFields
         if let field = question.arrangedBy { shown.insert(field) }

@@ -4,7 +4,7 @@ import Records
 /// A set of the values of one column, as intervals. Null is the lowest value; the others are in the order in which
 /// conditions compare them, so −0 is 0. All values of a set have one kind, and decimals one scale.
 package struct ValueSet: Equatable, Sendable {
-    /// A place between two values.
+    /// A boundary between two values.
     package struct Cut: Equatable, Sendable {
         package enum Side: UInt8, Sendable {
             case below, above
@@ -32,7 +32,7 @@ package struct ValueSet: Equatable, Sendable {
     }
 
     private let hasNull: Bool
-    /// Ascending. Each one ends an interval or begins the next.
+    /// The cuts, ascending. Each one ends an interval or begins the next.
     private let cuts: [Cut]
 
     static let all = ValueSet(hasNull: true, cuts: [])
@@ -67,7 +67,7 @@ package struct ValueSet: Equatable, Sendable {
         self.init(hasNull: false, cuts: cuts)
     }
 
-    /// The texts that begin so.
+    /// The texts that begin with the prefix.
     init(prefix: Value) { self.init(hasNull: false, cuts: [Cut(.below, prefix), Cut(.pastPrefix, prefix)]) }
 
     package var isAll: Bool { hasNull && cuts.isEmpty }
@@ -103,7 +103,8 @@ package struct ValueSet: Equatable, Sendable {
 
     func subtracting(_ other: ValueSet) -> ValueSet { combined(with: other) { $0 && !$1 } }
 
-    /// Never true by mistake. It does not know that no integer lies between 5 and 6.
+    /// A conservative test of inclusion, which is never true by mistake. It does not know that no integer lies between
+    /// 5 and 6.
     func isSubset(of other: ValueSet) -> Bool { other.isAll || subtracting(other).isEmpty }
 
     private func combined(with other: ValueSet, _ takes: (Bool, Bool) -> Bool) -> ValueSet {

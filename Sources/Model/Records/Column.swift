@@ -1,6 +1,6 @@
 import Core
 
-/// What an index, an order or a comparison looks at: a field's value, or its folded text.
+/// What an index, an order or a comparison uses: a field's value, or its folded text.
 package struct Column: Hashable, Sendable {
     package var field: FieldID
     package var isFolded: Bool

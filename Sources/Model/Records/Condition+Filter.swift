@@ -1,8 +1,8 @@
 import Core
 
 extension Condition {
-    /// Parses a caller's filter. It takes what a write takes: times with an offset, and decomposed accents. In place of a
-    /// string field it takes `fold(field)`, and folds the literals too.
+    /// Parses a caller's filter. It takes what a write takes: times with an offset, and decomposed accents. Instead of
+    /// a string field it takes `fold(field)`, and folds the literals too.
     ///
     /// Not for agreements: their conditions are entries of the log, and what these accept changes only with the level.
     /// The position of an error is in the text as it was given.

@@ -7,11 +7,11 @@ public struct AboutDataset: Equatable, Sendable {
         case continuous, daily, weekly, monthly, quarterly, semiannual, annual, irregular, never
     }
 
-    /// Nil for what the owner does not say.
+    /// The dataset's English name. Like the other members, it is nil if the owner does not give it.
     public var nameEnglish: String?
-    /// In Vietnamese, perhaps of several lines.
+    /// The description in Vietnamese, perhaps of several lines.
     public var description: String?
-    /// The same in English.
+    /// The description in English.
     public var descriptionEnglish: String?
     /// Words by which people look for it.
     public var keywords: [String] = []
@@ -19,12 +19,12 @@ public struct AboutDataset: Equatable, Sendable {
     public var frequency: Frequency?
     /// An address of the licence's text.
     public var licence: String?
-    /// An address of electronic mail.
+    /// An email address.
     public var contact: String?
     /// How its records are collected.
     public var source: String?
 
-    /// Nothing said.
+    /// Creates an empty description.
     public init() {}
 
     // Layout: count of keywords u8, each a string16 · then six of string16, empty for what is not said: English name,
@@ -59,16 +59,16 @@ extension ByteReader {
 
 /// What people want to know of a dataset before they read it.
 public struct DatasetSummary: Equatable, Sendable {
-    /// Of the records as they are.
+    /// Statistics of the current records.
     public struct Figures: Equatable, Sendable {
-        /// Their number.
+        /// The number of records.
         public var records: UInt64
-        /// The same for the same records.
+        /// A digest that is equal for equal records.
         public var digest: UInt128
         /// Milliseconds since 1970 of the last change of a record; nil if it is not known.
         public var changedAt: Int64?
 
-        /// What a state adds up to.
+        /// Creates the statistics of a state.
         public init(records: UInt64, digest: UInt128, changedAt: Int64? = nil) {
             (self.records, self.digest, self.changedAt) = (records, digest, changedAt)
         }
@@ -78,7 +78,7 @@ public struct DatasetSummary: Equatable, Sendable {
     public struct Pause: Equatable, Sendable {
         /// Milliseconds since 1970 of its beginning and of its end.
         public var from: Int64, until: Int64
-        /// As the owner gave it.
+        /// The reason that the owner gave.
         public var reason: String
         /// Whether it is in force by the cluster's time.
         public var hasBegun: Bool
@@ -91,9 +91,9 @@ public struct DatasetSummary: Equatable, Sendable {
 
     /// The owning agency's name.
     public var ownerName: String
-    /// Nil where something of the dataset is hidden from the principal: the figures would tell of it.
+    /// The statistics; nil if anything in the dataset is hidden from the principal, since they would reveal it.
     public var figures: Figures?
-    /// Nil if its owner says nothing.
+    /// The owner's description; nil if there is none.
     public var about: AboutDataset?
     /// The dataset keeps its changes, so that WATCH can follow it.
     public var keepsChanges = false
@@ -110,10 +110,10 @@ public struct DatasetSummary: Equatable, Sendable {
         (self.ownerName, self.figures, self.about) = (ownerName, figures, about)
     }
 
-    // Layout: owner's name string16 · records u64, digest 16, last change i64, all 0 where they are not told · whether they
-    // are u8 · whether the owner says more u8, and then what `AboutDataset` writes ·
-    // changes bool · count u8, order string16 … · person string16, source string16, both empty for none ·
-    // pause: from i64, until i64, reason string16, begun bool. Parts that say nothing are left out from the end.
+    // Layout: owner's name string16 · records u64, digest 16, last change i64, all 0 where they are not told · whether
+    // they are u8 · whether the owner says more u8, and then what `AboutDataset` writes · changes bool · count u8,
+    // order string16 … · person string16, source string16, both empty for none · pause: from i64, until i64, reason
+    // string16, begun bool. Parts that say nothing are left out from the end.
 
     package func encode(into out: inout ByteWriter) {
         out.write16(ownerName)

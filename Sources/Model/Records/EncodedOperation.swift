@@ -17,13 +17,13 @@ package struct EncodedOperation {
         static var headBytes: Int { 7 }
         package let id: FieldID
         let kind: UInt8
-        /// Of the content, or `RecordLayout.lengthNull`.
+        /// The length of the content, or `RecordLayout.lengthNull`.
         let length: Int32
-        /// Empty for null.
+        /// The content's range; empty for null.
         package let content: Range<Int>
         package var isNull: Bool { length < 0 }
 
-        /// The field that begins at this place, which an `EncodedOperation` has found whole.
+        /// The field that begins at this offset, which an `EncodedOperation` has found whole.
         @inline(__always)
         init(at place: Int, in bytes: RawSpan) {
             // With the byte before it, in one load.
@@ -90,7 +90,7 @@ package struct EncodedOperation {
         }
     }
 
-    /// The field that is given behind another, or the first; nil at the end.
+    /// The field that is given after another, or the first; nil at the end.
     package func field(after other: Field?, in bytes: RawSpan) -> Field? {
         invariant(fields.upperBound <= bytes.byteCount, "an operation is looked for in other bytes")
         let place = other?.content.upperBound ?? fields.lowerBound

@@ -5,7 +5,7 @@ struct FieldRule: Sendable {
     let id: UInt16
     let kind: ValueKind
     let kindByte: UInt8
-    /// Its entry in a record's table, without the length.
+    /// The field's entry in a record's table, without the length.
     let entry: UInt64
     let scale: UInt8
     let required: Bool
@@ -22,7 +22,7 @@ struct FieldRule: Sendable {
     }
 }
 
-/// From an operation's bytes to its record's.
+/// Turns an operation's bytes into those of its record.
 extension Schema {
     /// Appends the record that a put or an update makes: every field of the schema, and none that was deleted from it.
     ///
@@ -88,7 +88,7 @@ extension Schema {
         return nil
     }
 
-    /// The rule that the value breaks of the schema's field at this place.
+    /// The rule that the value breaks, for the schema's field at this index.
     @inline(__always)
     private func broken(
         _ number: Int, by field: EncodedOperation.Field, in bytes: RawSpan, isPlain: Bool, _ level: Level
@@ -114,10 +114,10 @@ extension Schema {
         return fields[number].broken(by: value, at: level)
     }
 
-    /// Turns the notes of `locate` into the table, and copies the values behind it. Returns the record's bytes.
+    /// Turns the notes of `locate` into the table, and copies the values after it. Returns the record's bytes.
     @inline(__always)
     private func fill(_ record: UnsafeMutableRawBufferPointer, from bytes: RawSpan, over old: RecordView?) -> Int {
-        // It has room for all of the operation and of the old record.
+        // The buffer has space for all of the operation and of the old record.
         guard let start = record.baseAddress else { return 0 }
         var (entry, end) = (Self.entry(0), Self.entry(rules.count))
         @inline(__always) func add(_ content: RawSpan) {

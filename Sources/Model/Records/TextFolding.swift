@@ -1,4 +1,4 @@
-// The standard library normalises for its own comparisons, and shows how under this name.
+// This SPI exposes the normalisation that the standard library uses for comparisons.
 @_spi(_Unicode) import Swift
 
 extension String {

@@ -3,10 +3,10 @@ import Core
 
 /// The members of a JSON object as a token has them: its header or its claims. Texts are compared as bytes.
 package struct ClaimSet: Equatable, Sendable {
-    /// A value, by where its text stands in `texts`. A number is the text that was written, and so are true and false.
+    /// A value, by the range of its text in `texts`. A number is the text that was written, and so are true and false.
     enum Value: Equatable, Sendable {
         case scalar(Range<Int>)
-        /// The scalars of a list, by their places in `elements`.
+        /// The scalars of a list, by their indices in `elements`.
         case list(Range<Int>)
         /// An object, as the JSON that was written. It is read only if an issuer names a claim in it.
         case object(Range<Int>)
@@ -83,7 +83,8 @@ package struct ClaimSet: Equatable, Sendable {
         }
     }
 
-    /// The value at a path, with the object that has it. Names may have dots themselves: the longest that fits is taken.
+    /// The value at a path, with the object that has it. Names may have dots themselves: the longest that fits is
+    /// taken.
     private func nested(_ path: ArraySlice<UInt8>) -> (ClaimSet, Value)? {
         let fitting = members.filter { member in
             path.starts(with: texts[member.name])
@@ -108,8 +109,8 @@ package struct ClaimSet: Equatable, Sendable {
         return equals(place, value)
     }
 
-    /// A time in whole seconds since 1970 (NumericDate of RFC 7519, 2), whether written as a number or as a text; nil if the claim is no time,
-    /// or one after the year 9999.
+    /// A time in whole seconds since 1970 (NumericDate of RFC 7519, 2), whether written as a number or as a text; nil
+    /// if the claim is no time, or one after the year 9999.
     package func seconds(_ name: String) -> Int64? {
         guard case let .scalar(place)? = self[name] else { return nil }
         let digits = texts[place]

@@ -9,8 +9,9 @@ package struct ClaimsFault: Error, Equatable, Sendable {
     package var at: Int
 }
 
-/// Reads one JSON object (RFC 8259) and nothing around it: no name twice, at any level, and at most `Limits.tokenDepth` levels. Each byte is looked at
-/// once, and what is nested is checked but not taken apart, so that a stranger's token costs little.
+/// Reads one JSON object (RFC 8259) and nothing around it: no name twice, at any level, and at most `Limits.tokenDepth`
+/// levels. Each byte is read once, and what is nested is checked but not taken apart, so that a stranger's token costs
+/// little.
 struct ClaimsReader {
     private let bytes: [UInt8]
     private var position = 0
@@ -81,7 +82,7 @@ struct ClaimsReader {
         try checkNames(from: firstName)
     }
 
-    /// Equal names have equal numbers, which are neighbours once they are sorted: who sends a thousand names does not make a million comparisons.
+    /// Refuses a repeated name. It sorts the names' hashes, so a thousand names do not cost a million comparisons.
     private mutating func checkNames(from first: Int) throws(ClaimsFault) {
         let isTwice = names.withUnsafeMutableBufferPointer { names in
             names[first...].sort()

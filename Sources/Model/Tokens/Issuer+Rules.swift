@@ -1,7 +1,8 @@
 import Catalogue
 import Core
 
-/// The rules 2, 3, 4 and 6 for one issuer, each by itself: checking a token asks them in their order, and `TokenCheck` asks all.
+/// The rules 2, 3, 4 and 6 for one issuer, each by itself: checking a token asks them in their order, and `TokenCheck`
+/// asks all.
 extension Issuer {
     /// Rule 2, after the token's `iss` is known to be this issuer's.
     enum GatewayFault { case issuerInactive, gatewayUnknown, gatewayInactive, gatewayNotListed }
@@ -16,7 +17,7 @@ extension Issuer {
     /// Rule 3.
     enum TimeFault { case noEnd, ended, tooLong, notYet, noBeginning }
 
-    /// When tokens with these claims end, in milliseconds since 1970, or what is wrong with their times.
+    /// When tokens with these claims expire, in milliseconds since 1970, or what is wrong with their times.
     ///
     /// - Parameter grace: milliseconds by which they end later.
     func end(of claims: ClaimSet, at milliseconds: Int64, grace: Int64 = 0) -> Result<Int64, TimeFault> {
@@ -52,15 +53,16 @@ extension Issuer {
     /// Rule 4: the claim that marks a sandbox key's token, unless this issuer accepts those.
     func refusedSandbox(_ claims: ClaimSet) -> String? { acceptsSandbox ? nil : claims.sandboxClaim }
 
-    /// Rule 6: the number in a bearer of who is named; nil if no principal has this identity, letter for letter. The number alone would not do: a text with
-    /// the same one is easily made.
+    /// Rule 6: the bearer's number for the named identity; nil if no principal has exactly this identity. The number
+    /// alone would not do: a text with the same one is easily made.
     func identity(in claims: ClaimSet, _ catalogue: Catalogue) -> UInt64? {
         guard case let .claim(name) = consumer else { return 0 }
         guard let text = claims.text(name), catalogue.principal(issuer: id, identity: text) != nil else { return nil }
         return Bearer.number(of: text)
     }
 
-    /// What the token says of the request, in a claim that the issuer may name; nil: it says nothing, and the request may.
+    /// What the token says of the request, in a claim that the issuer may name; nil: it says nothing, and the request
+    /// may.
     func said(_ claim: String?, _ claims: ClaimSet) -> String? {
         guard let claim, let text = claims.text(claim), !text.isEmpty else { return nil }
         return text.shortened(toBytes: Limits.disclosureTextBytes)

@@ -9,7 +9,7 @@ struct IssuerExplanation {
     let claims: ClaimSet
     let milliseconds: Int64
 
-    /// A claim as it stands in the token, for reading; what is long is cut.
+    /// A claim as the token has it, shortened for display.
     private func said(_ claim: String) -> String {
         guard claims.has(claim) else { return "is missing" }
         return claims.text(claim).map { "is \(quoted($0))" } ?? "is a list or an object"
@@ -120,7 +120,7 @@ struct IssuerExplanation {
 
     // MARK: 6
 
-    /// The finding, and who is named.
+    /// The finding, and the principal that the token names.
     var consumer: (TokenCheck.Finding, PrincipalID?) {
         let named: Principal?
         let origin: String

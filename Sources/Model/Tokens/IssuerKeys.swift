@@ -11,7 +11,8 @@ struct IssuerKeys {
     /// Reads the keys again where they are needed, since issuers have changed.
     mutating func forget() { keys = [:] }
 
-    /// The issuer's key in force that signed this. All are tried, since a token's own word for its key counts for nothing.
+    /// The issuer's key in force that signed this. All are tried, since a token's own word for its key counts for
+    /// nothing.
     mutating func signer(of signature: [UInt8], digest: Digest, issuer: Issuer, at milliseconds: Int64) -> Issuer.Key? {
         let own = keys[issuer.id] ?? issuer.keys.map { PublicKey(subjectPublicKeyInfo: $0.publicKey) }
         keys[issuer.id] = own

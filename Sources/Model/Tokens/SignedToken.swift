@@ -2,11 +2,12 @@ import Catalogue
 import Core
 import Cryptography
 
-/// A token taken apart (RFC 7515, 7.1: header, claims and signature with points between them). Nothing of it is believed yet.
+/// A token taken apart (RFC 7515, 7.1: header, claims and signature with points between them). Nothing of it is trusted
+/// yet.
 ///
-/// Keys, addresses and algorithms in the header are not looked at: the issuer's registered keys decide.
+/// Keys, addresses and algorithms in the header are ignored: the issuer's registered keys decide.
 package struct SignedToken: Sendable {
-    /// For who looks at a token; nothing hangs on it.
+    /// The header, for display only.
     package let header: ClaimSet
     package let claims: ClaimSet
     package let signature: [UInt8]
@@ -23,7 +24,7 @@ package struct SignedToken: Sendable {
         case parts(Int)
         case base64(Part)
         case json(Part, ClaimsFault)
-        /// The header has `crit`: who does not know what it names must refuse the token (RFC 7515, 4.1.11).
+        /// The header has `crit`: a verifier that does not know what it names must refuse the token (RFC 7515, 4.1.11).
         case critical
     }
 

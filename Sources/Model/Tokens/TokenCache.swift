@@ -1,20 +1,20 @@
 import Core
 import Cryptography
 
-/// The tokens that were good, by their bytes and the gateway that presented them. It holds at most `entriesMax`, and those that are used stay: when one half
-/// is full, it takes the place of the other, whose entries are forgotten.
+/// The tokens that were good, by their bytes and the gateway that presented them. It holds at most `entriesMax`, and
+/// those that are used stay: when one half is full, it replaces the other, whose entries are forgotten.
 struct TokenCache {
     struct Key: Hashable {
         var gateway: PrincipalID
         /// SHA-256 of the whole token, signature included.
         var token: Digest
-        /// Milliseconds by which it was let end later.
+        /// The grace after the token's expiry, in milliseconds.
         var grace: Int64
     }
 
     struct Entry {
         var token: VerifiedToken
-        /// Of the catalogue that it was last judged by.
+        /// The policy index of the catalogue that it was last judged by.
         var policyIndex: LogIndex
         /// The state of all issuers that its claims were judged by (`TokenVerifier.issuersVersion`).
         var issuersVersion: UInt64

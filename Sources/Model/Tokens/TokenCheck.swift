@@ -3,12 +3,12 @@ import Core
 import Cryptography
 import Records
 
-/// What each rule makes of a token, in words for who administers. Unlike `TokenVerifier` it goes on after a rule that refuses, so that one look shows all that
-/// has to be mended. It says nothing of the signature's bytes, and of the claims only those that the rules look at.
+/// Explains to an administrator what each rule makes of a token. Unlike `TokenVerifier` it continues after a refusal,
+/// so one run shows all that must be fixed. It omits the signature's bytes, and the claims that no rule reads.
 package struct TokenCheck: Equatable, Sendable {
     package enum Outcome: String, Sendable {
         case passed, refused
-        /// It hangs on what another rule refused.
+        /// The rule depends on something that another rule refused.
         case notChecked
     }
 
@@ -27,9 +27,9 @@ package struct TokenCheck: Equatable, Sendable {
         }
     }
 
-    /// One of each rule, in their order.
+    /// One finding for each rule, in their order.
     package private(set) var findings: [Finding] = []
-    /// Who asks by this token; nil if a rule refuses it.
+    /// The principal that the token names; nil if a rule refuses it.
     package private(set) var principal: PrincipalID?
 
     /// - Parameter gateway: who would present the token; nil: the issuer's first active gateway.

@@ -2,13 +2,14 @@ import Catalogue
 import Core
 import Cryptography
 
-/// Finds who asks by a signed token, as of a catalogue and a time. Owned by one event loop; keeps what it has checked, so that a token that is sent again
-/// costs no signature. A false one is not kept, and costs at most the signatures of `Limits.keysPerGateway` keys.
+/// Finds the principal of a signed token, as of a catalogue and a time. Owned by one event loop; keeps what it has
+/// checked, so that a token that is sent again costs no signature. A false one is not kept, and costs at most the
+/// signatures of `Limits.keysPerGateway` keys.
 package struct TokenVerifier {
     private var cache: TokenCache
     private var keys = IssuerKeys()
     private let hash = SHA256()
-    /// Of the catalogue that was seen last.
+    /// The policy index of the catalogue that was seen last.
     private var policyIndex: LogIndex?
     private var issuers: [Issuer] = []
     /// Counts the changes of any issuer: what a token's claims were judged by.
@@ -53,7 +54,8 @@ package struct TokenVerifier {
         keys.forget()
     }
 
-    /// What was found for the same bytes before, if it still holds. What does not is judged from the beginning, for the rule that refuses it.
+    /// What was found for the same bytes before, if it still holds. What does not is judged from the beginning, for the
+    /// rule that refuses it.
     private mutating func known(_ key: TokenCache.Key, in catalogue: Catalogue, at milliseconds: Int64)
         -> VerifiedToken?
     {
@@ -91,7 +93,8 @@ package struct TokenVerifier {
         return .failure(refusal)
     }
 
-    /// Rules 2 to 6 for one issuer that has the token's `iss`. `digest`: of what is signed, once an issuer had to know it.
+    /// Rules 2 to 6 for one issuer that has the token's `iss`. `digest`: of what is signed, once an issuer had to know
+    /// it.
     private mutating func judge(
         _ parts: SignedToken, _ token: [UInt8], _ digest: inout Digest?, _ issuer: Issuer, _ gateway: PrincipalID,
         _ catalogue: Catalogue, _ milliseconds: Int64, _ grace: Int64

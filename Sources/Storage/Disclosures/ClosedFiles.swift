@@ -63,7 +63,7 @@ struct ClosedFiles {
         return try opened.read(1, at: size - 1) != [0x0A]
     }
 
-    /// Replaces a plain file by its whole lines, compressed. Does not begin if the disk may lack the room.
+    /// Replaces a plain file by its whole lines, compressed. Does not begin if the disk may lack the space.
     func compress(_ file: LogFile) throws(DiskError) {
         let (plain, compressed) = (path(file, compressed: false), path(file, compressed: true))
         let folder = try disk.openFolder(options.folder)

@@ -36,7 +36,7 @@ package struct DisclosureLine: Equatable, Sendable {
     package var principal: String
     /// The certificate's principal, where it presented another one's token.
     package var gateway = ""
-    /// Of `counts`: the agency that owns the dataset.
+    /// In a `counts` line, the agency that owns the dataset.
     package var owner = ""
     package var dataset = ""
     /// `GET`, `MULTIGET`, `SCAN` or `COUNT`.
@@ -50,7 +50,8 @@ package struct DisclosureLine: Equatable, Sendable {
     package var endUser = ""
     /// Which of `purpose`, `case` and `endUser` come from a signed token.
     package var signed: [String] = []
-    /// Of `asked`: prefix, from, to and filter. Of `explained` and `searched`: the options but key and person.
+    /// An `asked` line has prefix, from, to and filter here. `explained` and `searched` have the options except key and
+    /// person.
     package var selection: [Criterion] = []
     package var keys = TextList()
     /// The keys were absent or hidden, and are written as `notFound`.
@@ -58,9 +59,9 @@ package struct DisclosureLine: Equatable, Sendable {
     /// For each key its person's number, or null. Empty if the dataset names none. A `searched` line may have a person
     /// without a key.
     package var persons = TextList()
-    /// Of `counts`: the day of the reads, which may be the one before the line's time.
+    /// In a `counts` line, the day of the reads, which may be the one before the line's time.
     package var day: LocalDay?
-    /// Of `counts`.
+    /// The sums of a `counts` line.
     package var counts = ReadCounts()
 
     package init(_ event: Event, principal: String) { (self.event, self.principal) = (event, principal) }

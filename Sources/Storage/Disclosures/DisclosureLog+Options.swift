@@ -4,11 +4,11 @@ extension DisclosureLog {
     package struct Options: Sendable {
         package var folder: String
         package var node: String
-        /// Called by the log's thread, and by those that call `tidy` and `missingMarks`.
+        /// The disk. It is called by the log's thread, and by those that call `tidy` and `missingMarks`.
         package var disk: any Disk = SystemDisk.shared
-        /// Milliseconds since 1970.
+        /// Returns the time in milliseconds since 1970.
         package var wallClock: @Sendable () -> Int64 = { WallClock.now() }
-        /// By which a write counts as hanging.
+        /// The clock by which a write counts as hanging.
         package var clock: @Sendable () -> MonotonicTime = { MonotonicTime.now() }
         /// With fewer free bytes on the folder's disk the condition is `lowSpace`.
         package var freeBytesMin = 0
@@ -39,7 +39,7 @@ extension DisclosureLog {
     /// Whether lines can be written.
     package enum Condition: UInt8, Sendable {
         case ready
-        /// Until there is room again. Lines that were accepted are still written.
+        /// The disk has too little free space. Lines that were accepted are still written.
         case lowSpace
         /// A write or a sync failed or hangs, or another process has the folder: until the node starts again. Or the
         /// folder cannot be written: until it can.
@@ -55,10 +55,10 @@ extension DisclosureLog {
         case hangs
     }
 
-    /// For a node's status and metrics.
+    /// What the log reports for a node's status and metrics.
     package struct Metrics: Sendable {
         package var trouble: Trouble?
-        /// Of the folder's disk, at most a second ago.
+        /// The free space of the folder's disk, at most a second ago.
         package var freeBytes: Int?
         /// Keys of `read` lines since the opening, without those that were not found.
         package var records: UInt64 = 0

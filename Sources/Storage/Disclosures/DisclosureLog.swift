@@ -7,7 +7,7 @@ package final class DisclosureLog: Sendable {
     /// What waits for the log's thread.
     struct Work {
         var appends: [(lines: [DisclosureLine], done: @Sendable (Bool) -> Void)] = []
-        /// Those who wait for `counts` and a mark.
+        /// The completions that wait for `counts` and a mark.
         var cuts: [@Sendable (Bool) -> Void] = []
         /// A log whose files do not fit its marks, or that another member writes.
         var leftLog: UInt64?
@@ -42,7 +42,7 @@ package final class DisclosureLog: Sendable {
     let reads = Mutex<[LocalDay: [UsageKey: ReadCounts]]>([:])
     let wake = Doorbell()
     let ended = Doorbell()
-    /// The condition as the last look at the folder found it.
+    /// The condition as the last check of the folder found it.
     let lookedCondition = Atomic(Condition.ready.rawValue)
     let hasFailed = Atomic(false)
     /// The time by `options.clock` after which the call of the disk that is in progress hangs; `.max` without one.
@@ -74,7 +74,7 @@ package final class DisclosureLog: Sendable {
         NamedThread("kho-disclosures") { thread.run() }.detach()
     }
 
-    /// Cheap: some atomic loads and a look at the clock.
+    /// Whether lines can be written. Costs a few atomic loads and a read of the clock.
     package var condition: Condition {
         // The clock first: a call that had not ended at that time has really taken so long.
         let now = options.clock().nanoseconds
@@ -131,7 +131,7 @@ package final class DisclosureLog: Sendable {
         }
     }
 
-    /// False after `stop`.
+    /// Hands work to the log's thread. Returns false after `stop`.
     @discardableResult
     func submit(_ add: (inout Work) -> Void) -> Bool {
         let (isTaken, wakes) = inbox.withLock { inbox in
@@ -144,7 +144,7 @@ package final class DisclosureLog: Sendable {
         return isTaken
     }
 
-    /// The first reason stays.
+    /// Marks the log as failed. The first reason is kept.
     func fail(_ trouble: Trouble) {
         progress.withLock { $0.failure = $0.failure ?? trouble }
         hasFailed.store(true, ordering: .relaxed)

@@ -27,7 +27,7 @@ extension Disk {
         try syncName(of: path)
     }
 
-    /// As `FileAccess.syncName`.
+    /// Makes the path's name durable, like `FileAccess.syncName`.
     func syncName(of path: String) throws(DiskError) {
         do throws(DiskError) { try openFolder(Self.folder(above: path)).sync() } catch {
             guard error.errno == EACCES || error.errno == EINVAL else { throw error }

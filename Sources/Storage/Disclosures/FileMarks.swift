@@ -9,7 +9,7 @@ struct FileMarks {
     enum Failure: Error {
         /// The files are not those that were marked. A sentence for the audit file.
         case misfit(String)
-        /// It may work later.
+        /// A disk error, after which a retry may succeed.
         case disk(DiskError)
     }
 
@@ -19,7 +19,7 @@ struct FileMarks {
     let files: [LogFile]
     var isCancelled: () -> Bool = { false }
 
-    /// A reader that stands at the mark, with the hash so far. Nil if the mark's file has expired: no older one is left.
+    /// A reader positioned at the mark, with the hash so far. Nil if the mark's file has expired: no older one is left.
     func reader(at mark: DisclosureMark) throws(Failure) -> (lines: LogFileReader, hash: SHA256)? {
         let name = LogFile(log: log, number: mark.position.file)
         guard let file = files.first(where: { $0.number == name.number }) else {
@@ -80,7 +80,7 @@ struct FileMarks {
         }
     }
 
-    /// False at the end of the file.
+    /// Calls with the next line. Returns false at the end of the file.
     func next(_ lines: LogFileReader, _ body: (UnsafeRawBufferPointer) -> Void) throws(Failure) -> Bool {
         guard !isCancelled() else { throw .disk(DiskError("read", options.folder, ECANCELED)) }
         do throws(DiskError) { return try lines.next(body) != nil } catch {

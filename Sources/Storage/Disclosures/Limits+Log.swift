@@ -2,9 +2,9 @@ import Core
 
 /// The writing of the log.
 extension Limits {
-    /// Milliseconds between two looks at the folder and its free space.
+    /// Milliseconds between two checks of the folder and its free space.
     static let disclosureLookMilliseconds: UInt64 = 1_000
-    /// Bytes of lines after which the free space is looked at sooner.
+    /// Bytes of lines after which the free space is checked sooner.
     static let disclosureLookBytes = 1 << 20
     /// Free bytes below which `counts` wait in memory, so that they do not fail the log on a full disk.
     static let disclosureCountsRoomBytes = 4 << 20

@@ -4,7 +4,7 @@ import Core
 package struct LogFile: Hashable, Sendable {
     /// The log's random number.
     package var log: UInt64
-    /// From 1.
+    /// The file's number in its log, from 1.
     package var number: UInt32
     package var isCompressed: Bool
 
@@ -12,7 +12,7 @@ package struct LogFile: Hashable, Sendable {
         (self.log, self.number, self.isCompressed) = (log, number, isCompressed)
     }
 
-    /// Nil for any other name.
+    /// Parses a log file's name; nil for any other name.
     package init?(name: String) {
         let parts = name.utf8.split { $0 == UInt8(ascii: "-") || $0 == UInt8(ascii: ".") }.compactMap(String.init)
         guard parts.count >= 3, let log = UInt64(parts[0], radix: 16), let number = UInt32(parts[1]) else { return nil }

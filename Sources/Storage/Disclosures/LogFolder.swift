@@ -4,7 +4,7 @@ import Glibc
 /// The files of a node's folder, or of a copy, as they were when it was listed.
 package struct LogFolder: Sendable {
     package let path: String
-    /// By log and number, each once.
+    /// The files, by log and number, each once.
     package private(set) var files: [LogFile]
     private let disk: any Disk
 
@@ -14,7 +14,7 @@ package struct LogFolder: Sendable {
         files = try disk.exists(path) ? LogFile.all(in: path, on: disk) : []
     }
 
-    /// Ascending.
+    /// The logs' numbers, ascending.
     package var logs: [UInt64] { Set(files.map(\.log)).sorted() }
 
     /// The folder as if it had no file of these logs.
@@ -54,7 +54,7 @@ final class FileLines {
     var offset: UInt64 { reader.offset }
     var restBytes: Int { reader.restBytes }
 
-    /// As `LogFileReader.next`.
+    /// Calls with the next line, like `LogFileReader.next`.
     func next<T>(_ body: (UnsafeRawBufferPointer) -> T) throws(DiskError) -> T? {
         guard let twin else { return try reader.next(body) }
         let plain = try reader.next { [UInt8]($0) }
@@ -71,13 +71,13 @@ final class FileLines {
 }
 
 extension DiskError {
-    /// For people.
+    /// The error in words for people.
     package var reason: String { errno == EBADMSG ? "its content is damaged" : String(cString: strerror(errno)) }
 }
 
 /// A mark as the cluster keeps it.
 package struct KeptMark: Equatable, Sendable {
-    /// Without its sums.
+    /// The mark without its sums.
     package var mark: DisclosureMark
     package var sumsHash: [UInt8]
     /// The days on which its lines were written.
@@ -85,7 +85,7 @@ package struct KeptMark: Equatable, Sendable {
     /// When the cluster took it, by the time of the replicated log, in milliseconds since 1970.
     package var time: Int64
 
-    /// Some of a log's marks after a place, ascending; none at the end; nil if they cannot be read.
+    /// Some of a log's marks after a position, ascending; none at the end; nil if they cannot be read.
     package typealias Source = (_ log: UInt64, _ after: DisclosureMark.Position) -> [KeptMark]?
 
     package init(_ mark: DisclosureMark, sumsHash: [UInt8], days: ClosedRange<LocalDay>, time: Int64) {
@@ -111,9 +111,9 @@ package struct WalkStep: Sendable {
     package var gaps: [String] = []
     package var isLast = false
 
-    /// Well below any client's deadline.
+    /// The time of a step, well below any client's deadline.
     static let milliseconds = 200.0
-    /// Of the lines behind the rows, and their number: well below a frame.
+    /// The most bytes and lines that a step finds: well below a frame.
     static let foundBytesMax = 128 << 10
     static let rowsMax = 200
 }

@@ -7,7 +7,7 @@ struct LogOpening {
     private(set) var brokenAt: Int64?
 
     /// Gives the writer its folder and its log, if there are any. A folder that cannot be used is left to the first
-    /// look, which says why.
+    /// check, which says why.
     init(_ writer: LogWriter, _ options: DisclosureLog.Options) {
         guard (try? options.disk.exists(options.folder)) == true, let all = try? writer.attach(), let last = all.last
         else { return }

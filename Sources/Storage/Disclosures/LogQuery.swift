@@ -109,7 +109,7 @@ struct LineMatcher {
         return path.starts(with: Array(consumer.utf8) + [slash])
     }
 
-    /// True without spellings.
+    /// Whether the text at the index is one of the spellings; true if there are none.
     private static func has(_ spellings: [[UInt8]], _ texts: [String?], at place: Int) -> Bool {
         guard !spellings.isEmpty else { return true }
         guard place < texts.count, let text = texts[place] else { return false }

@@ -119,7 +119,7 @@ final class LogThread {
         }
     }
 
-    /// Finds out whether the folder can be written, and how much room it has.
+    /// Finds out whether the folder can be written, and how much free space it has.
     func look() {
         (nextLook, bytesSinceLook) = (MonotonicTime.now().adding(milliseconds: Limits.disclosureLookMilliseconds), 0)
         let (free, trouble) = watched { () -> (Int?, DisclosureLog.Trouble?) in

@@ -17,18 +17,18 @@ package final class LogVerification: LogWalk {
     /// How far one log is.
     private final class Course {
         let log: UInt64
-        /// Those that were not opened yet.
+        /// The files that were not opened yet.
         var files: ArraySlice<LogFile>
         var marks: ArraySlice<KeptMark> = []
         var hasAllMarks = false
         var hasOpened = false
-        /// Of the last mark that is done with.
+        /// The position of the last mark that was handled.
         var position = DisclosureMark.Position.zero
         var open: (file: LogFile, lines: FileLines)?
         var hash = SHA256()
         var sums = MarkSums()
         var node: String?
-        /// Of the last line that was read.
+        /// The time of the last line that was read.
         var time: Int64?
         /// The marks that lie beyond the end of a copy.
         var later: Int64 = 0
@@ -94,7 +94,7 @@ package final class LogVerification: LogWalk {
         return true
     }
 
-    /// Does a little. False at the log's end.
+    /// Does a small part of the check. Returns false at the log's end.
     private func advance(_ course: Course) throws(Fault) -> Bool {
         guard let kept = course.marks.first else { return try countUnmarked(course) }
         course.node = kept.mark.node

@@ -9,7 +9,7 @@ import Glibc
 final class LogWriter {
     private let options: DisclosureLog.Options
     private var disk: any Disk { options.disk }
-    /// Locked. Nil while there is no folder.
+    /// The locked folder; nil while there is none.
     private var folder: (any OpenFolder)?
 
     /// The open file, or the one that the next line begins. All files before it are closed.
@@ -73,7 +73,7 @@ final class LogWriter {
         return fstat(descriptor, &status) == 0 && status.st_nlink == 0
     }
 
-    /// Closes the open file if somebody has removed or replaced it, since its lines would be lost. Returns its name then.
+    /// Closes the open file if it was removed or replaced, since its lines would be lost. Returns its name then.
     func closeRemovedFile() throws(DiskError) -> LogFile? {
         var removed: LogFile?
         if file != nil, try !disk.exists(path) || isUnlinked {

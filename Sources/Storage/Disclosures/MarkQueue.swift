@@ -14,14 +14,14 @@ struct MarkQueue {
     /// Whether the cluster may lack a mark before `end`.
     private(set) var lacksMarks: Bool
     private var isAbandoned = false
-    /// Places whose hash is known to fit the files.
+    /// Positions whose hash is known to fit the files.
     private var trusted: [(position: Position, hash: [UInt8])] = []
-    /// Two places with no line between them, as the files have shown.
+    /// Two positions with no line between them, as the files have shown.
     private var emptyStretch: ClosedRange<Position>?
 
     /// Since when lines have had no mark in the cluster, in milliseconds since 1970.
     private(set) var unmarkedSince: Int64?
-    /// The same of the lines after `end`.
+    /// The same time for the lines after `end`.
     private var uncutSince: Int64?
 
     init(first: LogFile, at time: Int64) {
@@ -42,7 +42,7 @@ struct MarkQueue {
         if lacksMarks || hasUncutLines, unmarkedSince == nil { unmarkedSince = time }
     }
 
-    /// The marks in memory that come after a place, and where they begin.
+    /// The marks in memory that come after a position, and where they begin.
     func held(after position: Position) -> (marks: [DisclosureMark], start: Position) {
         let marks = held.filter { $0.previous >= position }
         return (marks, marks.first?.previous ?? end)
@@ -59,7 +59,7 @@ struct MarkQueue {
     /// The log is left, and gets no more marks.
     mutating func abandon() { (held, lacksMarks, isAbandoned) = ([], false, true) }
 
-    /// Notes that the files have no line from one place to the other.
+    /// Notes that the files have no line from one position to the other.
     mutating func noteEmpty(from position: Position, to start: Position) {
         if position < start { emptyStretch = position...start }
     }

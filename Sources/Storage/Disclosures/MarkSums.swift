@@ -26,13 +26,13 @@ package struct MarkSums: Equatable, Sendable {
         }
     }
 
-    /// In the order of a mark.
+    /// The sums of reads, in the order of a mark.
     package var usage: [DisclosureMark.Usage] {
         reads.map { .init(day: $0.key.day, key: $0.key.key, counts: $0.value) }
             .sorted { ($0.day, $0.key) < ($1.day, $1.key) }
     }
 
-    /// In the order of a mark.
+    /// The charges to agreements, in the order of a mark.
     package var agreements: [DisclosureMark.AgreementUsage] {
         charges.map { .init(day: $0.key.day, agreement: $0.key.key, records: $0.value) }
             .sorted { ($0.day, $0.agreement) < ($1.day, $1.agreement) }

@@ -2,8 +2,8 @@ import Core
 import LMDB
 import Records
 
-/// What a new schema or an inspection asks of the records that are there: how many hold a value of a field, lack one, or
-/// hold one that is not in its code list. Questions in the order of their fields cost one pass over a record.
+/// What a new schema or an inspection asks of the records that are there: how many hold a value of a field, lack one,
+/// or hold one that is not in its code list. Questions in the order of their fields cost one pass over a record.
 package struct RecordQuestions: Sendable {
     package enum Question: Sendable, Equatable {
         case hasValue(FieldID)
@@ -21,7 +21,7 @@ package struct RecordQuestions: Sendable {
     package private(set) var years: [Int: UInt64] = [:]
     /// The last write of any of them.
     package private(set) var newest: LogTime?
-    /// The last record that was looked at.
+    /// The last record that was read.
     private var last: [UInt8]?
 
     package init(dataset: DatasetID, _ questions: [Question]) {
@@ -29,12 +29,13 @@ package struct RecordQuestions: Sendable {
         counts = questions.map { _ in 0 }
     }
 
-    /// Goes through the dataset, some hundred nanoseconds a record, in snapshots that follow each other. Blocks for the disk.
+    /// Goes through the dataset, some hundred nanoseconds a record, in snapshots that follow each other. Blocks for the
+    /// disk.
     package mutating func ask(_ store: StateStore) throws(StoreError) {
         while try askNext(store) {}
     }
 
-    /// Looks at the next `Limits.questionRecords` in one snapshot; false at the dataset's end.
+    /// Reads the next `Limits.questionRecords` in one snapshot; false at the dataset's end.
     package mutating func askNext(_ store: StateStore) throws(StoreError) -> Bool {
         var next = self
         let goesOn = try store.withReadView { view throws(StoreError) in
@@ -53,7 +54,7 @@ package struct RecordQuestions: Sendable {
             start.write(dataset.rawValue)
             if let last {
                 start.write(raw: last)
-                // The first key behind it.
+                // The first key after it.
                 start.write(UInt8(0))
             }
             var more = try cursor.seek(start.bytes.span.bytes)

@@ -29,7 +29,7 @@ import Testing
         #expect(Run.world(settings, events: 10_000, sink: nil).violation == nil)
     }
 
-    /// A snapshot takes the place of a longer log of an older term, and the power fails just after the log has begun anew.
+    /// A snapshot replaces a longer log of an older term, and the power fails just after the log has begun anew.
     @Test func aLogThatBeganAnewMayEndBeforeWhatItHadSynced() {
         var settings = WorldSettings(seed: 5_606, usesStore: true)
         settings.usesGroups = true

@@ -3,7 +3,7 @@ import Testing
 
 @testable import Simulation
 
-/// Acts, marks and indexes under faults. `kho-sim --seed S --stewards` replays a world.
+/// Stewards' commands, marks and indexes under faults. `kho-sim --seed S --stewards` replays a world.
 @Suite struct StewardSimulationTests {
     private func run(_ seed: UInt64, faults: FaultSet? = nil) -> Run.Result {
         var settings = WorldSettings(seed: seed, faults: faults, usesStore: true)

@@ -1,7 +1,7 @@
 import Core
 import Glibc
 
-/// Where the random tests get their chance.
+/// The seed of the random tests.
 package enum TestSeed {
     /// The seed of this process: `KHO_SEED`, or else a new one. It is printed when the first test asks for it.
     package static let value: UInt64 = {

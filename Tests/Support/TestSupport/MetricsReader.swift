@@ -7,12 +7,12 @@ package struct MetricsReader {
     package struct Family: Equatable {
         package var kind = ""
         package var help = ""
-        /// By name and labels, as `kho_alarm{alarm="DEAF"}`.
+        /// The samples by name and labels, as `kho_alarm{alarm="DEAF"}`.
         package var samples: [String: Double] = [:]
     }
 
     package private(set) var families: [String: Family] = [:]
-    /// Of all families.
+    /// The number of series of all families.
     package var series: Int { families.values.reduce(0) { $0 + $1.samples.count } }
 
     /// The value of a series, by its name and labels in the order of the text.

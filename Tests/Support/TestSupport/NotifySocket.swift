@@ -1,7 +1,7 @@
 import Glibc
 
-/// A socket in the place of a service manager's: hears what a process tells by `NOTIFY_SOCKET` (`sd_notify(3)`). Used by one
-/// task at a time.
+/// A stand-in for a service manager's socket: receives what a process sends to `NOTIFY_SOCKET` (`sd_notify(3)`). Used
+/// by one task at a time.
 package final class NotifySocket {
     private let descriptor: Int32
 

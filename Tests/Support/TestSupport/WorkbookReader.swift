@@ -6,7 +6,7 @@ import FoundationXML
 package struct WorkbookReader {
     package enum Cell: Equatable, Sendable {
         case text(String)
-        /// As it is written, and how it is shown: `dd/mm/yyyy`.
+        /// A number as it is written, and how it is shown: `dd/mm/yyyy`.
         case number(String, format: String)
         case bool(Bool)
     }

@@ -12,8 +12,8 @@ package enum Base64 {
     private static let plain = letters + Array("+/".utf8)
     private static let url = letters + Array("-_".utf8)
 
-    /// The bytes, or nil if the text is no base64. Takes either alphabet, with `=` at the end or without; no white space, and no
-    /// bits beyond the last byte.
+    /// The bytes, or nil if the text is no base64. Takes either alphabet, with `=` at the end or without; no white
+    /// space, and no bits beyond the last byte.
     package static func decode(_ text: borrowing Span<UInt8>) -> [UInt8]? {
         var count = text.count
         if count > 0, count % 4 == 0, text[count - 1] == UInt8(ascii: "=") {
@@ -52,13 +52,13 @@ package enum Base64 {
         return seen & 0x80 == 0 && rest == 0 ? bytes : nil
     }
 
-    /// In the alphabet of RFC 4648, 4, with `=` at the end.
+    /// Encodes in the alphabet of RFC 4648, 4, with `=` at the end.
     package static func encode(_ bytes: [UInt8]) -> String {
         let text = encode(bytes, plain)
         return text + String(repeating: "=", count: (4 - text.utf8.count % 4) % 4)
     }
 
-    /// In the alphabet for URLs (RFC 4648, 5), without `=`.
+    /// Encodes in the alphabet for URLs (RFC 4648, 5), without `=`.
     package static func encodeURL(_ bytes: [UInt8]) -> String { encode(bytes, url) }
 
     private static func encode(_ bytes: [UInt8], _ alphabet: [UInt8]) -> String {

@@ -1,14 +1,14 @@
 /// What entries of the log make: a number in the replicated state, which an administrator raises.
 ///
 /// Nodes of different releases apply one log, and must make one state of it. So whatever changes what an entry makes,
-/// corrections included, waits for a level of its own; `kho cluster upgrade` raises the level once every member knows it.
-/// What a released level means never changes. What readers are shown does not depend on it.
+/// corrections included, waits for a level of its own; `kho cluster upgrade` raises the level once every member knows
+/// it. What a released level means never changes. What readers are shown does not depend on it.
 package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     package let rawValue: UInt16
 
     package init(rawValue: UInt16) { self.rawValue = rawValue }
 
-    /// As release 0.1.0 works. A state that names no level has this one.
+    /// The behaviour of release 0.1.0. A state that names no level has this one.
     package static let first = Level(rawValue: 0)
 
     /// From release 0.2.0 on:

@@ -14,7 +14,7 @@ extension Limits {
     package static let proposalsADay = 20
     /// Bytes of the document of a proposal or a decision: the longest condition, purpose and list of fields.
     package static let actBytes = 32_768
-    /// Letters of `about.source`.
+    /// Characters of `about.source`.
     package static let sourceLetters = 1_000
     /// Bytes of a STEWARD frame's body. Its document is taken apart on an event loop.
     package static let stewardRequestBytes = 64 << 10

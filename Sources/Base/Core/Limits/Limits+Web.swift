@@ -5,7 +5,7 @@ extension Limits {
     package static let webURLBytes = 8 << 10
     /// Bytes of a request's body: a batch of as many as fit a frame of KHO/1.
     package static let webBodyBytes = 8 << 20
-    /// Bytes of bodies that are held for all requests under way.
+    /// Bytes of bodies that are held for all requests in flight.
     package static let webBodyBytesInAll = 256 << 20
     /// Connections at a time; further ones wait to be accepted.
     package static let webConnections = 10_000
@@ -13,7 +13,7 @@ extension Limits {
     package static let webRequestSeconds = 30
     /// Seconds that a connection without a request is kept: longer than proxies keep theirs, so that they end it.
     package static let webIdleSeconds = 75
-    /// Seconds that a reader whose answer waits may take not a byte of it.
+    /// Seconds for which a client may read no byte of a waiting answer.
     package static let webStallSeconds = 60
     /// Records of a page, and of one for which no number is asked.
     package static let webPageRecords = 1_000
@@ -21,18 +21,18 @@ extension Limits {
     /// Requests, and downloads among them, of one principal at a time; then 429.
     package static let webRequestsPerPrincipal = 64
     package static let webDownloadsPerPrincipal = 4
-    /// The same of everybody who has no token.
+    /// The same limits for all callers without a token together.
     package static let webRequestsAnonymous = 512
     package static let webDownloadsAnonymous = 32
     /// Callers that are remembered with the datasets that they asked for.
     package static let webCallers = 4_096
-    /// Milliseconds that an open dataset's copy may be old for who has no token.
+    /// Milliseconds of staleness that a caller without a token may see in an open dataset.
     package static let webAnonymousStalenessMilliseconds: UInt32 = 60_000
-    /// Milliseconds for which the list of open datasets is kept, and for which it stands in while no node answers. With the
-    /// node's own and a proxy's copy what was closed is gone within two minutes.
+    /// Milliseconds for which the list of open datasets is kept, and for which it stands in while no node answers. With
+    /// the node's own and a proxy's copy what was closed is gone within two minutes.
     package static let webCopyFreshMilliseconds = 5_000
     package static let webCopyMilliseconds = 30_000
-    /// Milliseconds that somebody who opens a page waits for the cluster, before an older copy is shown.
+    /// Milliseconds that a page's visitor waits for the cluster, before an older copy is shown.
     package static let webCopyQuestionMilliseconds = 2_000
     /// Bytes of what is searched for on the pages.
     package static let webQuestionBytes = 600

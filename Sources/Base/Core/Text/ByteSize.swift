@@ -14,7 +14,7 @@ package enum ByteSize {
         return Int(text)
     }
 
-    /// One place after the point, as `2.1 GiB`; whole below a KiB and where it is exact.
+    /// Formats a size with one decimal place, such as `2.1 GiB`. Exact sizes and those below a KiB have none.
     package static func text(_ bytes: Int) -> String {
         for (unit, factor) in units where bytes >= factor {
             if bytes % factor == 0 { return "\(bytes / factor) \(unit)" }

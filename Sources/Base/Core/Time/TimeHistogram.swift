@@ -1,4 +1,4 @@
-/// How long something took, counted in buckets that are the same for everything: from a read in memory to a disk that hangs.
+/// A histogram of durations. All histograms have the same buckets, from a read in memory to a disk that hangs.
 package struct TimeHistogram: Sendable {
     /// The buckets' upper bounds, in microseconds. What took longer than the last is in one more.
     package static let bounds: [UInt64] = [
@@ -6,14 +6,14 @@ package struct TimeHistogram: Sendable {
         5_000_000,
     ]
 
-    /// By bucket; each is counted in one.
+    /// The count of each bucket; not cumulative.
     @usableFromInline var buckets = InlineArray<15, UInt64>(repeating: 0)
-    /// Of all together.
+    /// The sum of all durations.
     @usableFromInline package internal(set) var nanoseconds: UInt64 = 0
 
     @inlinable package init() {}
 
-    /// Counts so many that took so long each.
+    /// Adds `count` durations of the same length.
     @inlinable package mutating func add(nanoseconds each: UInt64, count: Int = 1) {
         buckets[Self.bucket(of: each)] &+= UInt64(truncatingIfNeeded: count)
         nanoseconds &+= each &* UInt64(truncatingIfNeeded: count)
@@ -33,7 +33,7 @@ package struct TimeHistogram: Sendable {
         }
     }
 
-    /// The same as a search in `bounds`, without a load.
+    /// The duration's bucket, as a search in `bounds` would find it, but without a load.
     @inlinable static func bucket(of nanoseconds: UInt64) -> Int {
         switch nanoseconds {
         case ...100_000: 0

@@ -5,16 +5,16 @@
 ///     count u32, (day i32 | owner, dataset, principal string16 | requests, records, not found, downloads u64)…
 ///     count u32, (day i32 | agreement string16 | records u64)…
 package struct DisclosureMark: Equatable, Sendable {
-    /// A place between two lines of a log.
+    /// A position between two lines of a log.
     package struct Position: Hashable, Comparable, Sendable {
         /// Files are numbered from 1.
         package var file: UInt32
-        /// Of the file as it was written, before any compression.
+        /// The offset in the uncompressed file.
         package var bytes: UInt64
 
         package init(file: UInt32, bytes: UInt64) { (self.file, self.bytes) = (file, bytes) }
 
-        /// Before the first file.
+        /// The position before the first file.
         package static let zero = Position(file: 0, bytes: 0)
 
         package static func < (a: Position, b: Position) -> Bool { (a.file, a.bytes) < (b.file, b.bytes) }
@@ -46,14 +46,14 @@ package struct DisclosureMark: Equatable, Sendable {
     package var log: UInt64
     /// The name of the node that wrote the mark.
     package var node: String
-    /// The place of the log's mark before this one, or `Position.zero`.
+    /// The position of the log's previous mark, or `Position.zero`.
     package var previous: Position
     package var position: Position
     /// SHA-256 of the first `position.bytes` bytes of the file.
     package var hash: [UInt8]
-    /// Ascending by day and key.
+    /// The sums of reads, ascending by day and key.
     package var usage: [Usage]
-    /// Ascending by day and code.
+    /// The charges to agreements, ascending by day and code.
     package var agreements: [AgreementUsage]
 
     package static let hashBytes = 32

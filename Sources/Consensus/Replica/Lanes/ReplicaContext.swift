@@ -11,7 +11,7 @@ final class ReplicaContext: Sendable {
     let standing: Standing
     /// The loop's mailbox.
     let inbox: Lane<ReplicaEvent>
-    /// Between two reports of applied steps (`Replica.pauseBetweenSteps`).
+    /// The pause between two reports of applied steps (`Replica.pauseBetweenSteps`).
     let stepPauseMilliseconds = Atomic<UInt64>(0)
     private let failed: @Sendable (ReplicaFailure) -> Void
     private let hasFailed = Atomic(false)

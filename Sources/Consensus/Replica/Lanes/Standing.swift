@@ -26,7 +26,7 @@ final class Standing: Sendable {
         set { now.withLock { $0.membership = newValue } }
     }
 
-    /// Whether there is another replica whose state can take the place of this one's.
+    /// Whether there is another replica whose state can replace this one's.
     var hasOthers: Bool { membership.members.contains { $0.id != node } }
 
     /// Why the replica is out of service; nil if it serves.
@@ -40,10 +40,10 @@ final class Standing: Sendable {
         }
     }
 
-    /// Whether it is out of service. Costs a load: for whoever asks often.
+    /// Whether the replica is out of service. Costs one atomic load.
     var isDamaged: Bool { damaged.load(ordering: .acquiring) }
 
-    /// False if the replica is out of service already.
+    /// Takes the replica out of service. Returns false if the replica is out of service already.
     func note(newDamage damage: String) -> Bool {
         now.withLock { now in
             guard now.damage == nil else { return false }

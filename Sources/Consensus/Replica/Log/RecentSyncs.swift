@@ -10,7 +10,7 @@ package struct RecentSyncs: Sendable {
     }
 
     private static let seconds: UInt64 = 30
-    /// Of fewer, one slow sync would be an alarm.
+    /// The fewest syncs that are judged. With fewer, one slow sync would raise the alarm.
     private static let syncsMin = 20
     package static let slowNanoseconds: UInt64 = 50_000_000
 

@@ -43,7 +43,7 @@ enum ReplicaEvent: Sendable {
     /// A transfer to this node has ended. The position is zero if no snapshot could be taken.
     case snapshotFinished(NodeID, LogPosition, delivered: Bool)
 
-    /// Whether it means nothing any more once another state has taken this one's place.
+    /// Whether the event is obsolete once the state has been replaced.
     var isOfTheState: Bool {
         switch self {
         case .metDamage, .digested: true
@@ -51,7 +51,7 @@ enum ReplicaEvent: Sendable {
         }
     }
 
-    /// Answers who waits for an event that the loop will never take.
+    /// Answers the caller that waits for an event that the loop will never take.
     func refuse() {
         switch self {
         case let .propose(payloads, completion): completion(payloads.map { _ in .refused(.notLeader) })

@@ -1,12 +1,12 @@
 import Core
 import Raft
 
-/// The way of proposals to their places in the log. From there on the apply lane has who waits for them.
+/// Takes proposals to their positions in the log. From then on the apply lane holds their waiters.
 ///
 /// Commands that were proposed together share their messages and their waiter. Each is an entry of its own, and is
 /// taken or refused alone.
 extension ReplicaLoop {
-    /// Who asked for what the core is about to answer.
+    /// The origin of a proposal that the core is about to answer.
     enum Asker {
         /// The group's command of this number.
         case member(Group, Int)
@@ -57,7 +57,7 @@ extension ReplicaLoop {
         }
     }
 
-    /// The leader's word about forwarded commands.
+    /// Handles the leader's answer about forwarded commands.
     func hear(_ placements: [Placement], of id: UInt64) {
         guard let group = forwarded.removeValue(forKey: id) else { return }
         if placements.count == group.count { expect(placements, group.completion) } else { group.end(.unknown) }
@@ -92,7 +92,7 @@ extension ReplicaLoop {
         return id
     }
 
-    /// Gives the core what is due. Who does not lead keeps nothing back: it is refused.
+    /// Passes the due proposals to the core. A node that is not the leader holds none back, since they are refused.
     ///
     /// - Parameter always: all that waits, before a change of who leads or votes that was asked for after it.
     func flushProposals(always: Bool = false) {
@@ -134,7 +134,7 @@ extension ReplicaLoop {
         }
     }
 
-    /// What became of these commands nobody will say.
+    /// Abandons forwarded commands whose outcome will never be reported.
     func giveUpForwarded(where isGiven: (Forwarded) -> Bool) {
         guard !forwarded.isEmpty else { return }
         for id in forwarded.filter({ isGiven($0.value) }).keys.sorted() {

@@ -34,14 +34,14 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
 
     // Reads.
     var reads: [ReadID: Round] = [:]
-    /// Those that came with the events at hand.
+    /// The reads that arrived with the current events.
     var arriving: Round?
     var lastRound = MonotonicTime(nanoseconds: 0)
 
     // Snapshots.
     var senders: [SnapshotSender] = []
     var receivers: [Compaction.Receiver] = []
-    /// Who waits for a snapshot that is being installed. Until then the core hears nothing, and events are put off.
+    /// The completion of a snapshot that is being installed. Until then the core hears nothing, and events are put off.
     var installing: (@Sendable (Bool) -> Void)?
     private var putOff: [ReplicaEvent] = []
     var snapshotsInstalled: UInt64 = 0
@@ -256,7 +256,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .statusChanged(status):
             context.standing.status = status
             barriers.reroute(hasOtherMembers: false)
-            // The next leader sends its own: two transfers to one node would take each other's place again and again.
+            // The next leader sends its own: two transfers to one node would replace each other again and again.
             if status.role != .leader { for sender in senders where !sender.isWanted { sender.hear(.cancel) } }
         case let .alarm(alarm):
             clockAlarm.raise(at: host.now())

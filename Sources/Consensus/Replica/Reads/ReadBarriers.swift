@@ -12,9 +12,9 @@ final class ReadBarriers: Sendable {
     private let applyLane: ApplyLane
     private let direct: Mutex<DirectReads>
     private let newestLease = Mutex(ReadLease.none)
-    /// 0 for never.
+    /// When the state was last known to be current; 0 for never.
     private let freshNanoseconds = Atomic<UInt64>(0)
-    /// So many ticks reads go by rounds after a direct one had no answer.
+    /// The ticks for which reads use rounds after a direct read got no answer.
     private static let directRestTicks = 20
 
     init(_ context: ReplicaContext, applyLane: ApplyLane) {
@@ -63,7 +63,7 @@ final class ReadBarriers: Sendable {
         }
     }
 
-    /// Asks nobody any more, and gives the reads that still wait.
+    /// Stops asking, and returns the reads that still wait.
     func close() -> [DirectReads.Read] {
         direct.withLock { direct in
             direct.forgetRoute()
@@ -71,7 +71,7 @@ final class ReadBarriers: Sendable {
         }
     }
 
-    /// For a thread that has lanes of its own.
+    /// A read barrier for a thread that has lanes of its own.
     func readBarrier(by lane: Int, _ completion: @escaping @Sendable (ReadBarrier) -> Void) {
         let read = DirectReads.Read(askedAt: context.host.now(), completion: completion)
         guard let request = direct.withLock({ $0.ask(by: lane, read, draw: context.host.draw) }) else {
@@ -83,10 +83,10 @@ final class ReadBarriers: Sendable {
         if let read = direct.withLock({ $0.fail(request.read, at: read.askedAt) }) { ask(read) }
     }
 
-    /// By a round of the core.
+    /// Confirms the read by a round of the core.
     private func ask(_ read: DirectReads.Read) { context.report(.read(read.askedAt, read.completion)) }
 
-    /// False if the message is none that answers a read of a thread's own.
+    /// Handles the answer to a direct read. Returns false for any other message.
     func hear(_ message: RaftMessage) -> Bool {
         switch message.body {
         case let .readReply(id, index) where id.lane != nil:
@@ -99,7 +99,7 @@ final class ReadBarriers: Sendable {
         return true
     }
 
-    /// Asks anew what had no answer for two ticks; once a tick.
+    /// Repeats the reads that have had no answer for two ticks. Called once a tick.
     func askOverdue() {
         let now = context.host.now()
         let patience = 2 * UInt64(context.options.tickMilliseconds) * 1_000_000

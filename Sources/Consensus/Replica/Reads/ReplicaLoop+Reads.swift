@@ -4,7 +4,7 @@ import Raft
 /// Read barriers by a round of the core: all that reach the loop together are one read of it.
 extension ReplicaLoop {
     struct Round {
-        /// Of the earliest.
+        /// When the earliest read was requested.
         var askedAt: MonotonicTime
         var completions: [@Sendable (ReadBarrier) -> Void] = []
     }

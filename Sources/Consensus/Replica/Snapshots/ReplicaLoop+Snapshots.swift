@@ -4,7 +4,7 @@ import Store
 
 /// Snapshots that this node sends, what its log keeps for their receivers, and those that it installs.
 extension ReplicaLoop {
-    /// One at a time to a node: when it has ended, the core hears of it, whoever asked for it.
+    /// Sends a snapshot, at most one at a time to a node. The core is told when it ends, even if it did not ask for it.
     func sendSnapshot(to node: NodeID, isWanted: Bool = false) {
         if !isWanted { noteReceiver(node) }
         guard !senders.contains(where: { $0.node == node }) else { return }
@@ -14,7 +14,7 @@ extension ReplicaLoop {
         sender.start()
     }
 
-    /// For a node whose state is damaged, and showed the log through this index.
+    /// Sends a snapshot for a node whose state is damaged, and showed the log through this index.
     func sendWantedSnapshot(to node: NodeID, atLeast index: LogIndex) {
         guard !repair.isUnderWay, core.membership.member(node) != nil else { return }
         if machine.applied.position.index >= index { return sendSnapshot(to: node, isWanted: true) }
@@ -38,9 +38,8 @@ extension ReplicaLoop {
 
     // MARK: Installing
 
-    /// Puts a received snapshot in the state's place, if the log does not lead there by itself. The core must hear
-    /// nothing between the question and the answer, which takes no longer than a rename, since the snapshot was checked
-    /// before.
+    /// Replaces the state by a received snapshot, if the log does not lead there by itself. The core must hear nothing
+    /// between the question and the answer, which takes no longer than a rename, since the snapshot was checked before.
     func install(_ snapshot: any IncomingSnapshot, _ completion: @escaping @Sendable (Bool) -> Void) {
         let position = snapshot.header.applied
         guard core.needsSnapshot(at: position) || repair.isUnderWay && core.hasLog(at: position) else {

@@ -14,7 +14,7 @@ struct Steps {
 /// The leader asks every member after each step that it has applied, and a member answers when it has applied it too.
 /// Both hold back while their checkpoints are behind: a step writes megabytes, faster than a disk takes them.
 extension ReplicaLoop {
-    /// After so long a question or its answer is taken for lost.
+    /// After this time a request or its answer counts as lost.
     private static let askAgainMilliseconds: UInt64 = 500
 
     func propose(step payload: [UInt8], _ completion: @escaping @Sendable (ProposalResult) -> Void) {
@@ -23,7 +23,7 @@ extension ReplicaLoop {
         proposeNextStep()
     }
 
-    /// With each tick: members fall silent, leaders change, and pauses and checkpoints end.
+    /// Runs at each tick, since members fall silent, leaders change, and pauses and checkpoints end.
     func tendSteps(_ now: MonotonicTime) {
         reportSteps(now)
         proposeNextStep()

@@ -37,7 +37,7 @@ struct StepPace {
 
 /// A member's reports of the steps that it has applied. A pause between two of them is one between the leader's steps.
 struct StepReports {
-    /// Ascending.
+    /// The applied steps that are not reported yet, ascending.
     private var waiting: [LogIndex] = []
     private var last: (index: LogIndex, at: MonotonicTime)?
 

@@ -55,7 +55,7 @@ struct CellReader {
         }
         if !column.nulls.isEmpty, column.nulls.contains(where: { $0.elementsEqual(text.trimmed) }) { return .null }
         if kind == .quoted, !reading.hasIdleQuotes {
-            // Marks that nothing asks for say that the text means itself, unless somebody has said otherwise.
+            // A cell that is quoted without need is literal text, unless an option says otherwise.
             let (cell, text) = (text, text.trimmed)
             let isBlank = text.isEmpty && !cell.isEmpty
             if isBlank && field.required || withoutApostrophe(text, field.kind, column) != nil {
@@ -84,7 +84,7 @@ struct CellReader {
         if let rest = withoutApostrophe(text, field.kind, column) {
             text = rest
         } else if kind != .string || field.kind != .string {
-            // A string of JSON means itself where a text belongs.
+            // A JSON string is literal text in a text field.
             if isNull(text, field.kind) { return .null }
             if Words.isError(text) { throw .spreadsheet }
             if let inner = Words.formulaText(text) { text = inner }
@@ -141,7 +141,7 @@ struct CellReader {
         return elements.filter { !$0.isEmpty }
     }
 
-    /// What a text without letters is, where the file says that it is a text.
+    /// The value of an empty cell that the file marks as a text.
     private static func empty(_ kind: ValueKind) -> Value {
         switch kind {
         case .string: .string("")
@@ -156,7 +156,7 @@ struct CellReader {
         return reading.nulls.contains { $0.elementsEqual(text) }
     }
 
-    /// A text in NFC, filled up by zeros if it is digits and the column asks for more.
+    /// A text in NFC, padded with zeros if it is digits and the column asks for more.
     func string(_ text: UnsafeRawBufferPointer, _ column: Reading.Column, digits: Int = 0) throws(Failure) -> String {
         guard TextRules.isPlain(RawSpan(_unsafeBytes: text)) else {
             guard let string = String(validating: text, as: UTF8.self) else { throw .notUTF8 }
@@ -187,8 +187,8 @@ struct CellReader {
         return try value(ofNumber: NumberText.plain(text, decimal), field)
     }
 
-    /// Whether a spreadsheet has shortened the number, as in `1.23457E+11`. It does so from 12 digits on; programs write
-    /// a floating-point number in this way from 16 on.
+    /// Whether a spreadsheet has shortened the number, as in `1.23457E+11`. It does so from 12 digits on; programs
+    /// write a floating-point number in this way from 16 on.
     private static func hasLostDigits(_ text: UnsafeRawBufferPointer, places: Int, _ kind: ValueKind) -> Bool {
         let text = UnsafeRawBufferPointer(rebasing: text.dropFirst(text.first == UInt8(ascii: "-") ? 1 : 0))
         guard Words.isShortenedNumber(text), let plus = text.lastIndex(of: UInt8(ascii: "+")) else { return false }
@@ -198,7 +198,7 @@ struct CellReader {
         return exponent > places && exponent >= 11 && (kind != .double || exponent <= 14)
     }
 
-    /// The usual case: a few digits, perhaps behind a minus.
+    /// Parses the usual case: a few digits, perhaps after a minus.
     private static func wholeNumber(_ text: UnsafeRawBufferPointer) -> Int64? {
         var cursor = TextCursor(text)
         let isNegative = cursor.take(UInt8(ascii: "-"))
@@ -223,7 +223,7 @@ struct CellReader {
         // With a fraction it may be two codes: 3100,4330.
         case .list where !isRounded && !reading.isExact && text.allSatisfy({ $0.decimalDigit != nil }):
             return .list([try string(text, column)])
-        // 1 and 0 only.
+        // Only 1 and 0 are Booleans.
         case .bool where !reading.isExact:
             guard let truth = Words.truth(text) else { throw .expected("true or false") }
             return .bool(truth)
@@ -294,7 +294,7 @@ struct CellReader {
 
     // MARK: Exactly this text
 
-    /// As `kho export` writes it.
+    /// Parses a value in the form that `kho export` writes.
     private func exact(
         _ kind: FileCell.Kind, _ text: UnsafeRawBufferPointer, _ field: FieldDefinition
     ) throws(Failure) -> Value {

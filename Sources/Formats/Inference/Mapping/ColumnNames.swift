@@ -1,4 +1,4 @@
-// The standard library normalises for its own comparisons, and shows how under this name.
+// This SPI exposes the normalisation that the standard library uses for comparisons.
 @_spi(_Unicode) import Swift
 
 import Core
@@ -10,7 +10,7 @@ package struct ColumnNames: Sendable {
     package let schema: Schema
     package private(set) var keyName: String
     package let keyTitle: String?
-    /// By name or title without case, accents, blanks and signs. Nil where two fields have the same.
+    /// The targets by name or title, without case, accents, spaces and punctuation. Nil where two fields share one.
     private var byFoldedName: [String: Reading.Target?] = [:]
     /// The letters of a title with its accents, by the same name.
     private var accents: [String: [Unicode.Scalar]] = [:]
@@ -64,18 +64,19 @@ package struct ColumnNames: Sendable {
     /// The names that a file may use.
     package var names: [String] { [keyName] + schema.fields.map(\.name) }
 
-    /// By its exact name, compared as bytes.
+    /// Finds a column's target by its exact name, compared as bytes.
     package func exactTarget(of name: String) -> Reading.Target {
         if name.utf8.elementsEqual(keyName.utf8) { return .key }
         return schema.field(named: name).map { .field($0) } ?? .unknown
     }
 
-    /// By its exact name, or by name or title written in another way. Unknown if that is two fields'.
+    /// Finds a column's target by its exact name, or by another spelling of a name or title. Unknown if two fields
+    /// match.
     package func target(of name: String) -> Reading.Target {
         let exact = exactTarget(of: name)
         let folded = Self.folded(name)
         guard exact == .unknown, case let target?? = byFoldedName[folded] else { return exact }
-        // Whoever writes accents means these.
+        // Accents that are written must match.
         let letters = Self.letters(name)
         let hasAccents = letters.contains { !$0.isASCII }
         return hasAccents && accents[folded].map { $0 != letters } ?? false ? .unknown : target
@@ -87,7 +88,7 @@ package struct ColumnNames: Sendable {
         return target == .key ? .key : target.isNamed ? .field : .unknown
     }
 
-    /// Whether two fields are called so.
+    /// Whether the name matches two fields.
     func isAmbiguous(_ name: String) -> Bool {
         if case .some(nil) = byFoldedName[Self.folded(name)] { true } else { false }
     }

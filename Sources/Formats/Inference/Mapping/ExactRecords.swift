@@ -3,8 +3,8 @@ import Records
 import Tabular
 
 extension FileRecords {
-    /// The records of a file in the form that `kho export` writes: commas and the fields' names, or an object a line. It is read
-    /// once, so it may be a pipe, and nothing is found out or assumed.
+    /// The records of a file in the form that `kho export` writes: commas and the fields' names, or an object a line.
+    /// It is read once, so it may be a pipe, and nothing is found out or assumed.
     ///
     /// - Parameter requiresAll: a record without a value for a required field is rejected, and a column for each must be there.
     package static func exact(

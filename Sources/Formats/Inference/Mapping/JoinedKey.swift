@@ -13,7 +13,7 @@ struct JoinedKey: Sendable {
     private let reading: Reading
     private let cells: CellReader
 
-    /// Needs no escape in a URL (RFC 3986, section 2.3), and is rare in codes and names.
+    /// The separator needs no escape in a URL (RFC 3986, section 2.3), and is rare in codes and names.
     private static let separator = UInt8(ascii: "~")
     /// A separator within a part. No part is empty, so two separators never follow each other otherwise.
     private static let escaped = Array("~~-".utf8)

@@ -7,11 +7,11 @@ import Tabular
 /// The first part stands for the key wherever a header, a total or a signature is recognised. A part that is no field
 /// of the dataset is surveyed as a text field, so that lost digits and letters are found in it as in any other.
 struct KeyParts {
-    /// One for each part, in the key's order.
+    /// One field for each part, in the key's order.
     let fields: [FieldDefinition]
     /// The names by which the file's columns are found. The first part is their key.
     let names: ColumnNames
-    /// Stands for a column that has the dataset's key, which the file must not have too.
+    /// A placeholder for a column that has the dataset's key, which the file must not have too.
     private let ownKey: FieldDefinition
 
     /// No field of a dataset has this number.

@@ -3,10 +3,10 @@ import JSON
 import Records
 import Tabular
 
-/// Makes a record's key of a text that somebody wrote.
+/// Makes a record's key of a text that a user wrote.
 package struct KeyText: Sendable {
     let reading: Reading
-    /// To how many digits a number is filled up; 0 for none.
+    /// The number of digits to which a number is padded; 0 for none.
     let digits: Int
 
     package struct Failure: Error, Equatable {
@@ -17,7 +17,7 @@ package struct KeyText: Sendable {
         static let tooLong = Failure(rule: .keyTooLong, message: "the key has more than \(Limits.recordKeyBytes) bytes")
     }
 
-    /// A key that somebody types: without white space at its ends and in NFC.
+    /// A key that a user types: without white space at its ends and in NFC.
     package static func typed(_ text: String) -> [UInt8] {
         let text = TextRules.isNFC(text) ? text : TextRules.normalised(text)
         return Array(text.utf8).withUnsafeBytes { Array($0.trimmed) }

@@ -7,7 +7,7 @@ import Tabular
 package struct MappedRecord: Sendable, Equatable {
     package var line: Int
     package var key: [UInt8]
-    /// In the order of the file's columns; a field that the file does not name is not among them.
+    /// The values, in the order of the file's columns; a field that the file does not name is not among them.
     package var values: [(FieldID, Value)]
 
     package init(line: Int, key: [UInt8], values: [(FieldID, Value)]) {
@@ -21,12 +21,12 @@ package struct MappedRecord: Sendable, Equatable {
     }
 }
 
-/// Makes records of a dataset from the rows of a file. Remembers keys to find one that comes twice: all of them, some 50
-/// bytes each, or those that a first pass has found more than once.
+/// Makes records of a dataset from the rows of a file. Remembers keys to find one that comes twice: all of them, some
+/// 50 bytes each, or those that a first pass has found more than once.
 package struct RecordMapping: Sendable {
     package enum Outcome: Sendable, Equatable {
         case record(MappedRecord)
-        /// One for each thing that is wrong, at least one.
+        /// One reject for each fault, and at least one.
         case rejected([Reject])
     }
 
@@ -39,7 +39,7 @@ package struct RecordMapping: Sendable {
     private let required: [FieldDefinition]
     private let repeated: KeyHashes?
     private var lines: [KeyDigest: UInt32] = [:]
-    /// Nil if each row has to be mapped.
+    /// The fast check; nil if each row has to be mapped.
     var check: RowCheck?
 
     /// - Parameter requiresAll: a record without a value for a required field is rejected here; otherwise the file may speak of
@@ -113,7 +113,7 @@ package struct RecordMapping: Sendable {
 
     // MARK: One record
 
-    /// A record under way: what was found, and what is wrong with it.
+    /// A record in progress: what was found, and what is wrong with it.
     private struct Draft {
         let line: Int
         var key: [UInt8]?
@@ -130,7 +130,7 @@ package struct RecordMapping: Sendable {
     private func takeKey(
         _ kind: FileCell.Kind, _ text: UnsafeRawBufferPointer, _ column: Reading.Column, into draft: inout Draft
     ) {
-        // Files one behind the other have several headers.
+        // Files one after the other have several headers.
         if !reading.isExact, !reading.isJSON, text.trimmed.elementsEqual(column.name.utf8) {
             return draft.reject(names.keyName, .missingKey, "the row names the columns again")
         }

@@ -1,6 +1,6 @@
 import Records
 
-/// Why a line is not taken. It names no value: a file of rejects may be handed on.
+/// Why a line is rejected. It names no value: a file of rejects may be handed on.
 package struct Reject: Sendable, Equatable {
     package var line: Int
     /// The column's or member's name; nil where it concerns the record as a whole.
@@ -33,7 +33,7 @@ package struct Reject: Sendable, Equatable {
         case spreadsheetError
         /// Letters were lost or replaced before the file was saved.
         case damagedText
-        /// The file cannot be read from here on: what is behind the line is neither taken nor refused.
+        /// The file cannot be read from here on: what is after the line is neither taken nor refused.
         case unreadable
         /// A node refused the record.
         case refused

@@ -6,7 +6,7 @@ import Tabular
 ///
 /// It never rejects: a row that does not pass is left to `RecordMapping`, as is each row whose key may come twice.
 final class RowCheck: Sendable {
-    /// A class, so that looking at a cell copies nothing.
+    /// The check of one column. It is a class, so that checking a cell copies nothing.
     private final class Part: Sendable {
         let place: Int
         let column: Reading.Column
@@ -22,15 +22,15 @@ final class RowCheck: Sendable {
     private let schema: Schema
     private let repeated: KeyHashes
     private let joinedKey: JoinedKey?
-    /// Nil if the key is joined.
+    /// The index of the key's column; nil if the key is joined.
     private let keyPlace: Int?
     private let keyTitle: [UInt8]
     private let keyText: KeyText
 
-    /// So many digits fit into every kind of number.
+    /// This many digits fit into every kind of number.
     private static let digitsMax = 18
 
-    /// Nil where more than the cells of a row decides.
+    /// Returns nil if a row's cells alone do not decide whether it is a record.
     init?(_ reading: Reading, schema: Schema, joinedKey: JoinedKey?, repeated: KeyHashes) {
         let columns = reading.columns
         let keys = columns.indices.filter { columns[$0].target == .key }

@@ -2,8 +2,8 @@ import Core
 import Records
 import Tabular
 
-/// Values that somebody types one at a time. As Kho prints a value it is taken as it is; otherwise it is read like the cell of a
-/// file with one row, and refused if that can be read in two ways.
+/// Values that a user types one at a time. A value in Kho's own notation is taken as it is. Any other is read like the
+/// cell of a file with one row, and refused if that can be read in two ways.
 package enum TypedValues {
     /// What is wrong with a value, without the value.
     package struct Failure: Error, Equatable {
@@ -32,7 +32,7 @@ package enum TypedValues {
         switch field.kind {
         case .int64, .double, .decimal:
             let number = NumberText(text)
-            // A point is Kho's own sign, so what is wrong with that is said.
+            // The point is Kho's own separator, so the error for that reading is reported.
             if number.isAmbiguous {
                 throw number.lastSign == .point ? Failure(message: own.message) : ambiguous(number: text)
             }

@@ -6,9 +6,9 @@ import Tabular
 struct ColumnProfile {
     /// Cells with a value. Words for no value are not counted.
     private(set) var values = 0
-    /// Of these, the cells that only a field of their own kind takes, such as the dates of a workbook.
+    /// The cells among `values` that only a field of their own kind takes, such as the dates of a workbook.
     private(set) var typed = 0
-    /// Of those, the dates of a workbook.
+    /// The workbook dates among `typed`.
     private(set) var dateCells = 0
     /// Objects of JSON, and lists with other elements than texts.
     private var nested = 0
@@ -20,7 +20,7 @@ struct ColumnProfile {
     /// The first values, and the first one that is neither a number nor a date.
     private(set) var samples: [String] = []
     private(set) var oddSample: String?
-    /// `NA` and the like, which an import reads as null outside texts.
+    /// Whether the column has `NA` and the like, which an import reads as null outside texts.
     private(set) var hasNullWords = false
     /// Other words for no value, as they are written.
     private(set) var placeholders: [String] = []
@@ -109,7 +109,7 @@ struct ColumnProfile {
 
     private mutating func add(text: UnsafeRawBufferPointer, _ kind: FileCell.Kind, line: Int) {
         if yeses + noes == values - 1, text[0].decimalDigit == nil { addTruth(text) }
-        // So many plain texts have ruled out numbers and dates.
+        // This many plain texts have ruled out numbers and dates.
         guard typed > 0 || plainTexts < Self.plainTextsMin || plainTexts * 2 <= values else {
             plainTexts += 1
             return lists.add(text)
@@ -129,7 +129,7 @@ struct ColumnProfile {
         }
     }
 
-    /// Eight digits are a date only to somebody who knows it, and no field keeps less than a millisecond.
+    /// Adds a date or a time. Eight digits alone do not count as a date, and no field keeps less than a millisecond.
     private mutating func addMoment(_ text: UnsafeRawBufferPointer, line: Int) -> Bool {
         guard text.contains(where: { $0.decimalDigit == nil }), let moment = MomentText(text),
             moment.day.date(.dmy, shortYears: true) != nil || moment.day.date(.mdy, shortYears: true) != nil,

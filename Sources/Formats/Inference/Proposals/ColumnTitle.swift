@@ -4,11 +4,11 @@ import Tabular
 
 /// What a column's title says of it, and the names that are made of titles.
 struct ColumnTitle {
-    /// As the file has it.
+    /// The title as the file has it.
     let written: String
-    /// As the catalogue takes it: one line, in NFC, and not too long.
+    /// The title as the catalogue takes it: one line, in NFC, and not too long.
     let text: String
-    /// Without case and accents, with a blank before and after each word.
+    /// The title without case and accents, with a blank before and after each word.
     private let words: String
 
     init(_ written: String) {
@@ -17,16 +17,16 @@ struct ColumnTitle {
         words = " " + Self.spaced(written).folded + " "
     }
 
-    /// STT, TT or `#`.
+    /// Whether the title is STT, TT or `#`.
     var isRowNumber: Bool { written == "#" || !written.isEmpty && Reading.Column(written, .none).mayNumberRows }
 
-    /// Its values identify something, so their digits are no amount.
+    /// Whether the column's values identify something, so their digits are no amount.
     var isCode: Bool {
         words.hasPrefix(" ma ") || words.hasSuffix(" id ") || words.hasSuffix(" code ") || words.hasSuffix(" key ")
             || has(Self.codes) || has(Self.personalCodes)
     }
 
-    /// It is only the word for an administrative unit, so digits below it are the unit's code.
+    /// Whether the title is only the word for an administrative unit, so digits below it are the unit's code.
     var isPlace: Bool { Self.places.contains(Array(words.utf8)) }
 
     var isTelephone: Bool { has(Self.telephones) }
@@ -59,7 +59,7 @@ struct ColumnTitle {
 
     // MARK: Names
 
-    /// The words of conditions.
+    /// The keywords of conditions.
     private static let reserved: Set = [
         "and", "or", "not", "in", "is", "null", "like", "starts", "with", "true", "false",
     ]
@@ -101,7 +101,7 @@ struct ColumnTitle {
         return slug
     }
 
-    /// With a blank between the words of `soGiayPhep`.
+    /// The text with a blank between the words of `soGiayPhep`.
     private static func spaced(_ text: String) -> String {
         var (out, last) = ("", Character(" "))
         for character in text {

@@ -68,7 +68,8 @@ extension DatasetInference {
         return proposal
     }
 
-    /// Gives long texts room to grow, and short ones less than the default if a record would be too large otherwise.
+    /// Sets lengths that let long texts grow. Short texts get less than the default if a record would be too large
+    /// otherwise.
     private func setLengths(_ fields: inout [FieldDefinition]) throws(FileRefusal) {
         for (growth, least) in [(8, Limits.fieldBytes), (5, 256), (4, 16)] {
             for place in fields.indices where fields[place].kind.fixedBytes == nil {

@@ -95,7 +95,7 @@ struct DatasetInference {
         }
     }
 
-    /// False if none of the columns can still become a text.
+    /// Makes the columns texts. Returns false if none of them can still become one.
     private mutating func makeTexts(_ places: [Int], in proposal: DatasetProposal) -> Bool {
         let open = places.filter { place in
             proposal.fields.contains { $0.name == names[place] && $0.kind != .string }
@@ -134,7 +134,7 @@ struct DatasetInference {
 
     // MARK: Columns
 
-    /// By title, or else by name, or else by title in another spelling.
+    /// Finds columns by title, or else by name, or else by title in another spelling.
     private func columns(called name: String) -> [Int] {
         let titles = profile.titles
         let titled = titles.indices.filter { titles[$0].written == name || titles[$0].written.showingHidden == name }

@@ -16,23 +16,23 @@ package struct DatasetProposal {
         package let column: String?
         package let rule: Reject.Rule
         package let message: String
-        /// The first few.
+        /// The first few lines.
         package var lines: [Int] = []
         package var count = 0
     }
 
     package var keyName = ""
-    /// Nil if it would be the name, or the key is made of fields.
+    /// The key's title; nil if it would be the name, or the key is made of fields.
     package var keyTitle: String?
     package var isKeyPersonal = false
     package var fields: [FieldDefinition] = []
-    /// By the name of a field or of the key.
+    /// The remarks, by the name of a field or of the key.
     package var remarks: [String: [Remark]] = [:]
     /// How the file is read.
     package var notes: [String] = []
     /// What the import leaves out, apart from `rejected`.
     package var warnings: [String] = []
-    /// What the import reads as it stands, though the file may mean something else.
+    /// What the import reads literally, though the file may mean something else.
     package var doubts: [String] = []
     /// The options that the import needs, with those that were given.
     package var options = ReadingHints()
@@ -66,7 +66,7 @@ package struct DatasetProposal {
 }
 
 extension ReadingHints {
-    /// As arguments of `kho import`, not yet quoted for a shell.
+    /// The options as arguments of `kho import`, not yet quoted for a shell.
     package var arguments: [String] {
         var words: [String] = []
         func add(_ name: String, _ value: String?) {

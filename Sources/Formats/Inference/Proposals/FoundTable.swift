@@ -4,7 +4,7 @@ import Tabular
 
 /// The table of a file whose dataset is not known yet: its sheet, separator and header, or its list in JSON.
 struct FoundTable {
-    /// Its columns have the file's titles and no targets. JSON names its columns while it is read.
+    /// The layout, whose columns have the file's titles and no targets. JSON names its columns while it is read.
     private(set) var layout: FileLayout
     /// The lines of the header; nil without one.
     private(set) var header: ClosedRange<Int>?
@@ -60,7 +60,8 @@ struct FoundTable {
 
     static var empty: FileRefusal { FileRefusal("the file has no records") }
 
-    /// With the separator that gives the most rows one number of cells. Values have commas more often than the others.
+    /// Finds the table with the separator that gives the most rows one number of cells. Values have commas more often
+    /// than the others.
     private static func table(_ search: LayoutSearch, _ form: TextForm) throws(FileRefusal) -> FoundTable {
         var best: (separator: UInt8, rows: [FileRow], score: Int)?
         var refusal: FileRefusal?

@@ -6,7 +6,7 @@ import Tabular
 struct KindChoice {
     private(set) var kind = ValueKind.string
     private(set) var scale: UInt8 = 0
-    /// Those that the caller gave, and those that the kind needs.
+    /// The options that the caller gave, and those that the kind needs.
     private(set) var decimal: DecimalSign?
     private(set) var dates: DateOrder?
     private(set) var lists: ListSign?
@@ -174,7 +174,7 @@ struct KindChoice {
         if numbers.hasLeadingZeros { lostZerosDigits = digits }
     }
 
-    /// Whole numbers of nearly one length that are seldom round, and no years.
+    /// Adds a remark for whole numbers of nearly one length that are seldom round, and no years.
     private mutating func remarkOnCodes() {
         let numbers = column.numbers
         guard numbers.digitCells == column.values, numbers.digitsMax - numbers.digitsMin <= 1,

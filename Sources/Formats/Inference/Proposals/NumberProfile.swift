@@ -17,24 +17,25 @@ struct NumberProfile {
     private(set) var hasQuotedPoint = false
     /// The fewest and the most places of fractions, read with a decimal point and with a decimal comma.
     private var places: [ClosedRange<Int>?] = [nil, nil]
-    /// The signs behind which some text has several places and a zero at the end.
+    /// The decimal separators after which some text has several digits and a trailing zero.
     private var zeroEndings: Set<DecimalSign> = []
 
     /// Cells that are only digits, and their lengths.
     private(set) var digitCells = 0
     private(set) var (digitsMin, digitsMax) = (Int.max, 0)
     private(set) var hasLeadingZeros = false
-    /// Of those, the cells that end as round amounts do.
+    /// The cells among `digitCells` that end as round amounts do.
     private(set) var roundCells = 0
 
     private static let field = FieldDefinition(id: FieldID(1), name: "", kind: .double)
     /// A floating-point number keeps so many digits.
     private static let digitsKept = 15
 
-    /// Nil if there are only whole numbers.
+    /// The fewest and the most decimal places; nil if there are only whole numbers.
     func places(_ sign: DecimalSign) -> ClosedRange<Int>? { places[sign == .point ? 0 : 1] }
 
-    /// `1.10` beside `1.2` may be a section or a version, whose zero counts. `2.0` is how programs write a number.
+    /// Whether the values may be sections or versions, whose zeros count: `1.10` beside `1.2`. `2.0` is how programs
+    /// write a number.
     func mayBeSections(_ sign: DecimalSign) -> Bool { zeroEndings.contains(sign) && places(sign)?.count != 1 }
 
     /// Whether a number keeps all that the text says: no zero or plus in front, no blanks, and not too many digits.
@@ -105,7 +106,7 @@ struct ListProfile {
     private(set) var sign: ListSign?
     private var isRuledOut = false
 
-    /// False unless its elements are texts or whole numbers.
+    /// Adds a JSON array. Returns false unless its elements are texts or whole numbers.
     mutating func add(json text: UnsafeRawBufferPointer) -> Bool {
         (count, arrays) = (count + 1, arrays + 1)
         let field = FieldDefinition(id: FieldID(1), name: "", kind: .list)
@@ -122,7 +123,7 @@ struct ListProfile {
         }
     }
 
-    /// One look at each byte, for the many cells that are a single element.
+    /// Whether the text has a list separator. It reads each byte once, since most cells are a single element.
     private static func hasSeparator(_ text: UnsafeRawBufferPointer) -> Bool {
         var place = 0
         while place < text.count {

@@ -14,7 +14,7 @@ extension TableProfile {
     /// A longer value is prose, and few of them would exceed a key.
     private static let partBytesMax = 250
 
-    /// Nil for a column that cannot be a part of the key.
+    /// The column's rank; nil for a column that cannot be a part of the key.
     func rank(_ place: Int) -> Rank? {
         let (title, column) = (titles[place], columns[place])
         guard !numbersRows(place), !title.isRowNumber, column.values > 0, !column.hasNoKind, column.lists.arrays == 0,
@@ -44,8 +44,8 @@ extension TableProfile {
     /// The key's columns in the order of the file; empty if no column can be one. If all columns together do not tell
     /// the records apart, those that tell as many apart.
     ///
-    /// Whoever sees a record sees its key, so personal columns come after the others. Only a code that identifies the
-    /// person comes before texts, which are unique by chance. Amounts come last, since later files correct them.
+    /// A reader that sees a record sees its key, so personal columns come after the others. Only a code that identifies
+    /// the person comes before texts, which are unique by chance. Amounts come last, since later files correct them.
     ///
     /// - Parameter allowed: the columns that are imported.
     func key(among allowed: [Int]) throws(FileRefusal) -> [Int] {
@@ -54,7 +54,7 @@ extension TableProfile {
         let open = singles.first { !isPersonal($0) }
         if let open, rank(open) != .text { return [open] }
         if let single = singles.first(where: { rank($0) == .titledCode }) ?? open { return [single] }
-        // Texts and dates; years and other small numbers; personal columns; measured amounts.
+        // The order is: texts and dates; years and other small numbers; personal columns; measured amounts.
         func order(_ place: Int) -> Int {
             let column = columns[place]
             if isPersonal(place) { return 2 }
@@ -90,7 +90,8 @@ extension TableProfile {
         return key
     }
 
-    /// By its title, or by values such as `Nguyễn Văn An`, `0912345678` or the 12 digits of an identity card.
+    /// Whether the column looks personal, by its title, or by values such as `Nguyễn Văn An`, `0912345678` or the 12
+    /// digits of an identity card.
     func isPersonal(_ place: Int) -> Bool {
         let column = columns[place]
         let numbers = column.numbers
@@ -130,14 +131,15 @@ extension TableProfile {
         return hashes
     }
 
-    /// FNV-1a. A collision can only add a column to the key.
+    /// Hashes by FNV-1a. A collision can only add a column to the key.
     private static func hash(_ text: some Sequence<UInt8>) -> UInt32 {
         text.reduce(0x811C_9DC5) { ($0 ^ UInt32($1)) &* 0x0100_0193 }
     }
 }
 
 extension ColumnProfile {
-    /// Many digits, equally many in each cell and seldom round: numbers of taxpayers, people or telephones.
+    /// Whether the cells have many digits, equally many in each cell and seldom round: numbers of taxpayers, people or
+    /// telephones.
     var hasLongCodes: Bool {
         numbers.digitCells == values && numbers.digitsMin >= 8 && numbers.digitsMin == numbers.digitsMax
             && numbers.roundCells * 2 < values

@@ -11,14 +11,14 @@ struct TableProfile {
     /// The keys that each column would give; nil once one is missing or has come twice.
     private var keys: [KeyHashes?] = []
     private(set) var records = 0
-    /// By line.
+    /// The rows that are kept aside, by line.
     private(set) var doubted: [Int: FileRow] = [:]
     /// A row of names below the titles, as templates have it.
     private(set) var givenNames: [String]?
     let layout: FileLayout
     let keyText: KeyText
 
-    /// Rows that are kept aside. A table with more such rows has them as records.
+    /// The most rows that are kept aside. A table with more such rows has them as records.
     private static let doubtedMax = 1_000
     /// After so many records only the first few columns that are still unique are watched: 8 bytes a record each.
     private static let watchedFrom = 4_096

@@ -4,7 +4,7 @@ import Tabular
 /// column of the records, alone or with the rows that continue it.
 struct TitleSearch {
     struct Header {
-        /// Places among the rows; empty, at the first record, for a table without a header.
+        /// The indices of the header's rows; empty, at the first record, for a table without a header.
         let rows: Range<Int>
         /// A title of several rows is joined from top to bottom.
         let titles: [String]
@@ -25,7 +25,7 @@ struct TitleSearch {
         full = counts.indices.filter { counts[$0] * 3 > most * 2 }
     }
 
-    /// Nil if the rows are empty.
+    /// The header; nil if the rows are empty.
     var header: Header? {
         guard let top = full.first else { return nil }
         let used = (0..<width).filter { column in full.count { !text($0, column).isEmpty } * 2 > full.count }

@@ -1,13 +1,14 @@
 import Core
 import Records
 
-/// How many digits the codes of a dataset have, if all are digits of one length: codes that are shorter have lost zeros.
+/// How many digits the codes of a dataset have, if all are digits of one length: codes that are shorter have lost
+/// zeros.
 package struct CodeDigits: Equatable, Sendable {
-    /// Of the dataset's own keys; 0 if they have no one length.
+    /// The length of the dataset's own keys; 0 if they have no one length.
     package var keys = 0
-    /// Of each part of the dataset's joined keys, in the key's order.
+    /// The length of each part of the dataset's joined keys, in the key's order.
     package var parts: [Int] = []
-    /// Of the keys of a field's code list.
+    /// The length of the keys of a field's code list.
     package var lists: [FieldID: Int] = [:]
     /// The dataset has no records yet.
     package var isNew = false

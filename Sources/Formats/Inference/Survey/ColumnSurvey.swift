@@ -1,19 +1,19 @@
 import Records
 import Tabular
 
-/// What all cells of a column say.
+/// The evidence from all cells of a column.
 struct ColumnSurvey {
     let column: Reading.Column
-    /// How many digits the codes have that its texts must be among; 0 if that is not known.
+    /// The length of the codes in the column's code list; 0 if it is unknown.
     let codeDigits: Int
     private(set) var numbers = NumberEvidence()
-    /// Of cells in quotation marks that CSV does not need.
+    /// The numbers in cells that are quoted without need.
     private(set) var quotedNumbers = NumberEvidence()
     private(set) var moments = MomentEvidence()
     /// Cells that a spreadsheet knows as dates.
     private var dateCells = 0
     private(set) var texts = TextEvidence()
-    /// Of cells in quotation marks that CSV does not need.
+    /// The texts in cells that are quoted without need.
     private(set) var quotedTexts = TextEvidence()
     private(set) var hasOwnTruths = true
     private(set) var truths = 0
@@ -30,10 +30,10 @@ struct ColumnSurvey {
     private(set) var firstLine = 0
     private(set) var countsRows = true
     private var lastNumber: Int?
-    /// Cells that are not UTF-8.
+    /// The first line with a cell that is not UTF-8.
     private(set) var brokenLine = 0
     private(set) var brokenTexts = EncodingGuess()
-    /// `NA` in a text, where it may be a province, and in another field, where it is no value.
+    /// Whether the column has `NA` in a text, where it may be a province, and in another field, where it is no value.
     private(set) var hasAbbreviation = false
     private(set) var hasMissingValue = false
 
@@ -146,7 +146,8 @@ struct ColumnSurvey {
         return kind != .text || cell.contains { "\n\r\",;".utf8.contains($0) }
     }
 
-    /// A line with a date that an American spreadsheet seems to have left as a text, having swapped others; nil for none.
+    /// A line with a date that an American spreadsheet seems to have left as a text, having swapped others; nil for
+    /// none.
     var swappedLine: Int? {
         guard moments.dayLine > 0 else { return nil }
         if moments.paddedLine > 0, moments.unpaddedLine > 0 { return moments.unpaddedLine }

@@ -1,8 +1,8 @@
 import Records
 import Tabular
 
-/// Decides the decimal sign of each column of numbers. Real lists mix signs by column, so another column only confirms a
-/// reading that is plausible for the column itself.
+/// Decides the decimal separator of each column of numbers. Real lists mix signs by column, so another column only
+/// confirms a reading that is plausible for the column itself.
 struct DecimalDecision {
     private let survey: Survey
     private let options: ReadingHints
@@ -59,7 +59,7 @@ struct DecimalDecision {
         if columns.contains(where: { $0.decimal == .comma }), options.decimal.all == nil { say("decimal comma") }
     }
 
-    /// An own export that nothing else proves has quotation marks around a fraction that could be thousands.
+    /// A Kho export that nothing else proves has quotation marks around a fraction that could be thousands.
     private var provenSign: DecimalSign? {
         let hasQuoted = survey.columns.contains { !$0.quotedNumbers.isEmpty }
         return hasQuoted && !survey.hasIdleNumberQuotes ? survey.ownSign : nil
@@ -108,7 +108,7 @@ struct DecimalDecision {
         return sign
     }
 
-    /// Says that other columns have decided between two readings that both fit the field.
+    /// Reports that other columns have decided between two readings that both fit the field.
     private mutating func sayTaken(_ sign: DecimalSign, _ numbers: NumberEvidence, _ field: FieldDefinition) {
         let mayBeExport = numbers.isOwn(survey.ownSign) && (survey.layout.isJSON || survey.hasOwnValues)
         // Nothing else could be meant by "decimal comma", which is said anyway.
@@ -118,7 +118,7 @@ struct DecimalDecision {
         say("the decimal \(sign.rawValue) of other columns for \(field.name) in line \(line) (or \(options: [other]))")
     }
 
-    /// Assumes that the sign groups thousands, and returns the decimal sign.
+    /// Assumes that the sign groups thousands, and returns the decimal separator.
     private mutating func thousands(_ sign: DecimalSign) -> DecimalSign {
         say("\(sign == .point ? "points" : "commas") between thousands (\(option: "decimal"))")
         return sign.other

@@ -14,7 +14,7 @@ package struct FileLayout {
     let rows: Rows
     /// Rows before the first record.
     var skippedRows = 0
-    /// The line of the first record, or one behind the header.
+    /// The line of the first record, or one after the header.
     var firstLine = 1
     /// The line of the header, or of its lower row; 0 without one.
     var headerLine = 0
@@ -25,7 +25,7 @@ package struct FileLayout {
     var doubtfulLine = 0
     /// The header has two rows, of which the upper one names only some columns.
     var hasSplitHeader = false
-    /// What a person is told of the parts of the file that are not read.
+    /// Notes for the user on the parts of the file that are not read.
     var notes: [OptionText] = []
     /// Why the rows may not be all of the file's records, and what settles it.
     var omission: FileRefusal?
@@ -59,10 +59,10 @@ package struct FileLayout {
         return workbook.sheets.map(\.name) == ["Dữ liệu", "Nguồn"]
     }
 
-    /// The sign between cells; nil for a file without.
+    /// The character between cells; nil unless the file is CSV.
     var separator: UInt8? { if case let .csv(_, separator) = rows { separator } else { nil } }
 
-    /// Nil for a workbook, whose XML says it.
+    /// The file's encoding; nil for a workbook, whose XML declares it.
     var encoding: TextEncoding? {
         switch rows {
         case let .csv(form, _), let .json(form, _, _): form.encoding
@@ -116,7 +116,7 @@ struct LayoutSearch {
     private func table(_ form: TextForm) throws(FileRefusal) -> FileLayout {
         var best: (layout: FileLayout, header: HeaderSearch.Header)?
         var refusal: FileRefusal?
-        // With a sign that separates something.
+        // The rows as read with a separator that splits them.
         var seen: [FileRow] = []
         var given: [(layout: FileLayout, fitting: Int, width: Int)] = []
         for separator in options.separator.map({ [$0] }) ?? Self.separators {
@@ -221,7 +221,7 @@ struct LayoutSearch {
         return search.extended(header, rows)
     }
 
-    /// The columns that somebody has named, in place of the header or without one.
+    /// The columns that a user has named, instead of the header or without one.
     func given(_ layout: FileLayout, _ rows: [FileRow]) throws(FileRefusal) -> FileLayout {
         var layout = layout
         for name in options.columns ?? [] {

@@ -16,11 +16,11 @@ struct FilledCell {
     }
 
     var number: Double?
-    /// It begins with a number and a space: `3 cơ sở`.
+    /// Whether the cell begins with a number and a space: `3 cơ sở`.
     var isCount = false
-    /// `x` or `-`, with which forms fill the cells of a total that have no sum.
+    /// Whether the cell is `x` or `-`, with which forms fill the cells of a total that have no sum.
     var isPlaceholder = false
-    /// A number, a date or a truth value in a field of such a kind, in any notation.
+    /// Whether the cell is a number, a date or a truth value in a field of such a kind, in any notation.
     var isValue = false
 
     init?(_ row: FileRow, _ place: Int, _ kind: Kind) {

@@ -11,7 +11,8 @@ enum FormWords {
             && (text[1] | 0x20 == UInt8(ascii: "o") || text[1] == 0xE1 && text[2] == 0xBB)
     }
 
-    /// `Tổng cộng`, `Cộng:` or `Tổng số (3 cơ sở)`, but not `Tổng công ty`, `Cộng Hòa`, or what may be a code: `TONG`.
+    /// Matches `Tổng cộng`, `Cộng:` or `Tổng số (3 cơ sở)`, but not `Tổng công ty`, `Cộng Hòa`, or what may be a code:
+    /// `TONG`.
     static func isTotal(_ text: UnsafeRawBufferPointer) -> Bool {
         guard mayBeTotal(text) else { return false }
         let end = text.firstIndex { $0 == UInt8(ascii: ":") || $0 == UInt8(ascii: "(") || $0 &- 0x30 < 10 }
@@ -21,7 +22,7 @@ enum FormWords {
         return totals.contains(label) || partialTotals.contains { label.hasPrefix($0) }
     }
 
-    /// `Tổng số 1`, which may be a key like `Tổ 1`, but not `Tổng số: 1` or `Cộng trang 1`.
+    /// Matches `Tổng số 1`, which may be a key like `Tổ 1`, but not `Tổng số: 1` or `Cộng trang 1`.
     static func isNumbered(_ text: UnsafeRawBufferPointer) -> Bool {
         let label = text.prefix { $0 &- 0x30 >= 10 }
         return label.count < text.count && text.dropFirst(label.count).allSatisfy { $0 &- 0x30 < 10 }
@@ -39,7 +40,8 @@ enum FormWords {
         text.first == UInt8(ascii: "(") || text.starts(with: "Người l".utf8) || text.starts(with: "NGƯỜI L".utf8)
     }
 
-    /// What stands above a signature and is hardly a key: `Người lập biểu`, `(Ký, đóng dấu)`, `…, ngày 3 tháng 2 năm 2026`.
+    /// Whether the text is the caption of a signature, which is hardly a key: `Người lập biểu`, `(Ký, đóng dấu)`,
+    /// `…, ngày 3 tháng 2 năm 2026`.
     ///
     /// - Parameter withDates: false where a date in words may be the note of a record.
     static func isCaption(_ text: UnsafeRawBufferPointer, withDates: Bool = true) -> Bool {
@@ -49,7 +51,7 @@ enum FormWords {
             || withDates && words.filter { Int($0) == nil }.suffix(3) == ["ngay", "thang", "nam"]
     }
 
-    /// Who signs, or how a note begins. In a list of offices these are keys.
+    /// Whether the text is a signer's office or the start of a note. In a list of offices these are keys.
     static func isOfficeOrNote(_ text: UnsafeRawBufferPointer) -> Bool {
         guard let words = words(text) else { return false }
         return officesAndNotes.contains { words.starts(with: $0) }
@@ -76,7 +78,7 @@ enum FormWords {
         list.split(separator: ",").map { $0.split(separator: " ") }
     }
 
-    /// Without case, accents and signs.
+    /// The text's words, without case, accents and punctuation.
     private static func words(_ text: UnsafeRawBufferPointer) -> [Substring]? {
         guard text.count >= 5 else { return nil }
         return String(decoding: text.prefix(120), as: UTF8.self).folded.split(separator: " ")

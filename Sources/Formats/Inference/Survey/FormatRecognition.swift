@@ -1,8 +1,8 @@
 import Tabular
 
-/// What a file is, by its first bytes: names lie.
+/// Recognises a file's format by its first bytes, since its name may be wrong.
 enum FormatRecognition {
-    /// Throws for what is not read, with the way out.
+    /// Returns the format. For an unsupported one it throws a refusal with a remedy.
     static func format(of start: [UInt8], name: String) throws(FileRefusal) -> FileFormat {
         if start.starts(with: [0x50, 0x4B, 0x03, 0x04]) { return try container(start) }
         for (sign, what, way) in unread where start.starts(with: sign) {
@@ -24,7 +24,7 @@ enum FormatRecognition {
         return text.dropFirst().first { $0 > 0x20 }.map { "{[]\"".utf8.contains($0) } ?? true ? .json : .csv
     }
 
-    /// A ZIP container: workbooks of Excel and of others are some.
+    /// The format of a ZIP container, which may be a workbook of Excel or of another program.
     private static func container(_ start: [UInt8]) throws(FileRefusal) -> FileFormat {
         func has(_ text: String) -> Bool { start.firstRange(of: Array(text.utf8)) != nil }
         if has("opendocument") { throw FileRefusal("the file is an OpenDocument file", remedy: "save it as .xlsx") }

@@ -1,10 +1,10 @@
 import Records
 import Tabular
 
-/// Finds the header of a table: the row that names the key and the most fields. Above it may stand titles, below it the
-/// columns' numbers and their names once more.
+/// Finds the header of a table: the row that names the key and the most fields. Above it may appear titles, below it
+/// the columns' numbers and their names once more.
 struct HeaderSearch {
-    /// What was found.
+    /// A header that was found.
     struct Header {
         var columns: [Reading.Column]
         /// Rows before the first record, the header's included.
@@ -12,7 +12,7 @@ struct HeaderSearch {
         /// Columns that name something which the dataset has.
         var named: Int
         var line: Int
-        /// It has two rows, of which the upper one has groups.
+        /// The header has two rows, of which the upper one has groups.
         var isSplit = false
         /// What the row that numbers the columns has in the key's column; nil without such a row.
         var numberingKey: String?
@@ -22,14 +22,14 @@ struct HeaderSearch {
         var keyColumn: Int? { columns.firstIndex { $0.target == .key } }
     }
 
-    /// So many rows are looked at.
+    /// The most rows that are searched.
     static let rowsMax = 32
 
     let names: ColumnNames
     /// The rows are of a workbook that an export may have written, which has titles for names.
     var isExportedSheet = false
 
-    /// Nil if no row names the key.
+    /// Finds the header; nil if no row names the key.
     func header(in rows: [FileRow]) -> Header? {
         var best: Header?
         for place in rows.indices {
@@ -118,7 +118,8 @@ struct HeaderSearch {
         row.cells.indices.map { place in row.withText(at: place) { String(decoding: $0, as: UTF8.self) } }
     }
 
-    /// Below names as a program writes them stand records, and one of these may be 1, 2, 3, 4.
+    /// Whether the header has titles for people. Below a program's names come records, and one of these may be 1, 2, 3,
+    /// 4.
     private func isForPeople(_ header: Header) -> Bool {
         !isExportedSheet && header.columns.contains { $0.target.isNamed && names.exactTarget(of: $0.name) == .unknown }
     }
@@ -139,7 +140,7 @@ struct HeaderSearch {
 struct ColumnNumbering {
     let count: Int
     let letters: Int
-    /// They are not written as the values of a record would be.
+    /// The cells are not written as the values of a record would be.
     let hasSigns: Bool
     let hasBrackets: Bool
 
@@ -159,7 +160,7 @@ struct ColumnNumbering {
 }
 
 extension Reading.Target {
-    /// Whether it is something that the dataset has.
+    /// Whether the target is something that the dataset has.
     var isNamed: Bool {
         switch self {
         case .key, .field: true

@@ -1,10 +1,10 @@
 import Tabular
 
-/// Finds where the objects of a JSON file stand, by the names of their members.
+/// Finds the records of a JSON file by the names of their members.
 struct JSONRecognition {
     private let names: ColumnNames
 
-    /// Objects around the list of records, at most.
+    /// The most objects around the list of records.
     private static let depthMax = 8
     /// Members in which GeoJSON, ArcGIS and JSON:API keep the values of a record.
     private static let wrappers = ["properties", "attributes"]
@@ -25,7 +25,8 @@ struct JSONRecognition {
         }
     }
 
-    /// The same when no names are known, with the members of the first record. The records are in the longest list.
+    /// Finds the layout when no names are known, with the members of the first record. The records are in the longest
+    /// list.
     static func layoutWithoutNames(of text: [UInt8]) -> (layout: JSONRows.Layout, members: [String]) {
         text.withUnsafeBytes { bytes in
             var cursor = TextCursor(bytes)

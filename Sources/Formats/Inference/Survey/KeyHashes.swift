@@ -1,4 +1,4 @@
-/// The keys of a file as numbers of 64 bits: 8 bytes each. Two keys seldom have the same one, so what it says is "perhaps".
+/// The keys of a file as 64-bit hashes. Two keys may collide, so a match means "perhaps".
 package struct KeyHashes: Equatable, Sendable {
     private var hashes: [UInt64] = []
     private var isSorted = true
@@ -12,7 +12,7 @@ package struct KeyHashes: Equatable, Sendable {
         isSorted = false
     }
 
-    /// To be called when all are there, before the keys are asked for.
+    /// Sorts the hashes. Call it after the last key is added and before any lookup.
     package mutating func sort() {
         hashes.sort()
         isSorted = true
@@ -28,7 +28,7 @@ package struct KeyHashes: Equatable, Sendable {
         return low < hashes.count && hashes[low] == hash
     }
 
-    /// Those that come more than once. Only when they are sorted.
+    /// The hashes that occur more than once. Needs `sort` first.
     package var repeated: KeyHashes {
         var repeated = KeyHashes()
         for place in hashes.indices.dropFirst()
@@ -41,7 +41,7 @@ package struct KeyHashes: Equatable, Sendable {
     private static func hash(_ key: some Sequence<UInt8>) -> UInt64 { KeyDigest.hash(key, from: KeyDigest.offset) }
 }
 
-/// A key as 128 bits, for who cannot look at the file a second time: no two keys of a file have the same.
+/// A key as 128 bits, for a caller that cannot read the file twice. No two keys of a file have the same digest.
 struct KeyDigest: Hashable, Sendable {
     private let first, second: UInt64
 
@@ -52,7 +52,7 @@ struct KeyDigest: Hashable, Sendable {
         second = Self.hash(key.reversed(), from: first)
     }
 
-    /// By FNV-1a, then mixed as in MurmurHash3, so that keys which differ in their last digits lie apart.
+    /// Hashes by FNV-1a, then mixes as in MurmurHash3, so that keys which differ in their last digits lie apart.
     fileprivate static func hash(_ key: some Sequence<UInt8>, from offset: UInt64) -> UInt64 {
         var hash = key.reduce(offset) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         hash = (hash ^ hash >> 33) &* 0xFF51_AFD7_ED55_8CCD

@@ -5,7 +5,7 @@ extension LayoutSearch {
     /// A sheet, by its first rows.
     private struct Candidate {
         let sheet: Sheet
-        /// Nil if no row names the key.
+        /// The sheet's layout; nil if no row names the key.
         var layout: FileLayout?
         /// Why not all of its first rows could be read.
         var fault: FileRefusal?

@@ -1,6 +1,6 @@
 import Tabular
 
-/// Files whose letters have to be read in another way.
+/// Refusals of files whose letters have to be read in another way.
 extension FileRefusal {
     /// - Parameter encoding: what the letters look like.
     static func notUTF8(_ encoding: TextEncoding?, column: String? = nil, line: Int) -> FileRefusal {

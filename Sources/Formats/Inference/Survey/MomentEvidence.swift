@@ -2,21 +2,22 @@ import Records
 
 /// What a column's cells say of how its dates or times are written.
 struct MomentEvidence {
-    /// The first line with a date that there is only with the day first, and with the month first; 0 for none.
+    /// The first line with a date that is valid only with the day first, and with the month first; 0 for none.
     private(set) var dayLine = 0
     private(set) var monthLine = 0
-    /// The first that is a date in both ways, and another one.
+    /// The first line with a date that is valid in both orders and differs between them.
     private(set) var ambiguousLine = 0
-    /// The first dates of one meaning with a zero in front of a part, and of two meanings without: two hands wrote them.
+    /// The first dates of one meaning with a zero in front of a part, and of two meanings without: two hands wrote
+    /// them.
     private(set) var paddedLine = 0
     private(set) var unpaddedLine = 0
     private var hasLeadingZero = false
     private var hasHalfDay = false
-    /// Times without an offset from UTC.
+    /// Some times have no offset from UTC.
     private(set) var lacksZone = false
     /// Digits below a millisecond are left out.
     private(set) var isRounded = false
-    /// Each is as `kho export` writes it.
+    /// Each value is as `kho export` writes it.
     private(set) var isOwn = true
     private(set) var isEmpty = true
 
@@ -49,7 +50,7 @@ struct MomentEvidence {
             if kind == .timestamp, time.isRounded { isRounded = true }
         }
         if kind == .timestamp, moment.time?.offset == nil { lacksZone = true }
-        // A year in front says all.
+        // A leading year settles the order.
         guard moment.day.date(.ymd) == nil else { return }
         let day = moment.day.date(.dmy, shortYears: true)
         let month = moment.day.date(.mdy, shortYears: true)

@@ -6,7 +6,7 @@ struct NumberEvidence {
     /// The first line with a number that is one only with a decimal point, and with a decimal comma; 0 for none.
     private(set) var pointLine = 0
     private(set) var commaLine = 0
-    /// The first with two readings that give two numbers.
+    /// The first line with two readings that give two numbers.
     private(set) var ambiguousLine = 0
     /// The sign in these numbers; nil where some have one and some the other.
     private(set) var ambiguousSign: DecimalSign?
@@ -15,12 +15,12 @@ struct NumberEvidence {
     private(set) var areWholeThousands = true
     /// Some number has a fraction of more or fewer than three places.
     private(set) var hasOtherPlaces = false
-    /// Numbers of one to three digits, and of more, without any sign.
+    /// Whether there are numbers of one to three digits, and longer ones, without any separator.
     private var hasShortNumbers = false
     private var hasLongNumbers = false
     /// Each number has exactly the places of its decimal field.
     private var hasAllPlaces = true
-    /// Each is as `kho export` writes it between commas, and between semicolons.
+    /// Each number is as `kho export` writes it between commas, and between semicolons.
     private var isOwnWithPoint = true
     private var isOwnWithComma = true
     private(set) var count = 0
@@ -42,12 +42,12 @@ struct NumberEvidence {
         return ambiguousLine > 0 ? .ambiguous(line: ambiguousLine) : .any
     }
 
-    /// Whether each is as `kho export` writes it with this sign.
+    /// Whether each number is as `kho export` writes it with this sign.
     func isOwn(_ sign: DecimalSign) -> Bool { sign == .point ? isOwnWithPoint : isOwnWithComma }
 
-    /// As people write areas: 950, 1.250 and 12.500.000, but never 1250.
+    /// Whether the numbers look as people write areas: 950, 1.250 and 12.500.000, but never 1250.
     var looksGrouped: Bool { hasShortNumbers && !hasLongNumbers }
-    /// As a program writes them that always writes all places.
+    /// Whether the numbers look like those of a program that always writes all decimal places.
     func looksFractional(_ field: FieldDefinition) -> Bool { field.kind == .decimal && field.scale > 0 && hasAllPlaces }
 
     mutating func add(_ cell: UnsafeRawBufferPointer, _ field: FieldDefinition, line: Int) {
@@ -124,5 +124,5 @@ struct NumberEvidence {
     }
 }
 
-/// The first of two lines of which 0 is none.
+/// The earlier of two lines, where 0 means none.
 func firstLine(_ a: Int, _ b: Int) -> Int { a == 0 ? b : b == 0 ? a : min(a, b) }

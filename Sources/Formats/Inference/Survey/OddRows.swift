@@ -6,11 +6,11 @@ struct OddRows {
     struct Finding {
         let line: Int
         let isSum: Bool
-        /// Several signs agree. Otherwise the row may as well be a record.
+        /// Several indications agree. Otherwise the row may as well be a record.
         let isCertain: Bool
     }
 
-    /// What some rows have together.
+    /// The sums of some rows.
     private struct Tally {
         var rows = 0
         /// For each column: the sum with a decimal point, the sum with a decimal comma, and the cells that are filled.
@@ -27,9 +27,9 @@ struct OddRows {
         let own: Tally
         let above: Tally
         let isNumbered: Bool
-        /// It has something else in place of its number, such as `II`.
+        /// The row has a label instead of its number, such as `II`.
         let hasLabel: Bool
-        /// Its key has several words, and is not like `CS 2`.
+        /// The row's key has several words, and is not like `CS 2`.
         let isProse: Bool
 
         var isEmpty: Bool { own.columns.allSatisfy { $0.z == 0 } }
@@ -65,7 +65,7 @@ struct OddRows {
         let isNumbered = first?.decimalDigit != nil
         if isNumbered { numbered += 1 }
         if isCode { codes += 1 }
-        // The second half of the room is for rows without a number.
+        // The second half of the capacity is for rows without a number.
         let room = Self.cellsMax / kinds.count / (isNumbered || numberColumn == nil ? 2 : 1)
         if !isCode, candidates.count < room {
             var own = Tally(columns: kinds.map { _ in .zero })
@@ -141,7 +141,7 @@ struct OddRows {
         }
     }
 
-    /// Among keys that are all words, only the sum tells.
+    /// A total in the first or last row. Where all keys are words, only the sum reveals it.
     private var totalAtAnEnd: [Finding] {
         candidates.filter { row in
             all.rows > 3 && (row.above.rows == 0 || row.above.rows == all.rows - 1) && isSum(row, of: all - row.own)
@@ -159,6 +159,6 @@ struct OddRows {
 }
 
 extension Reading.Column {
-    /// Whether it has no name, or a usual one for the numbers of rows.
+    /// Whether the column has no name, or a usual one for the numbers of rows.
     var mayNumberRows: Bool { name.isEmpty || ["stt", "tt", "no", "so tt", "so thu tu"].contains(name.folded) }
 }

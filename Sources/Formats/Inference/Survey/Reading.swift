@@ -8,14 +8,14 @@ package struct Reading: Equatable, Sendable {
     package enum Target: Equatable, Sendable {
         case key
         case field(FieldDefinition)
-        /// Left out.
+        /// The column is left out.
         case none
-        /// Names nothing that the dataset has.
+        /// The column names nothing that the dataset has.
         case unknown
     }
 
     package struct Column: Equatable, Sendable {
-        /// As the file calls it.
+        /// The column's name in the file.
         package var name: String
         package var target: Target
         var decimal = DecimalSign.point
@@ -32,7 +32,7 @@ package struct Reading: Equatable, Sendable {
         var digits = 0
         /// Words for no value in this column only.
         var nulls: [[UInt8]] = []
-        /// Some texts were damaged, so each has to be looked at.
+        /// Some texts were damaged, so each has to be examined.
         var isDamaged = false
 
         package init(_ name: String, _ target: Target) {
@@ -42,28 +42,28 @@ package struct Reading: Equatable, Sendable {
     }
 
     package var columns: [Column]
-    /// In the form that `kho export` writes, without any other.
+    /// Only the form that `kho export` writes is accepted.
     package var isExact = false
     var normalises = false
     /// Rows are objects, which may leave members out.
     var isJSON = false
-    /// Quotation marks stand around every cell, so that they say nothing, and `""` is no value.
+    /// Every cell is quoted, so quotation marks mean nothing, and `""` is null.
     var hasIdleQuotes = false
-    /// They stand around ordinary cells too, so that they say nothing of how a number is written.
+    /// Ordinary cells are quoted too, so quotation marks say nothing about a number's notation.
     var quotesNumbers = false
     /// An `Apostrophe` before a text is no part of it.
     var dropsApostrophes = false
-    /// Rows with fewer cells than the header cannot be told from those in which a separator stands in a text.
+    /// Rows with fewer cells than the header cannot be told from those in which a separator appears in a text.
     var refusesShortRows = false
     /// The line of the row that sums up the others; 0 for none.
     var totalLine = 0
-    /// Minutes east of UTC.
+    /// The time zone, in minutes east of UTC.
     var zone = ReadingDefaults.zone
     var nulls: [[UInt8]] = []
 
     package init(columns: [Column]) { self.columns = columns }
 
-    /// The form of an own export, for values that somebody types one at a time.
+    /// The form of a Kho export, for values that a user types one at a time.
     package static func exact(_ columns: [Column], normalises: Bool = false) -> Reading {
         var reading = Reading(columns: columns)
         reading.isExact = true
@@ -76,7 +76,7 @@ enum ReadingDefaults {
     /// The zone of Vietnam, in minutes east of UTC.
     static let zone: Int = Int(LocalDay.zoneMilliseconds / 60_000)
 
-    /// As in `+07:00`.
+    /// The zone as text, such as `+07:00`.
     static func text(zone: Int) -> String {
         func two(_ number: Int) -> String { number < 10 ? "0\(number)" : "\(number)" }
         return (zone < 0 ? "-" : "+") + two(abs(zone) / 60) + ":" + two(abs(zone) % 60)

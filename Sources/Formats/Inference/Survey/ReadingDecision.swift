@@ -2,13 +2,13 @@ import Core
 import Records
 import Tabular
 
-/// Decides from a survey how a file is read. What the file proves is applied, a few customs are assumed and said, and
-/// anything else that could be read in two ways is refused.
+/// Decides from a survey how a file is read. What the file proves is applied, a few customs are assumed and reported,
+/// and anything else that could be read in two ways is refused.
 struct ReadingDecision {
     private let survey: Survey
     private let options: ReadingHints
     private(set) var assumptions: [OptionText] = []
-    /// The file has the names of the fields, and each value as an own export writes it.
+    /// The file has the names of the fields, and each value as a Kho export writes it.
     private let isOwn: Bool
 
     init(_ survey: Survey, _ options: ReadingHints) {
@@ -94,7 +94,8 @@ struct ReadingDecision {
             : "rename one of them; \(options: [given]) reads only the first"
     }
 
-    /// Left out if nothing is in it or it counts the rows; anything else may be a field whose name is misspelt.
+    /// Leaves an unknown column out if it is empty or it counts the rows; anything else may be a field whose name is
+    /// misspelt.
     private func unknown(_ column: ColumnSurvey, _ place: Int) throws(FileRefusal) -> Reading.Target {
         let name = column.column.name
         if column.firstLine == 0 { return .none }
@@ -170,7 +171,7 @@ struct ReadingDecision {
 
     // MARK: Texts
 
-    /// What the texts of a column say, but for those that quotation marks call exact.
+    /// The evidence from a column's texts, except for those that are quoted as literal.
     private func texts(_ column: ColumnSurvey) -> TextEvidence {
         var texts = column.texts
         if survey.quotesOrdinaryCells { texts.add(column.quotedTexts) }
@@ -265,7 +266,7 @@ struct ReadingDecision {
         if orders.contains(.mdy) { assumptions.append("month before day (\(option: "dates"))") }
     }
 
-    /// An American spreadsheet reads 03/04 as 4 March, shows 3/4, and leaves 25/12 as the text that somebody typed.
+    /// An American spreadsheet reads 03/04 as 4 March, shows 3/4, and leaves 25/12 as the text that a user typed.
     private static func swapped(_ column: String, _ line: Int) -> FileRefusal {
         FileRefusal(
             "a spreadsheet may have swapped day and month of some dates, and left others as texts", column: column,

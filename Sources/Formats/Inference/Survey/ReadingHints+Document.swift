@@ -2,7 +2,7 @@ import Core
 import Tabular
 
 extension ReadingHints {
-    /// As an interrupted import keeps them, so that it goes on in the same way. Only what was said is in it.
+    /// The hints that were given, as an interrupted import stores them to resume in the same way.
     package var document: Document {
         var members: [Document.Member] = []
         func add(_ name: String, _ value: Document?) { if let value { members.append(.init(name, value)) } }

@@ -16,16 +16,16 @@ package struct ColumnOption<Value: Equatable & Sendable>: Equatable, Sendable {
 
     package init() {}
 
-    /// For a column that the file calls so, and the dataset perhaps otherwise.
+    /// The value for a column, given its names in the file and in the dataset.
     func value(_ names: String...) -> Value? {
         for name in names { if let value = columns[name] { return value } }
         return all
     }
 }
 
-/// What somebody says of a file before it is read. It wins over what is found out.
+/// The user's options for reading a file. They override what the survey finds.
 package struct ReadingHints: Equatable, Sendable {
-    /// As a file in the form that `kho export` writes, without finding out or assuming anything.
+    /// The file is read in the form that `kho export` writes, without a survey or assumptions.
     package var isExact = false
     /// With `isExact`: text that is not in Unicode normalisation form C is put into it instead of refused.
     package var normalises = false
@@ -43,16 +43,16 @@ package struct ReadingHints: Equatable, Sendable {
     package var decimal = ColumnOption<DecimalSign>()
     package var dates = ColumnOption<DateOrder>()
     package var lists = ColumnOption<ListSign>()
-    /// To how many digits codes are filled up by zeros in front.
+    /// The number of digits to which codes are padded with leading zeros.
     package var digits = ColumnOption<Int>()
-    /// Minutes east of UTC at which times without an offset are.
+    /// The zone of times without an offset, in minutes east of UTC.
     package var zone: Int?
     /// Words that stand for no value. `COLUMN=word` also makes the word one in that column.
     package var nulls: [String] = []
 
     package init() {}
 
-    /// The words for no value of a column that the file calls so, and the dataset perhaps otherwise.
+    /// The words for null in a column, given its names in the file and in the dataset.
     func nulls(of names: String...) -> [[UInt8]] {
         names.filter { !$0.isEmpty }.flatMap { name in
             let prefix = Array(name.utf8) + [UInt8(ascii: "=")]

@@ -1,14 +1,14 @@
 import Tabular
 
 /// Compares a row that reads like a total or a signature with the records above it. In a file that has the form of an
-/// export such a row may be a record, or somebody may have added it to the export.
+/// export such a row may be a record, or a user may have added it to the export.
 struct RowComparison {
     /// What the cells beside the key say, in the order of growing doubt.
     enum Verdict: Comparable {
-        /// It is filled in like the records.
+        /// The row is filled in like the records.
         case record
         case unclear
-        /// It sums up or counts the records, or stands apart from them.
+        /// The row sums up or counts the records, or stands apart from them.
         case noRecord
     }
 

@@ -1,8 +1,8 @@
 import Tabular
 
-/// Tells the records of a table from the other rows that a form has below its header: totals, signatures, notes, and the
-/// header of a further page. Such a row says nothing of how values are written, and is rejected, never just left out:
-/// it may be a record after all.
+/// Tells the records of a table from the other rows that a form has below its header: totals, signatures, notes, and
+/// the header of a further page. Such a row says nothing of how values are written, and is rejected, never just left
+/// out: it may be a record after all.
 struct RowSorter {
     /// What a row is, if no record.
     enum Aside: String {
@@ -15,12 +15,12 @@ struct RowSorter {
     private let layout: FileLayout
     private let names: ColumnNames
     private let keyColumn: Int
-    /// Somebody has named the columns, so a header in the file does not say what they are.
+    /// A user has named the columns, so a header in the file does not say what they are.
     private let hasGivenColumns: Bool
     private let keyOutline: Outline
-    /// Of all that a header may have in the key's column.
+    /// The outlines of all names that a header may have in the key's column.
     private let nameOutlines: [Outline]
-    /// Of the last row that has a key and is not set aside; 0 for none.
+    /// The line of the last row that has a key and is not set aside; 0 for none.
     private(set) var lastRecordLine = 0
     /// Where the next row begins, unless there is a gap.
     private var nextLine = 1
@@ -55,7 +55,7 @@ struct RowSorter {
         } else if !key.hasDigit || key.isWords || key == keyOutline || last == .header || startsWithWords(row) {
             aside = try isHeader(row, key) ? .header : isTotal(row, key) ? .total : isFooter(row, key) ? .footer : nil
         }
-        // Below the captions of signatures stand the names of those who sign, but not a whole table.
+        // The signers' names follow the captions of signatures, but a whole table does not.
         if aside == nil, last == .footer, key.isEmpty || key.isWords, trailingRows < (hasWordKeys ? 3 : 16),
             !hasValues(row)
         {
@@ -124,7 +124,7 @@ struct RowSorter {
         } && hasName(row)
     }
 
-    /// The word for a total stands in place of the key, of the row's number, or anywhere in a row without a key.
+    /// Whether the word for a total replaces the key or the row's number, or is anywhere in a row without a key.
     private func isTotal(_ row: FileRow, _ key: Outline) -> Bool {
         (0..<(key.isEmpty ? row.cells.count : keyColumn + 1)).contains { place in
             (key.isEmpty || place == keyColumn || !layout.columns[place].target.isNamed)
@@ -154,12 +154,13 @@ struct RowSorter {
     }
 }
 
-/// What one look at a cell's bytes tells. Two spellings of a name are equal: case, vowels, accents and signs do not count.
+/// A cell's outline, from one pass over its bytes. Two spellings of a name are equal: case, vowels, accents and
+/// punctuation do not count.
 private struct Outline: Equatable {
     private var consonants: UInt64 = 0
     let isEmpty: Bool
     private(set) var hasDigit = false
-    /// It has a blank or a colon.
+    /// The cell has a space or a colon.
     private(set) var isWords = false
 
     /// A bit for each letter from `a` on, but for those that take accents: the vowels and `d`.

@@ -1,7 +1,7 @@
 import Tabular
 
-/// What is read as it stands, though its writer may have meant something else. A refusal would hit files that are right,
-/// so each doubt is said, with its first line.
+/// Doubts: values that are read literally, though the writer may have meant something else. A refusal would hit correct
+/// files, so each doubt is reported with its first line.
 extension Survey {
     var doubts: [OptionText] {
         var doubts: [OptionText] = []
@@ -47,8 +47,8 @@ extension Survey {
 }
 
 extension FileRow {
-    /// The lines of a row of CSV, each as its cells, if each would be a whole row without the quotation marks. Two stray
-    /// marks, such as those for inches, make one cell of all that is between them.
+    /// The lines of a row of CSV, each as its cells, if each would be a whole row without the quotation marks. Two
+    /// stray marks, such as those for inches, make one cell of all that is between them.
     func swallowedLines(separator: UInt8) -> [[ArraySlice<UInt8>]]? {
         func isLineEnd(_ byte: UInt8) -> Bool { byte == 0x0A || byte == 0x0D }
         var lines: [[ArraySlice<UInt8>]] = [[]]

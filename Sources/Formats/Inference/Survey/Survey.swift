@@ -2,36 +2,37 @@ import Core
 import Records
 import Tabular
 
-/// The first pass over a file: looks at each cell of each row, so that no rule comes from a sample. `reading` then says how
-/// the second pass makes records of them, or why that would be guesswork.
+/// The first pass over a file: reads each cell of each row, so that no rule comes from a sample. `reading` then says
+/// how the second pass makes records of them, or why that would be guesswork.
 struct Survey {
     let layout: FileLayout
     let options: ReadingHints
     let codeDigits: CodeDigits
     let names: ColumnNames
-    /// Nil if the file has a column for the key.
+    /// The parts of a joined key; nil if the file has a column for the key.
     let keyParts: KeyParts?
     private(set) var columns: [ColumnSurvey]
-    /// The columns as rows are told from records by them: the first part of a joined key is the key here.
+    /// The columns by which records are told from other rows. The first part of a joined key is the key here.
     private var roles: [Reading.Column] = []
-    /// Of a joined key only the first part, since the notation of the others is not known yet.
+    /// The hashes of the keys. A joined key contributes only its first part, since the notation of the others is not
+    /// known yet.
     private(set) var keys = KeyHashes()
-    /// Rows with something in them.
+    /// The number of rows that are not empty.
     private(set) var rows = 0
     private(set) var lastLine = 0
-    /// Some cells have quotation marks that nothing asks for and that say nothing, and some have none and are empty.
+    /// Whether some ordinary cells are quoted without need, and whether some are unquoted and empty.
     private(set) var quotesOrdinaryCells = false
     private(set) var hasEmptyCells = false
     /// The first row with more in it than the header has columns.
     private(set) var longLine = 0
     /// The last row, if it looks like the sum of the others; 0 for none.
     private(set) var totalLine = 0
-    /// Rows with fewer cells than the header, and whether the last one is such a row without a line end: then the file may
-    /// have been cut off.
+    /// Rows with fewer cells than the header, and whether the last one is such a row without a line end: then the file
+    /// may have been cut off.
     private var shortRows = 0
     private var endsShort = false
     private(set) var isCut = false
-    /// Rows of a sheet that nobody sees, and that are taken all the same.
+    /// The number of hidden rows in a sheet. They are imported too.
     private(set) var hiddenRows = 0
     /// Rows that are no records, in their order. They count for nothing else.
     private(set) var asides: [(line: Int, kind: RowSorter.Aside)] = []
@@ -46,7 +47,7 @@ struct Survey {
     private(set) var oddRows: OddRows?
     /// The rows ahead whose values have shown an earlier reading that they are no records.
     private var rejected: ArraySlice<OddRows.Finding> = []
-    /// Nil while other rows are told from records.
+    /// The order of the keys; nil while other rows are told from records.
     private var order: KeyOrder?
     /// The rows ahead that an earlier reading took for no records, and what this one says of those that it has passed.
     private var doubted: ArraySlice<(line: Int, kind: RowSorter.Aside)> = []
@@ -179,8 +180,8 @@ struct Survey {
         return survey
     }
 
-    /// Whether somebody leaves the column out. Written otherwise than in the file, the name holds for a column only where no
-    /// other one is called just so. Control characters may be written as messages show them.
+    /// Whether a user leaves the column out. Written otherwise than in the file, the name holds for a column only where
+    /// no other one is called just so. Control characters may be written as messages show them.
     func isIgnored(_ name: String) -> Bool {
         options.ignored.contains { ignored in
             ignored == name || ignored == name.showingHidden
@@ -263,7 +264,7 @@ struct Survey {
         text.first != UInt8(ascii: "=") && !NumberText(text).hasSign && !MisreadText.matches(text)
     }
 
-    /// What a sheet says behind its rows.
+    /// Checks what a sheet declares after its rows.
     private func check(_ sheet: WorkbookRows) throws(FileRefusal) {
         let rejected = Set(asides.map(\.line) + [totalLine])
         for cells in sheet.mergedCells {
@@ -296,12 +297,12 @@ private struct KeyOrder {
 }
 
 extension ColumnSurvey {
-    /// Whether it only counts the rows, under no name or a usual one.
+    /// Whether the column only counts the rows, under no name or a usual one.
     var numbersRows: Bool { countsRows && column.mayNumberRows }
 }
 
 extension FileRow {
-    /// Whether a cell of it says anything.
+    /// Whether any cell has content.
     var hasContent: Bool {
         fault != nil
             || bytes.withUnsafeBytes { bytes in
@@ -328,16 +329,16 @@ extension Survey {
 
     func hint(_ name: String) -> String { names.hint(name) }
 
-    /// The decimal sign of an own export, which is a comma between semicolons.
+    /// The decimal separator of a Kho export, which is a comma between semicolons.
     var ownSign: DecimalSign { layout.separator == UInt8(ascii: ";") ? .comma : .point }
 
-    /// Whether the file has the form of an own export: commas or semicolons, the names of the fields, and numbers, dates,
-    /// times and truth values as that writes them, at least one of them no number.
+    /// Whether the file has the form of a Kho export: commas or semicolons, the names of the fields, and numbers,
+    /// dates, times and truth values as that writes them, at least one of them no number.
     var isOwn: Bool {
         layout.separator != nil && hasOwnValues && columns.contains { !$0.moments.isEmpty || $0.truths > 0 }
     }
 
-    /// Whether nothing in the header and the values of a table speaks against an own export.
+    /// Whether nothing in the header and the values of a table speaks against a Kho export.
     var hasOwnValues: Bool {
         let isCSV = layout.separator == UInt8(ascii: ",") || layout.separator == UInt8(ascii: ";")
         guard layout.skippedRows == 1, layout.isExportedSheet || isCSV && layout.hasExactNames(names) else {
@@ -350,11 +351,11 @@ extension Survey {
 
     func name(of target: Reading.Target) -> String { target.field?.name ?? (target == .key ? keyName : "") }
 
-    /// Whether quotation marks around numbers say nothing of how these are written. An own export has them around fractions that
-    /// could be thousands.
+    /// Whether quotation marks around numbers say nothing of how these are written. A Kho export has them around
+    /// fractions that could be thousands.
     var hasIdleNumberQuotes: Bool {
         let quoted = columns.map(\.quotedNumbers)
-        // Between semicolons other programs put them around all numbers with commas, an own export around the first one.
+        // Between semicolons other programs put them around all numbers with commas, a Kho export around the first one.
         return quotesOrdinaryCells || quoted.contains { !$0.isOwn(ownSign) }
             || ownSign == .comma && quoted.reduce(0) { $0 + $1.count } > 1
     }

@@ -6,9 +6,9 @@ import Tabular
 package struct SurveyedFile {
     package let layout: FileLayout
     package let reading: Reading
-    /// What a person should know of how the file is read. Empty for a file in the form of an own export.
+    /// What a person should know of how the file is read. Empty for a file in the form of a Kho export.
     package let assumptions: [OptionText]
-    /// Of these, what the file's writer may have meant otherwise.
+    /// The assumptions where the file's writer may have meant something else.
     var doubts: ArraySlice<OptionText> { assumptions.suffix(doubtCount) }
     /// Fields of the dataset that the file does not name.
     package let missing: [FieldDefinition]
@@ -16,7 +16,7 @@ package struct SurveyedFile {
     package let rows: Int
     package let lastLine: Int
     package let keys: KeyHashes
-    /// Of a text file that may be an own export: the first line that only an exact import leaves unchanged.
+    /// The first line that only an exact import leaves unchanged, in a text file that may be a Kho export.
     package let shortenedLine: Int?
     private let names: ColumnNames
     private let asides: [(line: Int, kind: RowSorter.Aside)]
@@ -110,7 +110,7 @@ package final class FileRecords {
         return (row.line, rejects.isEmpty ? mapping.map(row) : .rejected(rejects))
     }
 
-    /// The same as `next`, and quicker, for who needs no values: a record has no rejects.
+    /// A faster `next` for a caller that needs no values. A valid record has no rejects.
     func nextRejects() throws(FileRefusal) -> (line: Int, rejects: [Reject])? {
         guard let rejects = try advance() else { return nil }
         return (row.line, rejects.isEmpty ? mapping.rejects(of: row) : rejects)

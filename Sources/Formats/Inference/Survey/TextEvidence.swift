@@ -9,7 +9,8 @@ struct TextEvidence {
     private(set) var shortenedLine = 0
     /// The first line with a code that is digits and shorter than the codes of its list.
     private(set) var shortLine = 0
-    /// The first line with digits and `.0`, as programs write a code that they took for a number; 0 if there are digits without.
+    /// The first line with digits and `.0`, as programs write a code that they took for a number; 0 if there are digits
+    /// without.
     var fractionLine: Int { plainDigits > 0 ? 0 : firstFractionLine }
     private var firstFractionLine = 0
     private var plainDigits = 0
@@ -64,12 +65,12 @@ struct TextEvidence {
         mostDigits = max(mostDigits, other.mostDigits)
     }
 
-    /// A cell that holds a number a spreadsheet has rounded.
+    /// Adds a cell that holds a number a spreadsheet has rounded.
     mutating func addRounded(line: Int) { if shortenedLine == 0 { shortenedLine = line } }
 }
 
 extension LetterDamage {
-    /// What a person sees of it.
+    /// The damage as a person sees it.
     var sentence: String {
         switch self {
         case .tcvn3: "the text looks like TCVN3 (.VnTime)"

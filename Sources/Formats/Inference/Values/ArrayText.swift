@@ -6,7 +6,7 @@ enum ArrayText {
         text.first == UInt8(ascii: "{") && text.last == UInt8(ascii: "}")
     }
 
-    /// Nil if the text is no such array, or an element is null.
+    /// The elements; nil if the text is no such array, or an element is null.
     static func elements(_ text: UnsafeRawBufferPointer) -> [[UInt8]]? {
         var cursor = TextCursor(text)
         guard cursor.take(UInt8(ascii: "{")) else { return nil }

@@ -15,7 +15,7 @@ struct DayText {
     /// Whether a part has a zero in front, as people write days and not as American spreadsheets do.
     private(set) var hasLeadingZero: Bool
 
-    /// Nil if the text does not begin so.
+    /// Parses a day; nil if the text does not begin with one.
     init?(_ cursor: inout TextCursor) {
         let first = cursor.digits()
         if first.count == 8, first.value > 1_800_00_00, first.value < 2_200_00_00 {
@@ -37,15 +37,14 @@ struct DayText {
             || third.count == 2 && third.value < 10
     }
 
-    /// A day or month of one digit, without a zero in front.
+    /// Whether there is a day or month of one digit, without a zero in front.
     var hasBareDigit: Bool { widths.0 == 1 || widths.1 == 1 }
 
     /// The year has two digits only, or it cannot be seen which part it is.
     var hasShortYear: Bool { widths.0 < 4 && widths.2 < 4 }
 
-    /// The day if the parts are in this order, or the year stands in front with four digits; nil if there is none, or the year
-    /// has two digits. With `shortYears` such a
-    /// year is taken as Excel does: 00 to 29 are after 2000.
+    /// The day if the parts are in this order, or the year appears in front with four digits; nil if there is none, or
+    /// the year has two digits. With `shortYears` such a year is taken as Excel does: 00 to 29 are after 2000.
     func date(_ order: DateOrder, shortYears: Bool = false) -> CalendarDate? {
         func year(_ value: Int, _ width: Int) -> Int? {
             if width == 4 { return value }
@@ -63,14 +62,14 @@ struct DayText {
     }
 }
 
-/// A time of day behind a date, perhaps with its offset from UTC.
+/// A time of day after a date, perhaps with its offset from UTC.
 struct DayTimeText {
     private(set) var milliseconds = 0
-    /// Minutes east of UTC; nil if the text does not say.
+    /// The offset, in minutes east of UTC; nil if the text does not say.
     private(set) var offset: Int?
     /// Digits below a millisecond that are not zero were left out.
     private(set) var isRounded = false
-    /// `AM`, `PM`, or `SA`, `CH` as in Vietnamese.
+    /// Whether the time has `AM`, `PM`, or `SA`, `CH` as in Vietnamese.
     private(set) var hasHalfDay = false
 
     /// Nil if the rest of the text is no time of day.
@@ -113,7 +112,7 @@ struct DayTimeText {
         return nil
     }
 
-    /// The inner value is nil if there is no offset, the outer one if it is none.
+    /// Parses an offset. The inner value is nil if there is none, the outer one if it is malformed.
     static func offset(_ cursor: inout TextCursor) -> Int?? {
         if cursor.isAtEnd { return .some(nil) }
         if cursor.take(UInt8(ascii: "Z")) || cursor.take("UTC") || cursor.take("GMT"), cursor.isAtEnd { return 0 }
@@ -138,7 +137,8 @@ struct MomentText {
     let day: DayText
     let time: DayTimeText?
 
-    /// Nil if the text is neither. Between date and time stand blanks, a `T` or a comma. The time may come first.
+    /// Parses a day with an optional time, or returns nil. Spaces, a `T` or a comma separate them. The time may come
+    /// first.
     init?(_ text: UnsafeRawBufferPointer) {
         if text.count > 2, text[1] == UInt8(ascii: ":") || text[2] == UInt8(ascii: ":") {
             guard let parts = Self.timeAndDay(text) else { return nil }
@@ -160,7 +160,7 @@ struct MomentText {
         self.time = time
     }
 
-    /// `08:00 31/12/2024`, also with a comma, a dash or `ngày` before the day.
+    /// Parses `08:00 31/12/2024`, also with a comma, a dash or `ngày` before the day.
     private static func timeAndDay(_ text: UnsafeRawBufferPointer) -> (DayTimeText, DayText)? {
         guard let blank = text.lastIndex(of: 0x20) else { return nil }
         var before = UnsafeRawBufferPointer(rebasing: text[..<blank]).trimmed
@@ -174,7 +174,7 @@ struct MomentText {
     }
 }
 
-/// An offset from UTC as it stands behind a time.
+/// An offset from UTC as it appears after a time.
 package enum ZoneText {
     /// Minutes east of UTC of `+07:00`, `+7` or `Z`; nil for anything else.
     package static func minutes(_ text: String) -> Int? {

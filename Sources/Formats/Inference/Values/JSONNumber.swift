@@ -3,8 +3,8 @@ enum JSONNumber {
     /// More digits than a whole or a decimal number of Kho has.
     private static let digitsMax = 64
 
-    /// The number without an exponent and without zeros that say nothing: `5e7` and `50000000.0` are `50000000`. Nil for
-    /// what is no number, and for one with more digits than any field takes.
+    /// The number without an exponent and without zeros that say nothing: `5e7` and `50000000.0` are `50000000`. Nil
+    /// for what is no number, and for one with more digits than any field takes.
     static func plain(_ text: String) -> String? {
         var rest = text.utf8[...]
         func take(_ signs: String) -> UInt8? {

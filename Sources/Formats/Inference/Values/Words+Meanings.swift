@@ -3,7 +3,7 @@ import Tabular
 
 /// Words that only an import looks for.
 extension Words {
-    /// What an export writes for a value that its reader may not see.
+    /// Whether the text is what an export writes for a value that its reader may not see.
     static func isWithheld(_ text: UnsafeRawBufferPointer) -> Bool {
         text.first == UInt8(ascii: "{")
             && (text.elementsEqual(CSVWriter.withheld.utf8) || text.elementsEqual(#"{"masked":true}"#.utf8))
@@ -22,7 +22,7 @@ extension Words {
         }
     }
 
-    /// The mark in a box of a form. It means yes, unless the column has another way to say that.
+    /// Whether the text is the mark in a box of a form. It means yes, unless the column has another way to say that.
     static func isCross(_ text: UnsafeRawBufferPointer) -> Bool { text.count <= 2 && isOne(text, of: ["x", "X", "×"]) }
 
     /// The number of an amount with the sign or name of the đồng; nil if the text has none.
@@ -49,7 +49,7 @@ extension Words {
         return nil
     }
 
-    /// What people write in front of a row that sums up the others.
+    /// Whether the text labels a row that sums up the others.
     static func isTotal(_ text: UnsafeRawBufferPointer) -> Bool {
         guard text.count >= 4, text.count <= 24, [0x43, 0x47, 0x53, 0x54].contains(text[0] & 0xDF) else { return false }
         return ["tong", "tong cong", "tong so", "cong", "total", "grand total"].contains(

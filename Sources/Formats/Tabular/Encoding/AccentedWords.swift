@@ -1,5 +1,5 @@
 /// The words of a text that have letters with accents, and how many of them are Vietnamese syllables. Only these words
-/// tell whether letters were read rightly. What stands directly at a digit is no word: `2m×3m`.
+/// tell whether letters were read rightly. Letters next to a digit are no word: `2m×3m`.
 struct AccentedWords {
     private(set) var count = 0
     private(set) var syllables = 0
@@ -35,7 +35,7 @@ struct AccentedWords {
         if hasAccent { add(text, start..<place) }
     }
 
-    /// A word with a character beyond ASCII.
+    /// Adds a word with a character beyond ASCII.
     private mutating func add(_ text: UnsafeRawBufferPointer, _ word: Range<Int>) {
         if word.lowerBound > 0, Self.isDigit(text[word.lowerBound - 1]) { return }
         if word.upperBound < text.count, Self.isDigit(text[word.upperBound]) { return }
@@ -75,7 +75,7 @@ struct AccentedWords {
 
     private static func isDigit(_ byte: UInt8) -> Bool { (0x30...0x39).contains(byte) }
 
-    /// Of the words in ASCII how many are syllables and how many are not. Abbreviations are neither.
+    /// Counts the ASCII words that are syllables and those that are not. Abbreviations are neither.
     static func plain(_ text: UnsafeRawBufferPointer) -> (syllables: Int, others: Int) {
         var (syllables, others) = (0, 0)
         var place = 0

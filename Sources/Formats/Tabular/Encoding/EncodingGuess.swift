@@ -1,6 +1,6 @@
 /// Guesses the encoding of texts that are not valid UTF-8: it reads them in each, and counts Vietnamese syllables.
 ///
-/// It looks at the first 64 KiB of text, so that memory and time are bounded however much is added.
+/// It reads the first 64 KiB of text, so that memory and time are bounded however much is added.
 package struct EncodingGuess: Sendable {
     /// If several fit equally well, the first counts: good text in the codes of a font hardly ever is in Windows' too.
     private static let candidates: [TextEncoding] = [.windows1258, .windows1252, .tcvn3, .vni]
@@ -8,7 +8,7 @@ package struct EncodingGuess: Sendable {
 
     private var bytes = 0
     private var texts = 0
-    /// Texts with question marks in the place of letters, which only Windows-1252 lacks.
+    /// Texts with question marks instead of letters, which only Windows-1252 lacks.
     private var textsWithLosses = 0
     /// For each candidate, the words with accents, and how many of them are syllables.
     private var words = [Int](repeating: 0, count: candidates.count)
@@ -17,7 +17,7 @@ package struct EncodingGuess: Sendable {
 
     package init() {}
 
-    /// A whole text, such as a cell.
+    /// Adds a whole text, such as a cell.
     package mutating func add(_ text: UnsafeRawBufferPointer) {
         guard bytes < Self.bytesMax else { return }
         let text = UnsafeRawBufferPointer(rebasing: text.prefix(Self.bytesMax - bytes))

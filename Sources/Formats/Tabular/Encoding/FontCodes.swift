@@ -2,7 +2,7 @@
 /// as its byte, or as the character for which a program of Windows took that byte, in UTF-8.
 ///
 /// The two cannot be confused. No Vietnamese word in TCVN3 or VNI has two codes side by side that are a character of
-/// Windows in UTF-8. A few have with a quotation mark behind them, `nghị”`, and there they are one of other alphabets.
+/// Windows in UTF-8. A few have with a quotation mark after them, `nghị”`, and there they are one of other alphabets.
 struct FontCodes: Sendable {
     /// The beginning of what may be a character in UTF-8: its first byte is the lowest.
     private var held: UInt32 = 0
@@ -47,7 +47,7 @@ struct FontCodes: Sendable {
         use(code)
     }
 
-    /// Gives the codes that looked like the beginning of a character, and were none.
+    /// Passes on the codes that looked like the beginning of a character, and were none.
     mutating func finish(_ use: (UInt8?) -> Void) {
         for place in 0..<heldCount { use(UInt8(truncatingIfNeeded: held >> UInt32(8 * place))) }
         (held, heldCount, scalar) = (0, 0, 0)

@@ -2,8 +2,8 @@
 /// codes may be bytes, or characters in UTF-8 (`FontCodes`).
 ///
 /// TCVN3 has capitals of ă, â, đ, ê, ô, ơ and ư only. All others have the codes of the small letters, and fonts of
-/// capitals such as .VnTimeH show them as capitals. The font is not in the text, so these letters come out small: `Ý Yên`
-/// as `ý Yên`, and `HÀ NỘI` as `Hà NộI`.
+/// capitals such as .VnTimeH show them as capitals. The font is not in the text, so these letters come out small:
+/// `Ý Yên` as `ý Yên`, and `HÀ NỘI` as `Hà NộI`.
 struct FontDecoder: LetterDecoder {
     enum Font { case tcvn3, vni }
 
@@ -34,7 +34,7 @@ struct FontDecoder: LetterDecoder {
 
     private static func addVNI(_ code: UInt8?, _ letter: inout HeldLetter, _ out: inout [UInt8]) {
         guard let code else { return letter.take(UTF8Scalar.invalid, into: &out) }
-        // Fonts have small marks for small letters. Capitals stand with either.
+        // Fonts have small marks for small letters. Capitals appear with either.
         let fits = code >= 0xE0 || letter.isCapital
         if fits, let marks = FontLetters.vniMarks(code), letter.add(marks: marks) { return }
         letter.take(FontLetters.vni(code), into: &out)

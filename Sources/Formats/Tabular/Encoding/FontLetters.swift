@@ -7,27 +7,27 @@ enum FontLetters {
     /// The letter or sign of a code of VNI; `UTF8Scalar.invalid` for marks and where it has none.
     static func vni(_ code: UInt8) -> UInt32 { code < 0x80 ? UInt32(code) : vniUpper[Int(code) - 0x80] }
 
-    /// The combining marks that a code of VNI sets on the letter before it, the second perhaps 0. Small and capital marks
-    /// are the same ones.
+    /// The combining marks that a code of VNI sets on the letter before it, the second perhaps 0. Small and capital
+    /// marks are the same ones.
     static func vniMarks(_ code: UInt8) -> (UInt32, UInt32)? {
         guard code >= 0xC0 else { return nil }
         let marks = vniMarks[Int(code & 0x1F)]
         return marks.0 == 0 ? nil : marks
     }
 
-    /// From 0xA1 on.
+    /// The characters of TCVN3 from 0xA1 on.
     private static let tcvn3Letters = """
         ĂÂÊÔƠƯĐăâêôơưđ¯°±²³´àảãáạºằẳẵắ¿______ặầẩẫấậè_ẻẽéẹềểễếệìỉ___ĩíịò_ỏõóọồổỗốộờởỡớợù_ủũúụừửữứựỳỷỹýỵ_
         """
     private static let tcvn3Upper = signs(to: 0xA1) + scalars(tcvn3Letters)
 
-    /// From 0xC0 on.
+    /// The characters of VNI from 0xC0 on.
     private static let vniLetters = """
         ______Ỉ_____ÌÍỴ__ĐỊĨƠ_Ư×______________ỉ_____ìíỵ__địĩơ_ư÷________
         """
     private static let vniUpper = signs(to: 0xC0) + scalars(vniLetters)
 
-    /// By the lower five bits of the code: à á â ã ä å, è é ê ë, ï, õ, ø ù ú û ü.
+    /// The marks, by the lower five bits of the code: à á â ã ä å, è é ê ë, ï, õ, ø ù ú û ü.
     private static let vniMarks: [(UInt32, UInt32)] = {
         let (grave, hook, tilde, acute, dot) = (
             UInt32(0x300), UInt32(0x309), UInt32(0x303), UInt32(0x301), UInt32(0x323)

@@ -1,6 +1,6 @@
 /// The last vowel of a text, held back because marks may follow that belong to it.
 struct HeldLetter: Sendable {
-    /// 0 if there is none.
+    /// The held vowel; 0 if there is none.
     private var scalar: UInt32 = 0
 
     /// Writes what was held back, and the character too unless it is a vowel.

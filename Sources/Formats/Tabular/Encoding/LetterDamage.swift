@@ -10,8 +10,9 @@ package enum LetterDamage: Sendable, Equatable {
     /// What happened to one text, such as a cell; nil if it looks right.
     ///
     /// A text is suspect if one of its words with accents is no Vietnamese syllable, and if all are once it is read in
-    /// another way. Names of minorities and loanwords are no syllables either way. Costs one pass over the text, and less
-    /// if a letter stands in it that no damage makes, as most Vietnamese letters; only texts with odd words cost more.
+    /// another way. Names of minorities and loanwords are no syllables either way. Costs one pass over the text, and
+    /// less if a letter appears in it that no damage makes, as most Vietnamese letters; only texts with odd words cost
+    /// more.
     package static func of(_ text: UnsafeRawBufferPointer) -> LetterDamage? {
         let content = Content(text)
         if content.hasQuestionMark, LostLetters.areIn(text) { return .questionMarks }
@@ -47,8 +48,8 @@ package enum LetterDamage: Sendable, Equatable {
         return room.withUnsafeBytes { AccentedWords($0) }
     }
 
-    /// Whether each character is one that a program puts for a byte of another encoding; nil if not. True if these bytes
-    /// are UTF-8: in a good text hardly a letter has the right sign behind it.
+    /// Whether each character is one that a program puts for a byte of another encoding; nil if not. True if these
+    /// bytes are UTF-8: in a good text hardly a letter has the right sign after it.
     private static func couldBeMisread(_ text: UnsafeRawBufferPointer) -> Bool? {
         var isUTF8 = true
         /// How many more bytes the character has that the bytes make.
@@ -75,8 +76,8 @@ package enum LetterDamage: Sendable, Equatable {
         return isUTF8 && missing == 0
     }
 
-    /// The byte for which a program put the character. Of the letters that Windows-1258 has instead of 1252's only those
-    /// two count with which letters in UTF-8 begin: the others stand in most good texts.
+    /// The byte for which a program put the character. Of the letters that Windows-1258 has instead of 1252's only
+    /// those two count with which letters in UTF-8 begin: the others appear in most good texts.
     @inline(__always)
     private static func byte(for scalar: UInt32) -> UInt8? {
         switch scalar {
@@ -100,7 +101,8 @@ package enum LetterDamage: Sendable, Equatable {
                 let bytes = text.loadUnaligned(fromByteOffset: place, as: UInt64.self)
                 let unlike = bytes ^ (lowest * 0x3F)
                 high |= bytes
-                // The highest bit of each byte that is a question mark; perhaps of one above it, which is looked at again.
+                // The highest bit of each byte that is a question mark; perhaps of one above it, which is examined
+                // again.
                 marks |= (unlike &- lowest) & ~unlike
                 place += 8
             }

@@ -1,9 +1,9 @@
 /// Finds question marks that stand for letters which an encoding did not have: `N?i` for `Nội`.
 ///
-/// A word is damaged if Vietnamese letters in the places of its question marks make a syllable of it. Ordinary questions,
-/// also without a blank behind them, and addresses such as `a?b=c` are not taken for damage.
+/// A word is damaged if Vietnamese letters instead of its question marks make a syllable of it. Ordinary questions,
+/// also without a blank after them, and addresses such as `a?b=c` are not taken for damage.
 enum LostLetters {
-    /// Bounds of time: words with question marks that are looked at, and what one of them may have.
+    /// Bounds on the work: the most words with question marks that are examined, and what one of them may have.
     private static let wordsMax = 64
     private static let marksMax = 2
     private static let wordBytesMax = 16
@@ -32,8 +32,8 @@ enum LostLetters {
         guard word.count <= wordBytesMax, word.count(where: { $0 == mark }) <= marksMax else { return false }
         if word.first == mark, word.count < 3 { return false }
         if word.last == mark {
-            // Behind a whole word it asks. Behind an initial it stands for a vowel, as in `Phú Th?`; but a question may end
-            // with an abbreviation.
+            // After a whole word it ends a question. After an initial it stands for a vowel, as in `Phú Th?`; but a
+            // question may end with an abbreviation.
             let initial = word.dropLast()
             let isAbbreviation = initial.count < 2 || initial.last.map { $0 < 0x60 } ?? true
             guard endsChunk, !(endsText && isAbbreviation), initial.allSatisfy(isConsonant) || isQu(initial) else {
@@ -49,7 +49,7 @@ enum LostLetters {
         initial.count == 2 && initial.first.map { $0 | 0x20 } == 0x71 && initial.last.map { $0 | 0x20 } == 0x75
     }
 
-    /// Whether some letters in the places of the question marks make a syllable.
+    /// Whether some letters instead of the question marks make a syllable.
     private static func completes(_ parts: SyllableParts, _ word: UnsafeRawBufferPointer, from start: Int) -> Bool {
         var parts = parts
         var place = start
@@ -80,7 +80,7 @@ extension UInt8 {
 }
 
 extension UnsafeRawBufferPointer {
-    /// The next bytes side by side that all are such ones; nil if none are left. Puts `place` behind them.
+    /// The next run of bytes that satisfy `isSuch`; nil if none is left. Moves `place` past it.
     func nextRun(from place: inout Int, where isSuch: (UInt8) -> Bool) -> UnsafeRawBufferPointer? {
         while place < count, !isSuch(self[place]) { place += 1 }
         let start = place

@@ -1,5 +1,5 @@
 /// Which initials, vowels and finals make a Vietnamese syllable, as tables of 12 KB. The lists are those of school
-/// grammars; all words of the dictionary Viet74K that have one syllable were held against them.
+/// grammars; all words of the dictionary Viet74K that have one syllable were checked against them.
 struct SyllableRules: Sendable {
     static let shared = SyllableRules()
 
@@ -13,13 +13,13 @@ struct SyllableRules: Sendable {
     static let u: UInt32 = 10
     static let iê: UInt32 = 6 << 4 | 5
 
-    /// Initials that stand before e, ê, i and y; those before all other vowels. A g before i is as in `gì`.
+    /// Initials that appear before e, ê, i and y; those before all other vowels. A g before i is as in `gì`.
     private static let frontInitials = "b ch d đ gh h k kh l m n ngh nh p ph r s t th tr v x"
     private static let backInitials = "b c ch d đ g h k kh l m n ng nh p ph r s t th tr v x"
     private static let finals = ["", "c", "ch", "p", "t", "m", "n", "ng", "nh", "k"]
     /// The first finals of the list, but for the empty one, end a syllable abruptly: it has the tone sắc or nặng.
     private static let stops = 1...4
-    /// With the `ăk` of Đắk Lắk, which stands in so many names that it counts as Vietnamese.
+    /// With the `ăk` of Đắk Lắk, which appears in so many names that it counts as Vietnamese.
     private static let rhymes = """
         a ac ach ai am an ang anh ao ap at au ay ăc ăk ăm ăn ăng ăp ăt âc âm ân âng âp ât âu ây
         e ec em en eng eo ep et ê êch êm ên ênh êp êt êu
@@ -31,10 +31,10 @@ struct SyllableRules: Sendable {
         y ych yn ynh yp yt yêm yên yêng yêt yêu
         """
 
-    /// For one or two consonants, before which vowels they stand, and, from bit 4 on, their place among the finals.
+    /// For one or two consonants: the vowels that they may precede and, from bit 4 on, their index among the finals.
     private var consonants = [UInt8](repeating: 0, count: 1024)
-    /// For up to three vowels: a bit for each final; from bit 10 on, the places of a tone mark without a final, from bit
-    /// 13 on those with one.
+    /// For up to three vowels: a bit for each final; from bit 10 on, the positions of a tone mark without a final, from
+    /// bit 13 on those with one.
     private var vowels = [UInt16](repeating: 0, count: 4096)
     private let ngh: UInt32
 
@@ -66,7 +66,7 @@ struct SyllableRules: Sendable {
         }
     }
 
-    /// A tone mark stands on the last of ă â ê ô ơ ư; else on the second of three vowels, and of two before a final;
+    /// A tone mark appears on the last of ă â ê ô ơ ư; else on the second of three vowels, and of two before a final;
     /// else on the first. `oa`, `oe` and `uy` without a final have it on either.
     private static func tonePlaces(_ vowels: UInt32) -> UInt16 {
         let letters = [8, 4, 0].map { vowels >> $0 & 15 }.drop { $0 == 0 }
@@ -80,7 +80,7 @@ struct SyllableRules: Sendable {
         return places.open << 10 | places.closed << 13
     }
 
-    /// Before which vowels the initial stands.
+    /// The vowels that the initial may precede.
     func initials(_ packed: UInt32) -> UInt8 {
         if packed == 0 { return Self.anyVowel }
         return packed < 1024 ? consonants[Int(packed)] & 3 : packed == ngh ? Self.beforeFrontVowel : 0

@@ -1,5 +1,5 @@
-/// Converts text to UTF-8, block by block; blocks may end anywhere. Whatever is no text in the encoding becomes the byte
-/// 0xFF, which UTF-8 does not have: nothing is dropped, and the cell that holds it is found wrong by whoever reads it.
+/// Converts text to UTF-8, block by block; blocks may end anywhere. Whatever is no text in the encoding becomes the
+/// byte 0xFF, which UTF-8 does not have: nothing is dropped, and the cell that holds it is rejected later.
 ///
 /// `utf8` passes through unchanged, valid or not. Vietnamese letters come out composed (NFC), but for those of a file
 /// that has them decomposed in UTF-8 or UTF-16.
@@ -8,7 +8,7 @@
 /// program put a character of Windows for each byte, `méc An L¹c`; or the bytes themselves. Both are read.
 package struct TextDecoder: Sendable {
     private var letters: any LetterDecoder
-    /// For letters of a font in a file of UTF-16.
+    /// The outer decoder, for letters of a font in a file of UTF-16.
     private var characters: UTF16Decoder?
     private var room: [UInt8] = []
 

@@ -3,21 +3,21 @@ package enum TextEncoding: String, CaseIterable, Sendable {
     case utf8 = "utf-8"
     case utf16LittleEndian = "utf-16le"
     case utf16BigEndian = "utf-16be"
-    /// Vietnamese Windows: a tone mark is a character of its own, behind its letter.
+    /// Vietnamese Windows: a tone mark is a character of its own, after its letter.
     case windows1258 = "windows-1258"
     /// Western Windows. It has no letter for most Vietnamese sounds: programs write a question mark instead.
     case windows1252 = "windows-1252"
     /// The fonts .VnTime, .VnArial and their like, also called ABC: one byte a letter.
     case tcvn3 = "tcvn3"
-    /// The fonts VNI-Times, VNI-Helve and their like: the marks stand behind the letter.
+    /// The fonts VNI-Times, VNI-Helve and their like: the marks appear after the letter.
     case vni
     /// UTF-8 that a program took for Windows-1252, Windows-1258 or Latin-1, and saved as UTF-8 once more.
     case utf8Twice = "utf-8-twice"
 
     /// The encoding that the first bytes of a file prove, and how many of them are a byte order mark, no text.
     ///
-    /// UTF-16 without a mark is found by its zero bytes, which no other text has. Nil if nothing is certain. At most the
-    /// first 4,096 bytes are looked at; the last of them may be cut off anywhere.
+    /// UTF-16 without a mark is found by its zero bytes, which no other text has. Nil if nothing is certain. At most
+    /// the first 4,096 bytes are examined; the last of them may be cut off anywhere.
     package static func certain(_ start: [UInt8]) -> (encoding: TextEncoding, markBytes: Int)? {
         if start.starts(with: [0xEF, 0xBB, 0xBF]) { return (.utf8, 3) }
         // UTF-32 begins like UTF-16, and is not read.
@@ -31,7 +31,7 @@ package enum TextEncoding: String, CaseIterable, Sendable {
         return nil
     }
 
-    /// Whether all of it is text as UTF-16, and a third of it ASCII. `high` is where the upper byte of a unit stands.
+    /// Whether all of it is text as UTF-16, and a third of it ASCII. `high` is the offset of a unit's upper byte.
     private static func isUTF16(_ bytes: ArraySlice<UInt8>, high: Int) -> Bool {
         var ascii = 0
         var awaitsLowSurrogate = false

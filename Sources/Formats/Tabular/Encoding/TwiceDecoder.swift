@@ -1,10 +1,10 @@
-/// Takes back that UTF-8 was read as text of Windows or Latin-1 and saved as UTF-8 once more: `Há»“ng VÃ¢n`.
+/// Repairs UTF-8 that was read as text of Windows or Latin-1 and saved as UTF-8 once more: `Há»“ng VÃ¢n`.
 ///
-/// Each character becomes the byte for which it was taken. Where these bytes are no UTF-8, the text is found wrong later:
-/// a letter that was right before, or the `à` of a text whose no-break spaces somebody made blanks.
+/// Each character becomes the byte for which it was taken. Where these bytes are no UTF-8, the text is found wrong
+/// later: a letter that was right before, or the `à` of a text whose no-break spaces a user made blanks.
 struct TwiceDecoder: LetterDecoder {
     private var codes = FontCodes()
-    /// How many bytes of a mark at the beginning were found, which somebody took for `ï»¿`. It goes.
+    /// How many bytes were found of a byte order mark that was misread as `ï»¿`. It is dropped.
     private var markBytes: Int? = 0
 
     mutating func decode(_ bytes: UnsafeRawBufferPointer, into out: inout [UInt8]) {

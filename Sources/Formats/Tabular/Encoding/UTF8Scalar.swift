@@ -1,11 +1,11 @@
 /// One character of a text in UTF-8.
 struct UTF8Scalar {
-    /// `invalid` where the bytes are no character.
+    /// The code point; `invalid` where the bytes are no character.
     let value: UInt32
     /// How many bytes it takes, at least one.
     let length: Int
 
-    /// Beyond all characters.
+    /// A value above all code points.
     static let invalid: UInt32 = 0x11_0000
 
     /// Reads the character that begins there.

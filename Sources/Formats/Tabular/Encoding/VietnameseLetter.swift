@@ -10,9 +10,10 @@ struct VietnameseLetter: Equatable, Sendable {
     /// A sign that TCVN3 has for a letter, such as µ for à.
     static let sign = VietnameseLetter(code: 31)
 
-    /// In the order of the alphabet, from 1 for a to 12 for y, then from 13 for b to 29 for x; 0, 30 and 31 as above.
+    /// The letter's number in the order of the alphabet, from 1 for a to 12 for y, then from 13 for b to 29 for x; 0,
+    /// 30 and 31 as above.
     var base: UInt8 { code & 31 }
-    /// None, huyền, hỏi, ngã, sắc, nặng: 0 to 5, the order of TCVN3's codes.
+    /// The tone: none, huyền, hỏi, ngã, sắc, nặng: 0 to 5, the order of TCVN3's codes.
     var tone: UInt8 { code >> 5 }
     var isVowel: Bool { (1...12).contains(base) }
 
@@ -72,7 +73,8 @@ struct VietnameseLetter: Equatable, Sendable {
         "AÀẢÃÁẠĂẰẲẴẮẶÂẦẨẪẤẬEÈẺẼÉẸÊỀỂỄẾỆIÌỈĨÍỊOÒỎÕÓỌÔỒỔỖỐỘƠỜỞỠỚỢUÙỦŨÚỤƯỪỬỮỨỰYỲỶỸÝỴ")
     static let consonants = scalars("bcdđghklmnpqrstvx")
 
-    /// The codes of a to z, from 1 on. They are needed most, and a literal of numbers needs no check whether it is made.
+    /// The codes of a to z, from 1 on. They are needed most, and a literal of numbers needs no check whether it is
+    /// made.
     private static let latin: [UInt8] = [
         0, 1, 13, 14, 15, 4, 30, 17, 18, 6, 30, 19, 20, 21, 22, 7, 23, 24, 25, 26, 27, 10, 28, 30, 29, 12, 30, 0, 0, 0,
         0, 0,
@@ -97,7 +99,7 @@ struct VietnameseLetter: Equatable, Sendable {
         }
         for (place, scalar) in consonants.enumerated() {
             set(scalar, UInt8(place) + 13)
-            // Đ stands before đ, all others 32 places before their small letter.
+            // Đ directly precedes đ. Every other capital is 32 code points before its small letter.
             set(scalar == 0x111 ? 0x110 : scalar - 32, UInt8(place) + 13)
         }
         // The Icelandic letter looks like Đ. Old keyboards type it, and Excel writes it where an encoding lacks Đ.

@@ -24,15 +24,15 @@ package enum VietnameseSyllable {
 
 /// Takes a word letter by letter, and says whether it is a syllable: an initial, one to three vowels, a final.
 struct SyllableParts {
-    /// The consonants before and behind the vowels, five bits each, and the vowels, four bits each.
+    /// The consonants before and after the vowels, five bits each, and the vowels, four bits each.
     private var initial: UInt32 = 0
     private var vowels: UInt32 = 0
     private var final: UInt32 = 0
     private var vowelCount: UInt32 = 0
     private var tone: UInt8 = 0
-    /// The vowel with the tone mark, from 0.
+    /// The index of the vowel with the tone mark, from 0.
     private var tonePlace: UInt32 = 0
-    /// Something that no syllable has.
+    /// Whether the word has something that no syllable has.
     private(set) var isForeign = false
 
     @inline(__always)
@@ -53,7 +53,7 @@ struct SyllableParts {
         }
     }
 
-    /// A combining mark on the last vowel.
+    /// Adds a combining mark on the last vowel.
     mutating func add(mark: UInt32) {
         let last = VietnameseLetter(base: UInt8(vowels & 15), tone: 0)
         guard vowels != 0, final == 0, let letter = last.adding(mark), letter.tone == 0 || tone == 0 else {

@@ -4,7 +4,8 @@ struct WindowsCharacters: Sendable {
     private let upper: [UInt32]
 
     static let western = WindowsCharacters(changes: [:], missing: [0x81, 0x8D, 0x8F, 0x90, 0x9D])
-    /// Without the letters that Vietnamese does not use, and with five tone marks, which stand behind their letter.
+    /// Code page 1258: without the letters that Vietnamese does not use, and with five tone marks, which appear after
+    /// their letter.
     static let vietnamese = WindowsCharacters(
         changes: vietnameseChanges, missing: [0x81, 0x8A, 0x8D, 0x8E, 0x8F, 0x90, 0x9A, 0x9D, 0x9E])
 
@@ -12,7 +13,8 @@ struct WindowsCharacters: Sendable {
         0xC3: 0x102, 0xCC: 0x300, 0xD0: 0x110, 0xD2: 0x309, 0xD5: 0x1A0, 0xDD: 0x1AF, 0xDE: 0x303, 0xE3: 0x103,
         0xEC: 0x301, 0xF0: 0x111, 0xF2: 0x323, 0xF5: 0x1A1, 0xFD: 0x1B0, 0xFE: 0x20AB,
     ]
-    /// 0x80 to 0x9F. Where code page 1252 has no character, programs take the control character of Latin-1.
+    /// The characters from 0x80 to 0x9F. Where code page 1252 has no character, programs take the control character of
+    /// Latin-1.
     private static let signs = "€\u{81}‚ƒ„…†‡ˆ‰Š‹Œ\u{8D}Ž\u{8F}\u{90}‘’“”•–—˜™š›œ\u{9D}žŸ".unicodeScalars.map(\.value)
 
     private init(changes: [UInt8: UInt32], missing: Set<UInt8>) {
@@ -22,7 +24,7 @@ struct WindowsCharacters: Sendable {
         }
     }
 
-    /// Nil for a byte that the page does not have.
+    /// The byte's character; nil for a byte that the page does not have.
     subscript(byte: UInt8) -> UInt32? {
         if byte < 0x80 { return UInt32(byte) }
         let scalar = upper[Int(byte) - 0x80]
@@ -31,7 +33,7 @@ struct WindowsCharacters: Sendable {
 
     /// The byte for which a program put this character, having taken it for text of either page or of Latin-1.
     ///
-    /// The pages never have one character in two places, so there is only one answer. Nil if there is none.
+    /// The pages never have one character at two codes, so there is only one answer. Nil if there is none.
     static func byte(of scalar: UInt32) -> UInt8? {
         switch scalar {
         case 0..<0x100: return UInt8(scalar)
@@ -42,7 +44,7 @@ struct WindowsCharacters: Sendable {
         }
     }
 
-    /// For U+0000 to U+03FF and U+2000 to U+21FF; 0 for none.
+    /// The bytes for U+0000 to U+03FF and U+2000 to U+21FF; 0 for none.
     private static let bytes: [UInt8] = {
         var bytes = [UInt8](repeating: 0, count: 0x600)
         func set(_ scalar: UInt32, _ byte: UInt8) {

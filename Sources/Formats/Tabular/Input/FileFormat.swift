@@ -1,4 +1,4 @@
-/// What is in a file, whatever it is called.
+/// A file's format, whatever its name says.
 package enum FileFormat: String, Sendable, CaseIterable {
     case csv
     /// Objects of JSON: one a line, one after the other, in a list, or in a list within an object.

@@ -1,6 +1,6 @@
 import Core
 
-/// Why a file is not read, or not any further: what stands where, and what settles it. It names no value of the file.
+/// Why a file is not read, or not any further: the fault, its location and the remedy. It names no value of the file.
 package struct FileRefusal: Error, Equatable, Sendable {
     /// The column's name; nil where it concerns a row or the file as a whole.
     package var column: String?

@@ -2,7 +2,8 @@ import Core
 import Glibc
 
 extension InputFile {
-    /// All bytes of a pipe, in a temporary file without a name below `TMPDIR` or `/var/tmp`, since `/tmp` may be memory.
+    /// All bytes of a pipe, in a temporary file without a name below `TMPDIR` or `/var/tmp`, since `/tmp` may be
+    /// memory.
     ///
     /// - Parameter tell: is called after each block with the bytes so far.
     package convenience init(

@@ -1,9 +1,9 @@
 import Core
 import Glibc
 
-/// The bytes of a file that is read more than once, and from any place. It must not change meanwhile: each read looks.
+/// A file that is read more than once, and from any offset. Each read checks that it has not changed.
 package final class InputFile: Sendable {
-    /// For messages: the path, or `standard input`.
+    /// The name for messages: the path, or `standard input`.
     package let name: String
     package let size: Int
     private let contents: Contents
@@ -47,8 +47,8 @@ package final class InputFile: Sendable {
 
     deinit { if case let .file(file, _) = contents { close(file) } }
 
-    /// Fills the room with the bytes from there on, and gives how many there were; fewer than there is room only at the
-    /// end. Throws if the file changed.
+    /// Fills the buffer from the offset on and returns the count, which is short only at the end. Throws if the file
+    /// changed.
     package func read(at offset: Int, into room: UnsafeMutableRawBufferPointer) throws(FileRefusal) -> Int {
         switch contents {
         case let .memory(bytes):
@@ -72,7 +72,7 @@ package final class InputFile: Sendable {
         }
     }
 
-    /// Up to so many bytes from there on.
+    /// Reads up to `count` bytes from the offset on.
     package func bytes(at offset: Int, count: Int) throws(FileRefusal) -> [UInt8] {
         var refusal: FileRefusal?
         let bytes = [UInt8](unsafeUninitializedCapacity: max(0, min(count, size - offset))) { room, filled in

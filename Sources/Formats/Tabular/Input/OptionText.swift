@@ -1,5 +1,5 @@
-/// A text with options of an import in it. These are written as `kho` takes them, `--decimal comma`, or as the parts of a
-/// form over HTTP, `decimal=comma`.
+/// A text with options of an import in it. These are written as `kho` takes them, `--decimal comma`, or as the parts of
+/// a form over HTTP, `decimal=comma`.
 package struct OptionText: Equatable, Sendable, ExpressibleByStringInterpolation {
     fileprivate enum Part: Equatable, Sendable {
         case text(String)
@@ -26,7 +26,7 @@ package struct OptionText: Equatable, Sendable, ExpressibleByStringInterpolation
         }
     }
 
-    /// For somebody at a terminal.
+    /// The text for a user at a terminal.
     package var commandLine: String {
         parts.reduce(into: "") { text, part in
             switch part {
@@ -36,7 +36,8 @@ package struct OptionText: Equatable, Sendable, ExpressibleByStringInterpolation
         }
     }
 
-    /// What follows an option's name, quoted where a shell needs that. A value in single quotation marks is left as it is.
+    /// What follows an option's name, quoted where a shell needs that. A value in single quotation marks is left as it
+    /// is.
     private static func argument(_ value: String) -> String {
         let (bytes, mark) = (value.utf8, UInt8(ascii: "'"))
         let lead = bytes.first == UInt8(ascii: "-") ? "=" : " "
@@ -50,7 +51,7 @@ package struct OptionText: Equatable, Sendable, ExpressibleByStringInterpolation
         return lead + "'" + parts.map { String(Substring($0)) }.joined(separator: #"'\''"#) + "'"
     }
 
-    /// For somebody who sends a form.
+    /// The text for a client that sends a form.
     package var form: String {
         parts.reduce(into: "") { text, part in
             switch part {

@@ -3,11 +3,11 @@ import Glibc
 
 /// How the text of a file is written.
 package struct TextForm: Equatable, Sendable {
-    /// Of the letters. Those of an old font may stand in a file of UTF-8 or UTF-16 as other letters.
+    /// The encoding of the letters. Those of an old font may appear as other letters in a file of UTF-8 or UTF-16.
     package var encoding = TextEncoding.utf8
-    /// Of the file, if its first bytes say it.
+    /// The file's encoding, if its first bytes prove it.
     package var certain: TextEncoding?
-    /// Bytes of the mark before the text.
+    /// The length of the byte order mark.
     package var start = 0
 
     package init() {}
@@ -25,7 +25,7 @@ package struct TextForm: Equatable, Sendable {
 package struct TextBlocks: ~Copyable {
     private enum Source {
         case file(InputFile)
-        /// Not closed here.
+        /// A descriptor that the caller closes.
         case stream(Int32, name: String)
     }
 

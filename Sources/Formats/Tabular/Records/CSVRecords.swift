@@ -6,7 +6,7 @@ import Records
 package struct CSVRecords: Sendable {
     /// What the records that are written so far had.
     package struct State: Sendable {
-        /// They say whether a point or a comma begins a fraction.
+        /// Whether these records prove the decimal separator.
         var provesForm = false
         /// Texts without an `Apostrophe` that a spreadsheet would take for formulas.
         var formulas = 0
@@ -20,7 +20,7 @@ package struct CSVRecords: Sendable {
     package init(_ columns: RecordColumns, _ dialect: CSVDialect = CSVDialect()) {
         self.columns = columns
         self.dialect = dialect
-        // A text may have to be written twice: as it is, then behind as many more quotation marks. In a list that is
+        // A text may have to be written twice: as it is, then after as many more quotation marks. In a list that is
         // written as JSON an escape takes six bytes for one.
         growth = columns.fields.contains { $0.kind == .list } ? 6 : 2
     }
@@ -63,7 +63,7 @@ package struct CSVRecords: Sendable {
 }
 
 extension TextOutput {
-    /// A key as text; hexadecimal digits behind `0x` where it is not UTF-8.
+    /// Writes a key as text; hexadecimal digits after `0x` where it is not UTF-8.
     fileprivate mutating func writeCell(
         key: UnsafeRawBufferPointer, _ dialect: CSVDialect, _ state: inout CSVRecords.State
     ) {
@@ -100,7 +100,7 @@ extension TextOutput {
         }
     }
 
-    /// A number that may have a fraction, with a decimal comma where the comma separates no cells.
+    /// Writes a number that may have a fraction, with a decimal comma where the comma separates no cells.
     @inline(__always)
     private mutating func writeNumber(
         _ separator: UInt8, _ isProven: inout Bool, _ number: (inout TextOutput) -> Void
@@ -117,8 +117,8 @@ extension TextOutput {
         if !isProven { isProven = proveForm(from: start) }
     }
 
-    /// Puts a number that could be thousands into quotation marks, by which an import knows that it is a fraction. Other
-    /// fractions say it themselves; so do dates, times and truth values, as only an own export writes them all.
+    /// Puts a number that could be thousands into quotation marks, by which an import knows that it is a fraction.
+    /// Other fractions say it themselves; so do dates, times and truth values, as only a Kho export writes them all.
     @inline(never)
     private mutating func proveForm(from start: UnsafeMutablePointer<UInt8>) -> Bool {
         let number = NumberText(UnsafeRawBufferPointer(start: start, count: end - start))
@@ -139,7 +139,7 @@ extension TextOutput {
         }
     }
 
-    /// The elements with `|` between them, or an array of JSON.
+    /// Writes the elements with `|` between them, or an array of JSON.
     private mutating func writeCell(
         list: UnsafeRawBufferPointer, _ dialect: CSVDialect, _ state: inout CSVRecords.State
     ) {
@@ -234,7 +234,7 @@ private struct FoundSigns {
     private var high: UInt64 = 0
     private var vietnamese: UInt64 = 0
 
-    /// The separator, a quotation mark or a line end.
+    /// Whether the text has the separator, a quotation mark or a line end.
     var hasSpecial: Bool { special != 0 }
     /// Letters are damaged in few ways, and none makes one that begins with 0xE1, as most Vietnamese texts have.
     var mayBeDamaged: Bool { questionMarks != 0 || vietnamese == 0 && high & 0x8080_8080_8080_8080 != 0 }

@@ -7,7 +7,7 @@ import Records
 /// `{"withheld":true}`.
 package struct JSONRecords: Sendable {
     private let fields: [FieldDefinition]
-    /// What stands before each value: `{"key":`, then `,"field":`.
+    /// What appears before each value: `{"key":`, then `,"field":`.
     private let names: [[UInt8]]
     private let namesBytes: Int
 
@@ -46,7 +46,7 @@ package struct JSONRecords: Sendable {
 }
 
 extension TextOutput {
-    /// A key as text; hexadecimal digits behind `0x` where it is not UTF-8.
+    /// Writes a key as text; hexadecimal digits after `0x` where it is not UTF-8.
     fileprivate mutating func writeJSON(key: UnsafeRawBufferPointer) {
         guard CellContent.isText(key) else {
             write("\"0x")

@@ -32,7 +32,7 @@ enum ListText {
             && (text.count > 4 || !Words.isNullOutsideTexts(text)) && Words.formulaText(text) == nil
     }
 
-    /// Without white space at an end and without what may separate elements, and not empty.
+    /// Whether the element is without white space at an end and without what may separate elements, and not empty.
     private static func isPlain(_ element: UnsafeRawBufferPointer) -> Bool {
         guard !element.isEmpty, element.trimmed.count == element.count else { return false }
         for byte in element

@@ -1,10 +1,11 @@
 /// Texts that an import would take for something else, or refuse: `NULL`, `#N/A`, `1.2E+11`, damaged letters. In CSV
-/// quotation marks around them, for which nothing else asks, say that they mean themselves.
+/// they are quoted, which makes them literal text.
 package enum MisreadText {
     /// Whether the text is one of these.
     package static func matches(_ text: UnsafeRawBufferPointer) -> Bool { isWord(text) || LetterDamage.of(text) != nil }
 
-    /// Whether it is one whatever its letters look like. For nearly all texts two bytes and the length say that it is not.
+    /// Whether the text is one of these, apart from damaged letters. Two bytes and the length rule out nearly all
+    /// texts.
     @inline(__always)
     static func isWord(_ text: UnsafeRawBufferPointer) -> Bool {
         guard let first = text.first, let last = text.last, first > 0x20, last > 0x20 else { return true }

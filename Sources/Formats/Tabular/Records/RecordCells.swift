@@ -12,7 +12,7 @@ package struct RecordColumns: Equatable, Sendable {
     }
 }
 
-/// What stands in a record's field, looked at where it lies.
+/// The content of a record's field, borrowed from the record's bytes.
 enum CellContent {
     case null, withheld, masked
     case bool(Bool)
@@ -25,7 +25,7 @@ enum CellContent {
     /// Well-formed UTF-8.
     case string(UnsafeRawBufferPointer)
     case bytes(UnsafeRawBufferPointer)
-    /// Each element a length of 2 bytes and as many of well-formed UTF-8.
+    /// Each element has a length of 2 bytes, and then that many bytes of well-formed UTF-8.
     case list(UnsafeRawBufferPointer)
 
     /// The most bytes that a value without a length of its own takes as text, with what is around it.
@@ -70,7 +70,7 @@ enum CellContent {
         TextRules.isPlain(RawSpan(_unsafeBytes: bytes)) || String(validating: bytes, as: UTF8.self) != nil
     }
 
-    /// Checks a list, and gives it without its count.
+    /// Checks a list, and returns it without its count.
     private static func elements(_ content: UnsafeRawBufferPointer) throws(RecordError) -> UnsafeRawBufferPointer {
         guard content.count >= 2 else { throw .malformed("list: cut off") }
         let count = Int(content[0]) << 8 | Int(content[1])

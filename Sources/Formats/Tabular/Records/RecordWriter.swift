@@ -33,7 +33,7 @@ package struct RecordWriter: ~Copyable {
             }
     }
 
-    /// Appends what stands before the first record.
+    /// Appends what appears before the first record.
     package mutating func begin(into out: inout [UInt8]) throws(RecordWriterError) {
         switch form {
         case let .csv(records): records.writeHeader(into: &out)
@@ -58,8 +58,8 @@ package struct RecordWriter: ~Copyable {
         if case let .workbook(records) = form { try records.write(record: record, key: key, into: &out) }
     }
 
-    /// Appends records from the front of a scan's batch, until none is left or `out` has `bytes` bytes or more. At least one
-    /// is written, if there is one. `rows` loses those that were written, also if this throws.
+    /// Appends records from the front of a scan's batch, until none is left or `out` has `bytes` bytes or more. At
+    /// least one is written, if there is one. `rows` loses those that were written, also if this throws.
     package mutating func write(
         _ rows: inout ArraySlice<ScanBatch.Row>, into out: inout [UInt8], until bytes: Int
     ) throws(RecordWriterError) {
@@ -70,7 +70,7 @@ package struct RecordWriter: ~Copyable {
         }
     }
 
-    /// Appends some of what stands behind the last record, 256 KB at most. False: that was all of it.
+    /// Appends up to 256 KB of what follows the last record. Returns false when nothing is left.
     package mutating func end(into out: inout [UInt8]) throws(RecordWriterError) -> Bool {
         guard case let .workbook(records) = form else { return false }
         return try records.end(into: &out)

@@ -5,7 +5,7 @@ import Records
 package enum RecordWriterError: Error, Equatable, Sendable, CustomStringConvertible {
     /// The bytes are no record of this key.
     case record(RecordError)
-    /// A workbook has no room for it. Says what is too large, and names no value.
+    /// A limit of workbooks is exceeded. The text says what is too large, and names no value.
     case limit(String)
     /// The texts of a workbook wait in a temporary file, which the system refuses.
     case temporaryFile(FileError)

@@ -70,7 +70,7 @@ extension CSVRows {
     private enum Outcome {
         case row(end: Int)
         case end
-        /// The row goes on behind the buffer.
+        /// The row continues beyond the buffer.
         case needsMore
         case refused(String)
     }
@@ -79,7 +79,7 @@ extension CSVRows {
     private struct Scan {
         let separator: UInt8
         let isStrict: Bool
-        /// Nothing comes behind the buffer.
+        /// Nothing comes after the buffer.
         let isLast: Bool
         /// Line ends that were passed.
         var lines = 0
@@ -137,7 +137,7 @@ extension CSVRows {
             return nil
         }
 
-        /// Takes a cell in quotation marks, and checks that it ends behind them. Nil if it does.
+        /// Takes a cell in quotation marks, and checks that it ends after them. Nil if it does.
         private mutating func quotedCell(
             _ text: UnsafeRawBufferPointer, _ mark: Int, _ place: inout Int, _ row: inout FileRow
         ) -> Outcome? {

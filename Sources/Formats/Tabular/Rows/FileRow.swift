@@ -1,15 +1,15 @@
-/// What a file says in one place: text, in UTF-8, and what is certain of it.
+/// One cell of a file: its text in UTF-8, and what is certain about its type.
 @usableFromInline package struct FileCell: Equatable, Sendable {
     @usableFromInline package enum Kind: UInt8, Sendable {
-        /// The file does not speak of this column here, as an object of JSON without the member.
+        /// The row lacks this column, as a JSON object may lack a member.
         case missing
         /// Expressly no value: JSON's null, an empty cell.
         case null
-        /// Typed by somebody, or written by a program in a notation that has to be found out.
+        /// Text that was typed by a user, or written by a program in a notation that has to be found out.
         case text
-        /// The same in quotation marks, which CSV needs only around separators, line ends and marks.
+        /// Text in quotation marks, which CSV needs only around separators, line ends and marks.
         case quoted
-        /// Certainly a text, as a string of JSON: where a text belongs it is just that.
+        /// Certainly a text, such as a JSON string. A text field takes it literally.
         case string
         /// A number of JSON or a workbook: digits with a point, perhaps an exponent, perhaps zeros in front.
         case number
@@ -30,7 +30,7 @@
     }
 
     @usableFromInline package var kind: Kind
-    /// Where its text stands among the row's bytes.
+    /// The offsets of the cell's text in the row's bytes.
     @usableFromInline package var start: Int
     @usableFromInline package var end: Int
 
@@ -43,7 +43,7 @@ package struct FileRow: Sendable {
     /// The line that it begins in, or the row's number in its sheet, from 1.
     package var line = 0
     package var cells: [FileCell] = []
-    /// The cells' texts, one behind the other.
+    /// The cells' texts, one after the other.
     package var bytes: [UInt8] = []
     /// Why this row alone cannot be read; the next one can.
     package var fault: String?

@@ -10,13 +10,14 @@ package struct JSONObjectCells {
     /// Starts without columns.
     package init() {}
 
-    /// Fills the row with the object's members. Gives what is wrong with the text, and then leaves the row without cells.
+    /// Fills the row with the object's members. Returns what is wrong with the text, and then leaves the row without
+    /// cells.
     package mutating func read(_ text: UnsafeRawBufferPointer, into row: inout FileRow) -> String? {
         for _ in names { row.cells.append(FileCell(kind: .missing, start: 0, end: 0)) }
         var cursor = TextCursor(text)
         if members(&cursor, &row) { return nil }
         row.cells.removeAll(keepingCapacity: true)
-        // Whoever reads JSON whole knows what is wrong with it.
+        // The full JSON reader names the fault.
         do throws(InputError) {
             guard try JSONReader.document(Array(text), file: "").members != nil else {
                 return "expected an object with members"

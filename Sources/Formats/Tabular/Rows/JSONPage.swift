@@ -1,4 +1,4 @@
-/// Tells an answer of an API that has only a part of its list.
+/// Recognises an API's answer that holds only one page of its list.
 enum JSONPage {
     private static let totals: Set = [
         "total", "count", "totalcount", "totalelements", "totalitems", "totalrecords", "totalrows", "totalresults",

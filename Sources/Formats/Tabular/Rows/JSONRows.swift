@@ -2,22 +2,22 @@ import Core
 
 /// Reads objects of JSON: one a line, or one after the other, in a list or without. Holds a block and an object.
 package final class JSONRows: RowReader {
-    /// Where the objects stand.
+    /// How the objects are arranged.
     package enum Layout: Equatable, Sendable {
-        /// One a line. A line that is wrong does not keep the next from being read.
+        /// One object a line. A line that is wrong does not keep the next from being read.
         case lines
-        /// With or without commas and line ends between them; the text before the first one is so many bytes long.
+        /// Objects with or without commas and line ends between them. `start` is the offset of the first.
         case sequence(start: Int)
-        /// The same between brackets, all of which must be closed.
+        /// Objects between brackets, all of which must be closed.
         case list(List)
     }
 
     package struct List: Equatable, Sendable {
-        /// Bytes up to and with the bracket that opens it.
+        /// The offset after the opening bracket.
         var start: Int
-        /// Objects around it.
+        /// The number of objects around the list.
         var depth: Int
-        /// It is an object, which has each record under a name.
+        /// The list is an object, which has each record under a name.
         package var isKeyed: Bool
         /// The member of each object that is the record; nil if the object is.
         package var member: String?
@@ -39,7 +39,7 @@ package final class JSONRows: RowReader {
     private var line = 1
     private var isEnded = false
     private var cells = JSONObjectCells()
-    /// Of the last object.
+    /// The number of the last object.
     private var number = 0
 
     private var objects = 0
@@ -129,7 +129,8 @@ package final class JSONRows: RowReader {
                 try fill()
                 continue
             }
-            // A whole list may stand in one line. Each object has a number of its own, by which an import knows how far it is.
+            // A whole list may appear in one line. Each object has a number of its own, by which an import knows how
+            // far it is.
             number = max(line, number + 1)
             objects += 1
             row.reset(line: number)
@@ -140,7 +141,7 @@ package final class JSONRows: RowReader {
         }
     }
 
-    /// Where the next object stands in the buffer; nil if it does not end there.
+    /// Where the next object appears in the buffer; nil if it does not end there.
     private func nextRange(isKeyed: Bool) throws(FileRefusal) -> Range<Int>? {
         let (range, isObject) = buffer.withUnsafeBytes { bytes -> (Range<Int>?, Bool) in
             var cursor = TextCursor(bytes)
@@ -175,7 +176,7 @@ package final class JSONRows: RowReader {
             remedy: "save or download the whole file again")
     }
 
-    /// Behind the list may stand other members of the objects around it, but no more records: nobody would read them.
+    /// Checks the text after the list. It may hold other members, but no more records, which would not be read.
     private func checkEnd(depth: Int) throws(FileRefusal) {
         while !isEnded { try fill() }
         // The brackets that are open.
@@ -226,7 +227,7 @@ package final class JSONRows: RowReader {
         return true
     }
 
-    /// Whether a member behind the list shows further records: in another list, or under their names as the first ones.
+    /// Whether a member after the list shows further records: in another list, or under their names as the first ones.
     private func isOfARecord(_ name: String, isListed: Bool) -> Bool {
         guard let role = role?(name) else { return isListed }
         if case let .list(list) = layout, list.isKeyed, role == .key { return true }

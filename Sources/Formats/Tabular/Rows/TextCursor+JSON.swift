@@ -28,7 +28,7 @@ extension TextCursor {
         return nil
     }
 
-    /// Takes a list or an object with all that is in it. What is inside is looked at by whoever wants it.
+    /// Skips an array or an object without validating its content.
     package mutating func skipNested() -> Bool {
         var depth = 0
         while position < text.count {
@@ -65,7 +65,8 @@ extension TextCursor {
         return cursor.next == UInt8(ascii: "{") ? cursor : nil
     }
 
-    /// The members of the object that begins here, as far as the text goes and is JSON, each with where its value begins.
+    /// The members of the object that begins here, as far as the text goes and is JSON, each with where its value
+    /// begins.
     package func members() -> [(name: String, value: TextCursor)] {
         var cursor = self
         var members: [(name: String, value: TextCursor)] = []

@@ -3,7 +3,8 @@ import JSON
 
 /// How the cells of CSV are written.
 package struct CSVDialect: Equatable, Sendable {
-    /// Between cells. With a semicolon numbers have a decimal comma, as spreadsheets write them where both are usual.
+    /// The character between cells. With a semicolon numbers have a decimal comma, as spreadsheets write them where
+    /// both are usual.
     package enum Separator: String, Sendable, CaseIterable {
         case comma = ","
         case semicolon = ";"
@@ -24,8 +25,8 @@ package struct CSVDialect: Equatable, Sendable {
     }
 }
 
-/// Rows as CSV (RFC 4180): a header, comma, CR LF. An empty cell is null; a text without letters is `""`, and one that
-/// an import would take for something else stands in quotation marks too.
+/// Rows as CSV (RFC 4180): a header, comma, CR LF. An empty cell is null; an empty text is `""`, and one that an import
+/// would take for something else appears in quotation marks too.
 package enum CSVWriter {
     /// The cell of a value that the reader may not see in this record; not the same as null. An import refuses it.
     package static let withheld = #"{"withheld":true}"#
@@ -49,7 +50,8 @@ package enum CSVWriter {
             text.utf8.contains { $0 == separator.byte || $0 == UInt8(ascii: "\"") || $0 == 0x0A || $0 == 0x0D }
             || Array(text.utf8).withUnsafeBytes { MisreadText.matches($0) }
         guard special else { return text }
-        // By scalars: to Swift a quotation mark and the combining mark behind it are one character, which is no quotation mark.
+        // By scalars: to Swift a quotation mark and the combining mark after it are one character, which is no
+        // quotation mark.
         var out = String.UnicodeScalarView()
         out.append("\"")
         for scalar in text.unicodeScalars {

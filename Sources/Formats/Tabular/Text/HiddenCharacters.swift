@@ -1,8 +1,8 @@
 import JSON
 
 extension String {
-    /// The text with everything escaped that a terminal would act on or not show: control characters and so ANSI's sequences,
-    /// bidi controls, invisible and unassigned characters. `\n`, `\t`, `\r` or `\u{1B}`.
+    /// The text with everything escaped that a terminal would act on or not show: control characters and so ANSI's
+    /// sequences, bidi controls, invisible and unassigned characters. `\n`, `\t`, `\r` or `\u{1B}`.
     package var showingHidden: String {
         if utf8.allSatisfy({ $0 >= 0x20 && $0 < 0x7F }) { return self }
         var out = String.UnicodeScalarView()

@@ -1,7 +1,7 @@
 import JSON
 import Records
 
-/// Writes text into memory that the caller has made large enough for its longest form: nothing here looks for room, which
+/// Writes text into memory that the caller has made large enough for its longest form: no write checks for space, which
 /// makes a record of 12 cells as CSV take 0.1 µs less.
 struct TextOutput {
     /// Where the next byte goes.
@@ -30,24 +30,24 @@ struct TextOutput {
         end += bytes.count
     }
 
-    /// A JSON string: at most `JSONEscaping.growthMax` bytes a byte, and two quotation marks.
+    /// Writes a JSON string: at most `JSONEscaping.growthMax` bytes a byte, and two quotation marks.
     mutating func writeJSON(text: UnsafeRawBufferPointer) { JSONEscaping.terminal.quote(text, at: &end) }
 
     /// Takes back what was written from there on.
     mutating func rewind(to start: UnsafeMutablePointer<UInt8>) { end = start }
 
-    /// Makes room for so many bytes behind what is written, for the caller to fill.
+    /// Skips `count` bytes, which the caller fills.
     mutating func skip(_ count: Int) { end += count }
 
     // MARK: Values, as `Value.text` has them
 
-    /// At most 20 bytes.
+    /// Writes at most 20 bytes.
     mutating func write(_ number: Int64) {
         if number < 0 { write(UInt8(ascii: "-")) }
         write(digits: number.magnitude)
     }
 
-    /// At least so many digits, at most 20.
+    /// Writes at least `width` digits, and at most 20.
     mutating func write(digits number: UInt64, atLeast width: Int = 1) {
         var count = 1
         var rest = number / 10
@@ -65,7 +65,7 @@ struct TextOutput {
         end += count
     }
 
-    /// At most 22 bytes if the scale is one that a field can have.
+    /// Writes at most 22 bytes if the scale is one that a field can have.
     mutating func write(_ number: DecimalValue) {
         guard number.scale > 0, number.scale <= 18 else { return write(number.text) }
         if number.unscaled < 0 { write(UInt8(ascii: "-")) }
@@ -78,7 +78,7 @@ struct TextOutput {
 
     private static let powers: [UInt64] = (0...18).map { (0..<$0).reduce(1) { power, _ in power * 10 } }
 
-    /// `YYYY-MM-DD`.
+    /// Writes `YYYY-MM-DD`.
     mutating func write(_ date: CalendarDate) {
         let (year, month, day) = date.components
         guard (0...9_999).contains(year) else { return write(date.text) }
@@ -89,7 +89,7 @@ struct TextOutput {
         write(digits: UInt64(day), atLeast: 2)
     }
 
-    /// `YYYY-MM-DDThh:mm:ssZ`, with milliseconds where there are any.
+    /// Writes `YYYY-MM-DDThh:mm:ssZ`, with milliseconds where there are any.
     mutating func write(timestamp milliseconds: Int64) {
         let day = milliseconds >= 0 ? milliseconds / 86_400_000 : (milliseconds + 1) / 86_400_000 - 1
         guard let narrow = Int32(exactly: day) else { return write(TimestampText.write(milliseconds)) }
@@ -108,7 +108,7 @@ struct TextOutput {
         write(UInt8(ascii: "Z"))
     }
 
-    /// Two lower-case digits a byte.
+    /// Writes two lower-case digits a byte.
     mutating func write(hexadecimal bytes: UnsafeRawBufferPointer) {
         func digit(_ value: UInt8) -> UInt8 { value + (value < 10 ? UInt8(ascii: "0") : UInt8(ascii: "a") - 10) }
         for byte in bytes {

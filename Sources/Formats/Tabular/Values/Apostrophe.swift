@@ -28,7 +28,7 @@
         byte == UInt8(ascii: "=") || byte == UInt8(ascii: "+") || byte == UInt8(ascii: "-") || byte == UInt8(ascii: "@")
     }
 
-    /// A code, a telephone number, a number or a date.
+    /// Whether the text looks like a code, a telephone number, a number or a date.
     @inlinable static func isDigits(_ text: Slice<UnsafeRawBufferPointer>) -> Bool {
         text.first?.decimalDigit != nil && text.allSatisfy { $0.decimalDigit != nil || " .,-/:".utf8.contains($0) }
     }

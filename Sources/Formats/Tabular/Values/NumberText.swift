@@ -1,4 +1,4 @@
-/// Which sign stands before a number's fraction. The other one may group its digits.
+/// The decimal separator of a number. The other character may group its digits.
 @usableFromInline package enum DecimalSign: String, Sendable, CaseIterable {
     case point, comma
 
@@ -12,19 +12,19 @@
 
 /// How a text can be read as a number: `1,250.5`, `1.250,5` and `1 250,5` in one way, `1.250` in two.
 @usableFromInline package struct NumberText {
-    /// Whether it is a number if the point is the decimal sign.
+    /// Whether the text is a number with a decimal point.
     @usableFromInline package private(set) var fitsPoint = false
-    /// Whether it is one if the comma is.
+    /// Whether the text is a number with a decimal comma.
     @usableFromInline package private(set) var fitsComma = false
     /// Whether a point or a comma is in it, so that two readings give two numbers.
     @usableFromInline package private(set) var hasSign = false
-    /// The last sign, if it is a point or a comma.
+    /// The last separator, if it is a point or a comma.
     package private(set) var lastSign: DecimalSign?
-    /// Digits before the first sign, or all of them.
+    /// Digits before the first separator, or all of them.
     package private(set) var leadingDigits = 0
-    /// Digits behind the last sign.
+    /// Digits after the last separator.
     package private(set) var places = 0
-    /// `1.2E+11`, as spreadsheets show numbers for which a cell is too narrow.
+    /// Whether the text is like `1.2E+11`, as spreadsheets show numbers for which a cell is too narrow.
     package private(set) var hasExponent = false
 
     /// Whether either reading fits.
@@ -43,7 +43,7 @@
         leadingDigits = cursor.digits().count
         var digits = leadingDigits
         var (marks, first, last) = (0, Mark.blank, Mark.blank)
-        // Whether all but the last mark are of one kind, with three digits behind each.
+        // Whether all but the last mark are of one kind, with three digits after each.
         var isGrouped = true
         while let mark = Mark(&cursor) {
             if marks == 0 { first = mark } else { isGrouped = isGrouped && digits == 3 && last == first }
@@ -86,7 +86,7 @@
 
     // MARK: Parts
 
-    /// What may stand between digits. Blanks may be no-break and narrow ones.
+    /// What may appear between digits. Blanks may be no-break and narrow ones.
     private enum Mark {
         case point, comma, blank
 
@@ -111,7 +111,7 @@
         return cursor.take(UInt8(ascii: "-")) || cursor.take("\u{2212}")
     }
 
-    /// False for an exponent without digits.
+    /// Takes an optional exponent. Returns false if it has no digits.
     private static func exponent(_ cursor: inout TextCursor, _ isThere: inout Bool) -> Bool {
         guard cursor.take(UInt8(ascii: "e")) || cursor.take(UInt8(ascii: "E")) else { return true }
         isThere = true

@@ -1,4 +1,4 @@
-/// Looks at a text's bytes one after the other.
+/// Reads a text's bytes one after the other.
 @usableFromInline package struct TextCursor {
     /// The borrowed bytes.
     @usableFromInline package let text: UnsafeRawBufferPointer
@@ -30,7 +30,7 @@
         return true
     }
 
-    /// Takes decimal digits and gives their number and, of up to 18, what they write.
+    /// Takes decimal digits. Returns their count, and their value if there are at most 18.
     @inlinable @inline(__always)
     package mutating func digits() -> (count: Int, value: Int) {
         let start = position
@@ -51,7 +51,7 @@
 }
 
 extension UnsafeRawBufferPointer {
-    /// Without white space at both ends: blanks of every width, line ends, and marks that nobody sees.
+    /// The text without white space at its ends: spaces of every width, line ends and invisible characters.
     @inlinable package var trimmed: UnsafeRawBufferPointer {
         var (start, end) = (0, count)
         while start < end {

@@ -1,19 +1,19 @@
 /// Words that stand for something else in a cell. All are compared as bytes.
 @usableFromInline package enum Words {
-    /// What databases write for no value, in any field.
+    /// Whether the text is what databases write for no value, in any field.
     @inlinable package static func isNull(_ text: UnsafeRawBufferPointer) -> Bool {
         (text.count == 4 || text.count == 2) && text[0] > 0x39 && isOne(text, of: ["NULL", "null", "Null", "\\N"])
     }
 
-    /// What programs and people write for no value where a number, a date or a truth value belongs. In a text it may be
-    /// one: provinces are abbreviated so.
+    /// Whether the text is what programs and people write for no value where a number, a date or a truth value belongs.
+    /// In a text it may be one: provinces are abbreviated so.
     @inlinable package static func isNullOutsideTexts(_ text: UnsafeRawBufferPointer) -> Bool {
         guard text.count > 0, text.count <= 4, text[0] | 0x20 == UInt8(ascii: "n") || text[0] == 0x2D || text[0] == 0xE2
         else { return false }
         return isOne(text, of: ["NA", "N/A", "n/a", "NaN", "nan", "None", "-", "–", "—"])
     }
 
-    /// What a spreadsheet shows instead of a value that it could not compute, or has no room for.
+    /// Whether the text is what a spreadsheet shows for a value that it cannot compute or fit into the cell.
     @inlinable package static func isError(_ text: UnsafeRawBufferPointer) -> Bool {
         guard text.count >= 3, text[0] == UInt8(ascii: "#") else { return false }
         return text.allSatisfy { $0 == UInt8(ascii: "#") }
@@ -33,7 +33,8 @@
         }
     }
 
-    /// What stands between the marks of `="00123"`, as people write a text so that a spreadsheet keeps its zeros.
+    /// The text between the quotation marks of `="00123"`, as people write a text so that a spreadsheet keeps its
+    /// zeros.
     @inlinable package static func formulaText(_ text: UnsafeRawBufferPointer) -> UnsafeRawBufferPointer? {
         guard text.count >= 3, text[0] == UInt8(ascii: "="), text[1] == 0x22, text[text.count - 1] == 0x22 else {
             return nil
@@ -42,7 +43,7 @@
         return inner.contains(0x22) ? nil : inner
     }
 
-    /// `1.2E+11` as spreadsheets write a number of many digits: the last ones are lost.
+    /// Whether the text is like `1.2E+11`, a long number whose last digits a spreadsheet has dropped.
     @inlinable package static func isShortenedNumber(_ text: UnsafeRawBufferPointer) -> Bool {
         guard text.count >= 5, text.count <= 24, text[text.count - 1] &- 0x30 < 10, text[0] &- 0x30 < 10 else {
             return false

@@ -26,9 +26,9 @@ package struct PrintedSheet: Sendable {
         case cells([Cell]), total([Cell])
     }
 
-    /// Any text: the workbook shortens it and makes it unique.
+    /// The sheet's name. The workbook shortens it and makes it unique.
     package var name: String
-    /// Of the columns, in characters; 1 to 702 of them.
+    /// The widths of the columns, in characters; 1 to 702 of them.
     package var widths: [Int]
     package var rows: [Row]
     package var isLandscape: Bool
@@ -106,7 +106,8 @@ package struct PrintedSheet: Sendable {
         }
     }
 
-    /// In points, of which Excel allows 409. Excel fits no merged row to its text, and LibreOffice not every other.
+    /// The row's height in points, of which Excel allows 409. Excel fits no merged row to its text, and LibreOffice not
+    /// every other.
     private func height(of row: Row) -> Int {
         var (points, lines) = (15, 1)
         switch row {
@@ -126,7 +127,8 @@ package struct PrintedSheet: Sendable {
         return min(409, lines * points + 2)
     }
 
-    /// Of a text that is broken at spaces; rather too many. A width counts digits, and a capital takes up to 1.5.
+    /// A high estimate of the lines of a text that is wrapped at spaces. A width counts digits, and a capital takes up
+    /// to 1.5.
     private static func lines(of text: String, width: Int) -> Int {
         let room = 2 * max(1, width)
         var lines = 0

@@ -37,8 +37,8 @@ package enum PrintedWorkbook {
         try container.end(into: &out)
     }
 
-    /// Excel wants at most 31 units of UTF-16, few signs, and names that differ in more than case. What is left here
-    /// needs no escape in XML or in a reference.
+    /// Excel wants at most 31 units of UTF-16, few special characters, and names that differ in more than case. What is
+    /// left here needs no escape in XML or in a reference.
     static func names(of sheets: [PrintedSheet]) -> [String] {
         var used: Set<String> = ["", "history"]
         return sheets.map { sheet in

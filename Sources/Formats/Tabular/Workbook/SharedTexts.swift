@@ -10,7 +10,7 @@ struct SharedTexts: ~Copyable {
     private var waiting = Spool()
     private var count = 0
     private var recent = RecentTexts()
-    /// One of them was longer than a cell may be, and was left out.
+    /// A text was longer than a cell may be, and was left out.
     private(set) var hasTooLong = false
     /// What else keeps the workbook from going on.
     private(set) var failure: RecordWriterError?
@@ -49,7 +49,7 @@ struct SharedTexts: ~Copyable {
 
     mutating func number(of text: String) -> Int { Array(text.utf8).withUnsafeBytes { number(of: $0) } }
 
-    /// Ends the part, whose bytes `next` gives from then on.
+    /// Ends the part, whose bytes `next` returns from then on.
     mutating func finish() -> Deflater.Summary {
         xml += Array("</sst>".utf8)
         flush()
@@ -84,7 +84,7 @@ struct SharedTexts: ~Copyable {
 /// Short texts that were written lately, such as codes: each is written once, or seldom more often.
 private struct RecentTexts {
     private static let slots = 1 << 12
-    /// A length and as many bytes.
+    /// A slot holds a length and that many bytes.
     private static let slotBytes = 32
     private var texts = [UInt8](repeating: 0, count: slots * slotBytes)
     private var numbers = [Int](repeating: -1, count: slots)
@@ -108,7 +108,7 @@ private struct RecentTexts {
         }
     }
 
-    /// By FNV-1a.
+    /// The text's slot, by FNV-1a.
     private static func slot(of text: UnsafeRawBufferPointer) -> Int {
         let hash = text.reduce(0xCBF2_9CE4_8422_2325 as UInt64) { ($0 ^ UInt64($1)) &* 0x100_0000_01B3 }
         return Int(truncatingIfNeeded: hash >> 20) & (slots - 1)
@@ -116,7 +116,7 @@ private struct RecentTexts {
 }
 
 extension UnsafeRawBufferPointer {
-    /// Whether a cell of Excel has room for the text: it counts UTF-16's units.
+    /// Whether the text fits into a cell of Excel, which counts units of UTF-16.
     fileprivate var fitsCell: Bool {
         // No character has more units than bytes.
         if count <= WorkbookLimits.cellCharacters { return true }
@@ -126,7 +126,7 @@ extension UnsafeRawBufferPointer {
 }
 
 extension TextOutput {
-    /// Text between XML's marks. What XML does not allow is written as Excel does, `_x000B_`, and so is the first
+    /// Writes text between XML tags. What XML does not allow is written as Excel does, `_x000B_`, and so is the first
     /// character of a text that looks like that.
     ///
     /// - Parameter text: well-formed UTF-8.

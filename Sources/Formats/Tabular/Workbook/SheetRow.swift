@@ -7,7 +7,7 @@ struct SheetRow {
     private let number: UInt64
     private var column = 0
 
-    /// Room that each cell needs, and the row itself twice as much.
+    /// The bytes to reserve for each cell. The row itself needs twice as many.
     static let cellBytes = 96
 
     init(_ start: UnsafeMutablePointer<UInt8>, number: Int) {
@@ -27,7 +27,7 @@ struct SheetRow {
         out.write(#"">"#)
     }
 
-    /// Ends the row; where it ends.
+    /// Ends the row and returns the address after it.
     mutating func end() -> UnsafeMutablePointer<UInt8> {
         out.write("</row>")
         return out.end
@@ -47,13 +47,13 @@ struct SheetRow {
         out.write("/>")
     }
 
-    /// Well-formed UTF-8.
+    /// Writes a text of well-formed UTF-8.
     private mutating func write(_ text: UnsafeRawBufferPointer, _ texts: inout SharedTexts) {
         // Excel shows a long text in the format Text as #####.
         write(text: texts.number(of: text), text.count > 255 ? .general : .text)
     }
 
-    /// A key as text; hexadecimal digits behind `0x` where it is not UTF-8.
+    /// Writes a key as text; hexadecimal digits after `0x` where it is not UTF-8.
     mutating func write(key: UnsafeRawBufferPointer, _ texts: inout SharedTexts) {
         guard CellContent.isText(key) else { return write(text: texts.number(of: "0x" + Hex.encode(Array(key)))) }
         write(key, &texts)
@@ -88,7 +88,7 @@ struct SheetRow {
         }
     }
 
-    /// Milliseconds since 1970, as the clock shows them in Vietnam.
+    /// Writes milliseconds since 1970, as the clock shows them in Vietnam.
     mutating func write(time: Int64, _ texts: inout SharedTexts) {
         let local = time.addingReportingOverflow(LocalDay.zoneMilliseconds).partialValue
         let rest = ((local % 86_400_000) + 86_400_000) % 86_400_000

@@ -1,10 +1,11 @@
-/// The most that goes into a workbook. What is more is an error, and never cut.
+/// The limits of a workbook. Exceeding one is an error; nothing is truncated.
 package enum WorkbookLimits {
     /// A sheet of Excel has 1,048,576 rows, and one is the header.
     package static let records = 1_048_575
-    /// Of a part and of the container: a number of 32 bits without its greatest value, which stands for ZIP64.
+    /// The most bytes of a part and of the container: a number of 32 bits without its greatest value, which stands for
+    /// ZIP64.
     static let bytes = Int(UInt32.max) - 1
-    /// In units of UTF-16.
+    /// The longest text of a cell, in units of UTF-16.
     package static let cellCharacters = 32_767
     /// Digits of a number: Excel drops more.
     static let digits = 15
@@ -21,7 +22,7 @@ enum WorkbookParts {
     /// What comes before the first sheet of an export.
     static let exportHead = head(sheets: ["Dữ liệu", "Nguồn"], styles: styles)
 
-    /// The part of the sheet at this place, from 0.
+    /// The part of the sheet at this index, from 0.
     static func sheet(at place: Int) -> String { "xl/worksheets/sheet\(place + 1).xml" }
 
     /// What comes before the first sheet.
@@ -112,7 +113,7 @@ enum CellStyle {
     /// In a `PrintedWorkbook`, whose list of styles has these after `header`.
     case printed(PrintedStyle)
 
-    /// The place in the workbook's list of styles.
+    /// The index in the workbook's list of styles.
     var number: Int {
         switch self {
         case .general: 0
@@ -127,7 +128,7 @@ enum CellStyle {
         }
     }
 
-    /// By this code, which nobody else has a reason to write, an import knows these numbers. Of others it takes 15 digits,
-    /// as Excel shows them: the rest of 0.30000000000000004 only says that it was computed.
+    /// By this code, which nobody else has a reason to write, an import knows these numbers. Of others it takes 15
+    /// digits, as Excel shows them: the rest of 0.30000000000000004 only says that it was computed.
     static let allDigitsCode = "General;-General"
 }

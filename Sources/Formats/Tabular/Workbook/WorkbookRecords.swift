@@ -14,7 +14,7 @@ final class WorkbookRecords {
     private var texts: SharedTexts
     /// The sheet's next bytes.
     private var sheet: [UInt8] = []
-    /// Of the first sheet, with its header.
+    /// The rows of the first sheet, with its header.
     private var rows = 0
     /// What the container says of the texts; nil as long as there are more to come.
     private var textsSummary: Deflater.Summary?
@@ -82,7 +82,7 @@ final class WorkbookRecords {
         if sheet.count >= WorkbookLimits.pieceBytes { try flush(into: &out) }
     }
 
-    /// Appends a piece of what comes behind the last record; whether there is more.
+    /// Appends a piece of what follows the last record. Returns whether there is more.
     func end(into out: inout [UInt8]) throws(RecordWriterError) -> Bool {
         guard let textsSummary else {
             try endSheet(into: &out)

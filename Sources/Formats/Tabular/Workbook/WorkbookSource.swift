@@ -6,7 +6,7 @@ package struct WorkbookSource: Equatable, Sendable {
     /// The dataset's name.
     package var name: String
     package var code: String
-    /// Who owns it.
+    /// The dataset's owner.
     package var owner: String
     /// An address of the licence's text.
     package var licence: String?
@@ -34,7 +34,7 @@ package struct WorkbookSource: Equatable, Sendable {
 
     /// The names of the columns, the key's first: the title, if it leads back to that column alone; else the name.
     func header(_ columns: RecordColumns) -> [String] {
-        // As people type them: capitals, accents, blanks and signs make no difference.
+        // Folds a title as people type it: case, accents, spaces and punctuation make no difference.
         func plain(_ text: String) -> String { String(text.folded.filter { $0 != " " }) }
         let key = [(columns.keyName, keyTitle ?? "")]
         var uses: [String: Int] = [:]

@@ -1,5 +1,5 @@
 /// Writes a ZIP container (PKWARE's APPNOTE 6.3.3) from its beginning to its end and never goes back: a part's sizes
-/// stand behind it. Has no ZIP64, of which Excel takes one variant only.
+/// appear after it. Has no ZIP64, of which Excel takes one variant only.
 struct ZIPWriter: ~Copyable {
     private var deflater = Deflater()
     /// The entries of the parts that are whole, for the container's end.
@@ -22,7 +22,7 @@ struct ZIPWriter: ~Copyable {
         let before = out.count
         out.append(little: 0x0403_4B50 as UInt32)
         out += Self.kind
-        // Checksum and sizes come behind the part.
+        // Checksum and sizes come after the part.
         out += [UInt8](repeating: 0, count: 12)
         out.append(little: UInt16(self.name.count))
         out.append(little: 0 as UInt16)
@@ -86,7 +86,7 @@ struct ZIPWriter: ~Copyable {
         out.append(little: 0 as UInt16)
     }
 
-    /// Version 2.0 is needed; sizes stand behind the part; deflate; midnight of 1 January 1980.
+    /// Version 2.0 is needed; sizes appear after the part; deflate; midnight of 1 January 1980.
     private static let kind: [UInt8] = [20, 0, 8, 0, 8, 0, 0, 0, 0x21, 0]
 
     private mutating func add(_ written: Int) throws(RecordWriterError) {

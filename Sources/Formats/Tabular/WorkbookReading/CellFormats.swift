@@ -14,7 +14,7 @@ enum CellFormat: Equatable, Sendable {
     case code(zeros: UInt8, digits: UInt8)
     /// Digits among other characters.
     case pattern(NumberPattern)
-    /// So many places, or words beside a number with separators.
+    /// A fixed number of decimal places, or words beside a number with separators.
     case decimal(DecimalStyle)
     /// Hours, minutes or seconds that go on beyond a day.
     case duration
@@ -51,7 +51,7 @@ enum CellFormats {
 private final class StylesHandler: XMLHandler {
     private(set) var formats: [CellFormat] = []
     private var own: [Int: CellFormat] = [:]
-    /// Styles of cells stand in one list, those that they come from in another.
+    /// Styles of cells appear in one list, those that they come from in another.
     private var isInCellStyles = false
 
     /// Excel has 65,490 of each.

@@ -1,8 +1,8 @@
-/// Where a cell stands in its sheet: `C17`.
+/// The position of a cell in its sheet: `C17`.
 struct CellReference: Equatable {
-    /// From 0 on, as the cells of a `FileRow`.
+    /// The column, from 0 on, as the cells of a `FileRow`.
     var column: Int
-    /// From 1 on.
+    /// The row, from 1 on.
     var row: Int
 
     /// Rows of a sheet of Excel.
@@ -15,7 +15,7 @@ struct CellReference: Equatable {
         self.row = row
     }
 
-    /// Reads a place from there on, and moves behind it.
+    /// Parses a reference and moves `text` past it.
     init?(_ text: inout UnsafePointer<CChar>) {
         var (column, row) = (0, 0)
         while case let letter = UInt8(bitPattern: text.pointee) | 0x20, letter >= 0x61, letter <= 0x7A {
@@ -48,11 +48,11 @@ package struct MergedCells: Equatable, Sendable {
     /// Numbers of rows, as in `FileRow.line`.
     package let firstRow: Int
     package let lastRow: Int
-    /// Places among the cells of a `FileRow`.
+    /// Indices among the cells of a `FileRow`.
     package let firstColumn: Int
     package let lastColumn: Int
 
-    /// As a part has it: `A1:C2`.
+    /// Parses a range such as `A1:C2`.
     init?(_ text: UnsafePointer<CChar>) {
         var text = text
         guard let first = CellReference(&text), text.pointee == 0x3A else { return nil }

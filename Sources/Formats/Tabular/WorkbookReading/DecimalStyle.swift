@@ -1,4 +1,4 @@
-/// A format that shows a number with so many places, perhaps between words: `0.00`, `#,##0.0 "ha"`.
+/// A format that shows a number with a given number of decimal places, perhaps between words: `0.00`, `#,##0.0 "ha"`.
 struct DecimalStyle: Equatable, Sendable {
     var prefix: [UInt8] = []
     var suffix: [UInt8] = []
@@ -31,7 +31,7 @@ struct DecimalStyle: Equatable, Sendable {
 }
 
 extension DecimalStyle {
-    /// Nil if other characters stand between the digits.
+    /// Nil if other characters appear between the digits.
     ///
     /// - Parameter point: how many parts come before the decimal point.
     init?(_ parts: [NumberPattern.Part], point: Int, groups: Bool) {

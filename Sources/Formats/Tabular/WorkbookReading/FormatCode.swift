@@ -1,6 +1,6 @@
 extension CellFormat {
-    /// By a format's code (ECMA-376, part 1, 18.8.31), such as `[$-42A]dd/mm/yyyy;@` or `#,##0 "đ"`. Of its sections the
-    /// first counts that shows anything of the number.
+    /// Parses a format's code (ECMA-376, part 1, 18.8.31), such as `[$-42A]dd/mm/yyyy;@` or `#,##0 "đ"`. Of its
+    /// sections the first counts that shows anything of the number.
     init(code: [UInt8]) {
         guard code != [UInt8(ascii: "@")] else {
             self = .text
@@ -27,13 +27,13 @@ private struct FormatCode {
     private let code: [UInt8]
     private var place = 0
     private var isAtEnd = false
-    // Of the section:
+    // What the current section has so far.
     private var hasDay = false
     private var hasTime = false
     private var hasNumber = false
-    /// It has digits that are no parts of a second, whatever its letters: `VND #,##0`.
+    /// The section has digits that are no parts of a second, whatever its letters: `VND #,##0`.
     private var isNumber = false
-    /// Only digits so far, and what may stand between those of a code.
+    /// The section has only digits so far, and what may appear between those of a code.
     private var isCode = true
     private var zeros = 0
     private var digits = 0
@@ -44,7 +44,7 @@ private struct FormatCode {
     private var point: Int?
     private var comma: Int?
     private var hasExponent = false
-    /// It shows characters that the pattern does not have, such as the sign of a currency.
+    /// The section shows characters that the pattern does not have, such as the sign of a currency.
     private var hasOtherSigns = false
 
     init(_ code: [UInt8]) { self.code = code }
@@ -112,7 +112,7 @@ private struct FormatCode {
             next().map { literal($0) }
             // The other bytes of the character.
             while place < code.count, code[place] & 0xC0 == 0x80 { next().map { literal($0) } }
-        // A blank as wide as the next character, or that character as often as there is room.
+        // A blank as wide as the next character, or that character repeated to fill the cell.
         case UInt8(ascii: "_"), UInt8(ascii: "*"): _ = next()
         case UInt8(ascii: "0"):
             let before = place > 1 ? code[place - 2] : 0
@@ -123,14 +123,14 @@ private struct FormatCode {
         case UInt8(ascii: "#"), UInt8(ascii: "?"):
             isNumber = true
             hasNumber = true
-            // Behind a zero it shows one too.
+            // After a zero it shows one too.
             if digits > 0 { digits += 1 }
             pattern.parts.append(.optionalDigit)
         case UInt8(ascii: " "), UInt8(ascii: "-"), UInt8(ascii: "+"), UInt8(ascii: "("), UInt8(ascii: ")"):
             literal(byte)
         case UInt8(ascii: "%"): isScaled = true
         case UInt8(ascii: "/") where hasNumber: isScaled = true
-        // What follows a digit's place is no day: `0.00E+00`.
+        // What follows a digit placeholder is no day: `0.00E+00`.
         case _ where hasNumber && !hasDay && !hasTime:
             isCode = false
             switch byte {
@@ -158,7 +158,8 @@ private struct FormatCode {
         pattern.parts.append(.literal(byte))
     }
 
-    /// Reads to the end of a colour, a condition, a language or a time that goes on: whether it is the last.
+    /// Reads to the end of a colour, a condition, a language or an elapsed time. Returns whether it was an elapsed
+    /// time.
     private mutating func isElapsedTime() -> Bool {
         var letters = 0
         var isTime = true

@@ -5,7 +5,7 @@ struct InflatedPart: ~Copyable {
     private let file: InputFile
     private let checksum: UInt32
     private let isDeflated: Bool
-    /// What is not read yet.
+    /// The range of the file that is not read yet.
     private var offset: Int
     private let end: Int
     private var stream: ZlibStream
@@ -46,8 +46,7 @@ struct InflatedPart: ~Copyable {
 
     deinit { input.deallocate() }
 
-    /// Fills the room with the next bytes, and gives how many there were; fewer than there is room only at the end, where
-    /// the checksum is looked at.
+    /// Fills the buffer and returns the count. The count is short only at the end, where the checksum is verified.
     mutating func read(into buffer: UnsafeMutableRawBufferPointer) throws(FileRefusal) -> Int {
         guard !isWhole, !buffer.isEmpty else { return 0 }
         let count = isDeflated ? try inflate(into: buffer) : try copy(into: buffer)

@@ -10,7 +10,7 @@ struct NumberPattern: Equatable, Sendable {
 
     var parts: [Part] = []
 
-    /// What a cell shows of these digits. Those for which there is no place go before the first one.
+    /// What a cell shows of these digits. Digits without a placeholder go before the first one.
     func shown(_ digits: [UInt8]) -> [UInt8] {
         let first = parts.firstIndex { $0 == .digit || $0 == .optionalDigit }
         var rest = digits[...]
@@ -37,7 +37,7 @@ package struct FormattedNumber {
 
     /// The number as the workbook stores it.
     package let number: UnsafeRawBufferPointer
-    /// Nil if it is not known, or depends on the settings of the spreadsheet.
+    /// What the cell shows; nil if it is not known, or depends on the settings of the spreadsheet.
     package let shown: UnsafeRawBufferPointer?
 
     /// Splits the cell's text, which it borrows.

@@ -1,12 +1,12 @@
 import Core
 import Glibc
 
-/// Bytes that are written once and then read in any order. Up to 4 MiB stay in memory; of more, the pages that were read
-/// lately do, and the rest is in a temporary file without a name.
+/// Bytes that are written once and then read in any order. Up to 4 MiB stay in memory; of more, the pages that were
+/// read lately do, and the rest is in a temporary file without a name.
 ///
 /// Texts that are read in the order in which they were written cost a system call for some 500 of them.
 struct PagedBytes: ~Copyable {
-    /// A page has its place in here by its number, so that another one takes it over.
+    /// The cached pages. A page's number decides its slot, from which it evicts another page.
     private var pages: [UInt8] = []
     /// The numbers of the pages that are there; empty as long as all are.
     private var numbers: [Int] = []
@@ -19,7 +19,7 @@ struct PagedBytes: ~Copyable {
 
     deinit { if file >= 0 { close(file) } }
 
-    /// All are written before the first is read.
+    /// Appends bytes. All must be written before the first read.
     mutating func append(_ bytes: [UInt8]) throws(FileError) {
         var rest = bytes[...]
         while !rest.isEmpty {
@@ -39,7 +39,7 @@ struct PagedBytes: ~Copyable {
         numbers = [Int](repeating: -1, count: Self.memoryBytes / Self.pageBytes)
     }
 
-    /// Appends what stands there to the bytes.
+    /// Appends the bytes of the range to `bytes`.
     mutating func read(_ range: Range<Int>, into bytes: inout [UInt8]) throws(FileError) {
         guard file >= 0 else {
             append(range, to: &bytes)

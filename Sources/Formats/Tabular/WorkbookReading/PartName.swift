@@ -1,4 +1,4 @@
-/// The name of a part in a container: equal whatever its case and its strokes, as for Excel.
+/// The name of a part in a container: equal whatever its case and its slashes, as for Excel.
 struct PartName: Hashable {
     private let bytes: [UInt8]
 
@@ -36,7 +36,7 @@ struct PartName: Hashable {
 }
 
 extension String {
-    /// Without the escapes of an address: `%20`.
+    /// The name with its percent escapes, such as `%20`, decoded.
     fileprivate var unescapedURI: [UInt8] {
         let bytes = Array(utf8)
         var out: [UInt8] = []

@@ -1,10 +1,10 @@
-/// The text of a cell, below `si` or `is`: plain, or in runs that look different. Its pronunciation, in workbooks from East
-/// Asia, is left out.
+/// The text of a cell, below `si` or `is`: plain, or in runs that look different. Its pronunciation, in workbooks from
+/// East Asia, is left out.
 struct RichText {
     /// Elements that are open, and those of them that are of no interest.
     private var depth = 0
     private var ignored = 0
-    /// Between `t` and its end.
+    /// Whether the parser is between `t` and its end.
     private(set) var isOpen = false
     private var start = 0
     private var keepsBlanks = false
@@ -42,7 +42,7 @@ struct RichText {
 }
 
 extension [UInt8] {
-    /// Takes white space from both ends of what stands from there on, as Excel does where a part does not ask to keep it.
+    /// Trims white space from the text that begins at `start`, as Excel does where a part does not ask to keep it.
     mutating func trimBlanks(from start: Int) {
         while count > start, self[count - 1].isBlank { removeLast() }
         let blanks = self[start...].prefix { $0.isBlank }.count

@@ -5,10 +5,10 @@ import Core
 final class SharedTextTable {
     /// Only one text is read at a time.
     @exclusivity(unchecked) private var texts = PagedBytes()
-    /// Where each ends; a part has less than 4 GiB.
+    /// The end offset of each text; a part has less than 4 GiB.
     private var ends: [UInt32] = []
 
-    /// More take 64 MB of memory. A sheet of Excel can have more cells, but hardly as many different texts.
+    /// The most texts, which take 64 MB of memory. A sheet can have more cells, but hardly as many different texts.
     fileprivate static let countMax = 1 << 24
 
     /// - Parameter part: nil in a workbook without texts.

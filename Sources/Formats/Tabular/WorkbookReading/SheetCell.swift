@@ -1,4 +1,4 @@
-/// Makes of what a part has of a cell what people see of it.
+/// Converts a stored cell to the value that people see.
 struct SheetCell {
     /// How a cell's value is written (ECMA-376, part 1, 18.18.11).
     enum Kind {
@@ -7,7 +7,7 @@ struct SheetCell {
         case shared
         /// The text that a formula gives.
         case string
-        /// The same, and also other texts, in elements of their own.
+        /// A formula's text or another one, in elements of its own.
         case inline
 
         /// - Parameter name: of a cell's attribute `t`.
@@ -28,7 +28,7 @@ struct SheetCell {
     let formats: [CellFormat]
     let hasDatesOf1904: Bool
 
-    /// Puts the value in the place of its bytes, which stand at the end from `start` on.
+    /// Replaces the cell's stored bytes, from `start` to the end, by its value.
     ///
     /// - Parameter style: the number of the cell's style.
     func finish(_ kind: Kind, style: Int, from start: Int, in bytes: inout [UInt8]) -> FileCell.Kind {

@@ -1,6 +1,7 @@
-/// Gathers a sheet's rows, one after the other, and what stands behind them.
+/// Gathers a sheet's rows, one after the other, and what appears after them.
 final class SheetHandler: XMLHandler {
-    // expat tells one thing after the other, so nothing is accessed twice at once. To check that costs a tenth of the time.
+    // expat tells one thing after the other, so nothing is accessed twice at once. To check that costs a tenth of the
+    // time.
 
     /// The row that is being read. It is handed over when it ends.
     @exclusivity(unchecked) var row = FileRow()
@@ -41,7 +42,7 @@ final class SheetHandler: XMLHandler {
         }
     }
 
-    /// They take 32 bytes each.
+    /// The most ranges of merged cells, at 32 bytes each.
     private static let mergedCellsMax = 100_000
 
     init(_ reader: SheetCell, hasOldResults: Bool) {

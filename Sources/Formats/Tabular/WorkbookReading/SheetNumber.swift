@@ -1,14 +1,14 @@
 /// A number of a cell in decimal, so that nothing is lost or gained on the way: `digits` × 10^`exponent`.
 struct SheetNumber: Equatable {
     private(set) var isNegative = false
-    /// At most 18.
+    /// The significant digits, at most 18.
     private(set) var digits: UInt64 = 0
     private(set) var exponent = 0
 
     /// Excel keeps 15 digits; the others of a cell's number are where its last bits differ.
     private static let digitsMax = 15
 
-    /// As a part has it: `-12`, `0.30000000000000004`, `1.5E-7`. Nil if it is written otherwise.
+    /// Parses a stored number: `-12`, `0.30000000000000004`, `1.5E-7`. Nil if it is written otherwise.
     init?(_ text: ArraySlice<UInt8>) {
         var rest = text
         if let sign = rest.first, sign == UInt8(ascii: "-") || sign == UInt8(ascii: "+") {
@@ -51,7 +51,7 @@ struct SheetNumber: Equatable {
         return isNegative ? -power : power
     }
 
-    /// As Excel shows it, without zeros at the end.
+    /// The number as Excel shows it, without zeros at the end.
     ///
     /// - Parameter places: it has at most so many after the point.
     func rounded(places: Int? = nil) -> SheetNumber {
@@ -72,7 +72,7 @@ struct SheetNumber: Equatable {
         return number
     }
 
-    /// Whether it is a whole number of which Excel has lost the last digits, or may have. To ask of a rounded one.
+    /// Whether it is a whole number of which Excel has lost the last digits, or may have. Round the number first.
     var hasLostDigits: Bool { exponent >= 0 && count + exponent > Self.digitsMax }
 
     /// The digits before the point; 0 or less for a number below 1.
@@ -93,7 +93,7 @@ struct SheetNumber: Equatable {
     func write(to bytes: inout [UInt8], digits width: Int = 1) {
         let whole = wholeDigits
         let (isLarge, isSmall) = (whole > 21, whole < -17)
-        // The longest number has 21 digits before the point, or 18 zeros behind it, and 15 digits.
+        // The longest number has 21 digits before the point, or 18 zeros after it, and 15 digits.
         bytes.append(addingCapacity: width + 40) { (output: inout OutputSpan<UInt8>) in
             output.withUnsafeMutableBufferPointer { room, count in
                 guard let start = room.baseAddress else { return }
@@ -114,7 +114,7 @@ struct SheetNumber: Equatable {
         }
     }
 
-    /// Writes the digits with so many behind the point, 32 at most.
+    /// Writes the digits with so many after the point, 32 at most.
     private func write(to out: inout TextOutput, places: Int) {
         guard places > 0 else { return out.write(digits: digits) }
         guard places < Self.powers.count else {

@@ -34,8 +34,8 @@ enum SheetTime {
         }
     }
 
-    /// Reads what some programs write instead of a number: `2026-03-31`, `2026-03-31T08:30:00.5`. Of `Z` at its end Excel
-    /// takes no notice. Nil for anything else.
+    /// Reads what some programs write instead of a number: `2026-03-31`, `2026-03-31T08:30:00.5`. Of `Z` at its end
+    /// Excel takes no notice. Nil for anything else.
     static func milliseconds(ofText text: ArraySlice<UInt8>) -> Int64? {
         var rest = text
         guard let year = number(4, &rest), take(UInt8(ascii: "-"), &rest), let month = number(2, &rest),

@@ -4,15 +4,15 @@ package struct Sheet: Equatable, Sendable {
     package let isHidden: Bool
 }
 
-/// A workbook of Excel (.xlsx, ECMA-376), from whatever program. Its rows are streamed; of the rest it holds some 5 MB, and
-/// 4 bytes for each text that cells share.
+/// A workbook of Excel (.xlsx, ECMA-376), from whatever program. Its rows are streamed; of the rest it holds some 5 MB,
+/// and 4 bytes for each text that cells share.
 package final class Workbook {
-    /// In the order in which people see them. Sheets of charts are left out.
+    /// The sheets, in the order in which people see them. Sheets of charts are left out.
     package let sheets: [Sheet]
     private let container: ZIPContainer
     private let index: WorkbookIndex
     private let bytesMax: Int
-    /// Read when rows are first asked for.
+    /// What all sheets share. It is read when rows are first asked for.
     private var common: (texts: SharedTextTable, formats: [CellFormat])?
 
     package convenience init(_ file: InputFile) throws(FileRefusal) {
@@ -32,7 +32,7 @@ package final class Workbook {
         bytesMax = partBytesMax
     }
 
-    /// The rows of the sheet at this place in `sheets`, from its beginning. Each call reads them anew.
+    /// The rows of the sheet at this index in `sheets`, from its beginning. Each call reads them anew.
     package func rows(of sheet: Int) throws(FileRefusal) -> WorkbookRows {
         if common == nil { common = try (SharedTextTable(part(index.texts)), CellFormats.read(part(index.styles))) }
         guard let common, let rows = try part(index.sheets[sheet].part) else {
@@ -51,7 +51,7 @@ package final class Workbook {
 
 /// The rows of a sheet that have something in them, from the first to the last. Of the sheet only the row is in memory.
 ///
-/// A cell's place is its column. Rows that are hidden or filtered away are given too.
+/// A cell's index is its column. Hidden and filtered rows are returned too.
 package final class WorkbookRows: RowReader {
     private let handler: SheetHandler
     private let stream: XMLStream
@@ -71,9 +71,9 @@ package final class WorkbookRows: RowReader {
         return try stream.advance()
     }
 
-    /// Rows given so far that people do not see.
+    /// The number of hidden rows returned so far.
     package var hiddenRows: Int { handler.hiddenRows }
 
-    /// Whole only after the end, since they stand behind the rows.
+    /// The merged cells. They follow the rows, so the list is complete only at the end.
     package var mergedCells: [MergedCells] { handler.mergedCells }
 }

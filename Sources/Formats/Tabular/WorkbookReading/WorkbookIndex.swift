@@ -5,7 +5,8 @@ struct WorkbookIndex {
     var styles: PartName?
     /// Days count from 1904, as in workbooks of old Macs.
     var hasDatesOf1904 = false
-    /// The results of formulas are not those of the cells: a program has written the workbook, and wants Excel to compute.
+    /// The results of formulas are not those of the cells: a program has written the workbook, and wants Excel to
+    /// compute.
     var hasOldResults = false
 
     init(_ container: ZIPContainer, bytesMax: Int) throws(FileRefusal) {
@@ -44,7 +45,7 @@ private struct Relationship {
     let kind: Substring
     let part: PartName
 
-    /// Those of the part; of the container, if the part has no name.
+    /// The relationships of the part; of the container, if the part has no name.
     static func all(
         of part: PartName, in container: ZIPContainer, _ bytesMax: Int
     ) throws(FileRefusal) -> [Relationship] {

@@ -40,7 +40,7 @@ struct XMLMemory: ~Copyable {
     }()
 }
 
-/// Before each piece stands its size, in as many bytes as keep the piece aligned.
+/// Each allocation is preceded by its size, padded to keep the alignment.
 private let headerBytes = 16
 
 private func allocate(_ size: Int) -> UnsafeMutableRawPointer? {

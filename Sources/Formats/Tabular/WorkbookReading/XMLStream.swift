@@ -1,7 +1,7 @@
 import CExpat
 import Core
 
-/// Is told of the elements of a part. Each kind of part has its own.
+/// Receives the elements of a part. Each kind of part has its own.
 class XMLHandler {
     /// Why the part is not read any further.
     private(set) final var refusal: FileRefusal?
@@ -14,19 +14,19 @@ class XMLHandler {
     /// Some of the text in the innermost element, in UTF-8.
     func text(_ bytes: UnsafeRawBufferPointer) {}
 
-    /// Stops the reading. No error of Swift's may pass through expat, so it is thrown behind it.
+    /// Stops the reading. No error of Swift's may pass through expat, so it is thrown after expat returns.
     final func refuse(_ refusal: FileRefusal) {
         guard self.refusal == nil else { return }
         self.refusal = refusal
         XML_StopParser(parser, 0)
     }
 
-    /// Lets `XMLStream.advance` return behind this event.
+    /// Lets `XMLStream.advance` return after this event.
     final func pause() { XML_StopParser(parser, 1) }
 }
 
-/// Reads a part from its beginning to its end, and tells its handler. Declarations of types and entities are refused, so
-/// nothing is fetched and nothing multiplies.
+/// Reads a part from its beginning to its end, and tells its handler. Declarations of types and entities are refused,
+/// so nothing is fetched and nothing multiplies.
 final class XMLStream {
     private let handler: XMLHandler
     private let parser: XML_Parser
@@ -42,7 +42,7 @@ final class XMLStream {
     init(_ part: consuming InflatedPart, _ handler: XMLHandler) throws(FileRefusal) {
         self.part = part
         self.handler = handler
-        // Without namespaces: the standard has two forms of each, and what stands where tells enough.
+        // Namespaces are ignored: the standard has two forms of each, and an element's position identifies it.
         let parser = memory.counting {
             withUnsafePointer(to: XMLMemory.functions) { XML_ParserCreate_MM(nil, $0, nil) }
         }

@@ -1,8 +1,8 @@
-/// The parts of a ZIP container (PKWARE's APPNOTE 6.3.3) as its directory lists them. No size that it states is taken for
-/// true: a part ends where its compression ends, and it has to fit between its neighbours.
+/// The parts of a ZIP container (PKWARE's APPNOTE 6.3.3) as its directory lists them. No size that it states is taken
+/// for true: a part ends where its compression ends, and it has to fit between its neighbours.
 struct ZIPContainer {
     struct Entry {
-        /// Of its local header.
+        /// The offset of its local header.
         var start: Int
         /// Where the next entry begins, or the directory.
         var limit: Int

@@ -1,12 +1,12 @@
-/// Where a ZIP container lists its parts: said at its end.
+/// The location of a ZIP container's directory, as its end record states it.
 struct ZIPDirectory {
     private(set) var start = 0
     private(set) var bytes = 0
     private(set) var entries = 0
 
-    /// Parts of a workbook. One of Excel has some 10, and a few more for each sheet.
+    /// The most parts of a workbook. One of Excel has some 10, and a few more for each sheet.
     static let entriesMax = 10_000
-    /// Those of 10,000 entries with long names.
+    /// The largest directory: 10,000 entries with long names.
     private static let bytesMax = 8 << 20
 
     init(_ file: InputFile) throws(FileRefusal) {
@@ -23,7 +23,7 @@ struct ZIPDirectory {
         }
     }
 
-    /// The record at the end, behind which only a comment may stand.
+    /// Finds the end record, which only a comment may follow.
     private static func end(of file: InputFile) throws(FileRefusal) -> (place: Int, record: [UInt8]) {
         let tailStart = max(0, file.size - 22 - 0xFFFF)
         let tail = try file.bytes(at: tailStart, count: file.size - tailStart)
@@ -53,12 +53,12 @@ struct ZIPDirectory {
 }
 
 extension Int {
-    /// Stands where a number does not fit 32 bits.
+    /// The marker for a number that does not fit 32 bits.
     static let large = 0xFFFF_FFFF
 }
 
 extension [UInt8] {
-    /// The number of so many bytes there, its lowest one first. Negative only if it has 8 bytes and does not fit.
+    /// The little-endian number of `count` bytes at the offset. It is negative only if it has 8 bytes and does not fit.
     func little(_ count: Int, at place: Int) -> Int {
         var number = 0
         for byte in self[place..<(place + count)].reversed() { number = number << 8 | Int(byte) }

@@ -3,8 +3,8 @@ import Core
 import LMDB
 
 extension Applier {
-    /// Counts a new description or schema as a change of the dataset, from level 3 on: portals harvest a dataset and its
-    /// files again only when that time moves.
+    /// Counts a new description or schema as a change of the dataset, from level 3 on: portals harvest a dataset and
+    /// its files again only when that time moves.
     ///
     /// - Parameter results: of the changes that `catalogue` has just taken.
     func noteChangedDatasets(_ results: [CatalogueResult], _ transaction: borrowing WriteTransaction) throws(StoreError)

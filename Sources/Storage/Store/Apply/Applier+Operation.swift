@@ -65,7 +65,7 @@ extension Applier {
         let place = start..<records.count
         if isBounded {
             let new = try Self.view(records.span.bytes.extracting(place), target.dataset)
-            // First the new record alone: who may write none like it is not told whether there is one.
+            // First the new record alone: a writer that may write none like it is not told whether there is one.
             guard target.plan.allows(kind, from: nil, to: new) else { return .refused(.denied) }
             if old != nil {
                 guard !mayAddAlone else { return .refused(.conflict) }
@@ -166,16 +166,16 @@ extension Applier {
 extension Applier.WriteTarget {
     fileprivate var readsAll: Bool { plan.hidesNothing && plan.actions.contains(.get) }
 
-    /// A key that no entry has room for is written only where there is a record. To a writer that is not shown the
-    /// record there is none, or the answer would tell.
+    /// A key that is too long for an index entry is written only where there is a record. To a writer that is not shown
+    /// the record there is none, or the answer would tell.
     fileprivate func takes(key: Range<Int>, of old: RecordView?) -> Bool {
         guard key.count > Limits.indexedKeyBytes, !indexes.isEmpty else { return true }
         guard let old else { return false }
         return plan.shows(old)
     }
 
-    /// Whether there is a record, and when it changed, is for those to know who may read all of it. Who is shown
-    /// something of every record knows which are there.
+    /// Whether the writer may use the condition. Only a reader of the whole record may know whether it exists and when
+    /// it changed. A reader that is shown part of every record knows which ones exist.
     fileprivate func mayAsk(_ condition: WriteCondition) -> Bool {
         switch condition {
         case .none: true

@@ -1,9 +1,9 @@
 import Core
 import LMDB
 
-/// Whatever writes a `SummedDatabase` keeps its figures in `summed`, so that they follow its rows.
+/// Whatever writes a `SummedDatabase` keeps its statistics in `summed`, so that they follow its rows.
 extension Applier {
-    /// As of the entries applied.
+    /// The database's statistics as of the entries applied.
     func figures(
         of database: SummedDatabase, _ transaction: borrowing WriteTransaction
     ) throws(StoreError) -> DatasetStatistics {
@@ -30,7 +30,7 @@ extension Applier {
         summed[database.rawValue] = figures
     }
 
-    /// At the end of a transaction: the figures of the databases that it has changed.
+    /// Writes the statistics of the databases that a transaction has changed, at its end.
     func writeSummed(_ transaction: inout WriteTransaction) throws(StoreError) {
         for place in summed.indices {
             guard let figures = summed[place], let database = SummedDatabase(rawValue: place) else { continue }

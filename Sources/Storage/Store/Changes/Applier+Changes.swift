@@ -8,7 +8,7 @@ import Records
 extension Applier {
     /// Old rows go whenever the log's time passes a multiple of this, so also where nobody writes any more.
     private static var expiryMilliseconds: Int64 { 10_000 }
-    /// Rows that go then at the most, and that an entry with changes may remove at the least.
+    /// The most rows that expire at such a time, and the least that an entry with changes may remove.
     private static let expiryRowsByTime = 1_000, expiryRowsByWrite = 8
 
     func decidingFields(of dataset: Dataset) -> FieldMask {
@@ -43,7 +43,7 @@ extension Applier {
         try removeChanges(oldAt: time, rowsMax: max(Self.expiryRowsByWrite, 2 * rows), &transaction)
     }
 
-    /// The log's time moves on.
+    /// Removes expired rows as the log's time advances.
     @inline(__always)
     func expireChanges(from before: LogTime, to time: LogTime, _ transaction: inout WriteTransaction) throws(StoreError)
     {
@@ -73,7 +73,7 @@ extension Applier {
         summed[SummedDatabase.changes.rawValue] = figures
     }
 
-    /// The first rows that are no longer kept. Takes them out of the figures.
+    /// The first rows that are no longer kept. Takes them out of the statistics.
     private func oldChanges(
         at time: LogTime, rowsMax: Int, _ figures: inout DatasetStatistics, _ transaction: borrowing WriteTransaction
     ) throws(StoreError) -> [ChangeRow.Position] {
@@ -125,7 +125,7 @@ enum Since {
         return out.bytes
     }
 
-    /// 0 for an object without one.
+    /// Reads an object's index; 0 if it has none.
     static func read(
         _ object: UInt32, _ transaction: borrowing ReadTransaction, _ databases: Databases
     ) throws(StoreError) -> LogIndex {
@@ -139,6 +139,7 @@ enum Since {
 }
 
 extension LogTime {
-    /// Whether changes of this time are still stored. One rule for removing and for reading, or a deletion could be lost.
+    /// Whether changes of this time are still stored. One rule for removing and for reading, or a deletion could be
+    /// lost.
     package func isKept(at now: LogTime) -> Bool { milliseconds >= now.milliseconds - Limits.changeMilliseconds }
 }

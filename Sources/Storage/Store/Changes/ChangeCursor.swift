@@ -1,18 +1,18 @@
 import Core
 
-/// A place among the stored changes: the last one that was examined, or the end of an entry.
+/// A position among the stored changes: the last one that was examined, or the end of an entry.
 package struct ChangeCursor: Comparable, Sendable {
     package var index: LogIndex
     /// Which row of the entry, and which change of that row. Both are `.max` at the entry's end.
     package var part: UInt16, change: UInt16
-    /// Of the entry.
+    /// The entry's time.
     package var time: LogTime
 
     package init(index: LogIndex, part: UInt16, change: UInt16, time: LogTime) {
         (self.index, self.part, self.change, self.time) = (index, part, change, time)
     }
 
-    /// After everything that is applied.
+    /// The cursor after everything that is applied.
     package init(endOf state: AppliedState) {
         self.init(index: state.position.index, part: .max, change: .max, time: state.time)
     }

@@ -68,9 +68,9 @@ struct ChangeRow {
         out.overwrite(checksum, at: 0)
     }
 
-    /// Calls with each row from a place on, and its value, until `body` says false.
+    /// Calls with each row from a position on, and its value, until `body` says false.
     ///
-    /// A damaged key can mislead a search past sound rows. So the walk begins at the row before the place, and every
+    /// A damaged key can mislead a search past sound rows. So the walk begins at the row before the position, and every
     /// row must be sound and in order.
     ///
     /// - Returns: whether `body` took all rows.

@@ -6,10 +6,10 @@ import Records
 /// The changes of the entry at hand (`StoredChange`), collected while its operations are judged: the old records are
 /// still there then. Those of a refused batch are dropped by the next entry that has any. Keeps its memory.
 struct PendingChanges {
-    /// Of the entry whose changes these are.
+    /// The index of the entry whose changes these are.
     private(set) var index = LogIndex(0)
     private var bytes: [UInt8] = []
-    /// Of each change, where it ends in `bytes`.
+    /// Each change's dataset, and where the change ends in `bytes`.
     private var ends: [(dataset: DatasetID, end: Int)] = []
     private var key = ByteWriter(capacity: 10), value = ByteWriter(capacity: ChangeRow.bytesMax)
 
@@ -57,7 +57,7 @@ struct PendingChanges {
         ends.append((target.dataset, bytes.count))
     }
 
-    /// Appends the changes to the database, and counts their rows into its figures.
+    /// Appends the changes to the database, and counts their rows into its statistics.
     ///
     /// - Returns: the number of rows.
     mutating func store(
@@ -95,7 +95,7 @@ struct PendingChanges {
         }
     }
 
-    /// Of as many bytes.
+    /// Compares two spans of equal length.
     @inline(__always)
     private static func isSame(_ a: RawSpan, _ b: RawSpan) -> Bool {
         a.withUnsafeBytes { a in
@@ -139,7 +139,7 @@ private struct Values {
     }
 }
 
-/// Writes into room that is large enough.
+/// Writes into a buffer that is large enough.
 private struct Output {
     let room: UnsafeMutableRawBufferPointer
     var count = 0

@@ -4,8 +4,8 @@ import LMDB
 import Records
 
 extension ReadView {
-    /// Goes through the stored changes after the cursor, in the log's order, and calls with the key of each that changes
-    /// what a SCAN by the plan shows. The caller must have asked `canContinue`.
+    /// Goes through the stored changes after the cursor, in the log's order, and calls with the key of each that
+    /// changes what a SCAN by the plan shows. The caller must have asked `canContinue`.
     ///
     /// - Parameters:
     ///   - cursor: moved past what was examined and not refused; to the end of the snapshot if the result is true.
@@ -78,7 +78,8 @@ extension ReadView {
         return true
     }
 
-    /// The datasets that have changes of later entries, ascending. Nil if that takes more than `rowsMax` rows to find out.
+    /// The datasets that have changes of later entries, ascending. Nil if that takes more than `rowsMax` rows to find
+    /// out.
     package func changedDatasets(after index: LogIndex, rowsMax: Int) throws(StoreError) -> [DatasetID]? {
         var (datasets, left) = ([DatasetID](), rowsMax)
         let first = ChangeRow.Position(index: index.rawValue + 1, part: 0)

@@ -2,7 +2,7 @@ import Access
 import Core
 import Records
 
-/// What one operation did to one record, as places in a row's value.
+/// What one operation did to one record, as ranges in a row's value.
 ///
 ///     what u8           1 there was a record, 2 there is one, 4 the deciding fields differ
 ///     changed           n u8, n bytes: bit f % 8 of byte f / 8 for each field f with another value; none unless 1 and 2
@@ -14,7 +14,7 @@ struct StoredChange {
     private let what: UInt8
     private let changed: Range<Int>
     let key: Range<Int>
-    /// The same place unless they differ.
+    /// The deciding fields before and after the write. The ranges are the same unless the fields differ.
     private let before: Range<Int>, after: Range<Int>
 
     @inline(__always)

@@ -1,15 +1,15 @@
 import Core
 import LMDB
 
-/// A database after the records, for which a count and a digest under its name in `meta` stand.
+/// A database after the records, whose count and digest are stored under its name in `meta`.
 ///
 /// So comparing `meta` compares these databases, and rescans and snapshots check their rows against it. One that was
-/// never written has no entry in `meta`: it adds nothing to a state's digest or snapshot, whatever the level.
-/// A further one needs a case at the end, and a place in `Databases.summed`.
+/// never written has no entry in `meta`: it adds nothing to a state's digest or snapshot, whatever the level. A further
+/// one needs a case at the end, and an element in `Databases.summed`.
 enum SummedDatabase: Int, CaseIterable {
     case usage, changes, indexes
 
-    /// In LMDB and in `meta`.
+    /// The database's name in LMDB and in `meta`.
     var name: String {
         switch self {
         case .usage: "usage"
@@ -20,7 +20,7 @@ enum SummedDatabase: Int, CaseIterable {
 
     var metaKey: [UInt8] { Array(name.utf8) }
 
-    /// The one that has this number in a snapshot, if any has.
+    /// The database with this number in a snapshot, if there is one.
     init?(place: Int) { self.init(rawValue: place - Databases.recordsPlace - 1) }
 
     /// The count and the digest that `meta` states.

@@ -105,13 +105,13 @@ extension Applier {
         return statuses.count - 1
     }
 
-    /// The same for an index of the catalogue, which must have a status.
+    /// Like `find`, for an index of the catalogue, which must have a status.
     func place(ofIndex index: UInt32, _ transaction: borrowing WriteTransaction) throws(StoreError) -> Int {
         guard let place = try find(index: index, transaction) else { throw IndexKey.damage }
         return place
     }
 
-    /// At the end of a transaction.
+    /// Writes the indexes' statuses at the end of a transaction.
     func writeStatuses(_ transaction: inout WriteTransaction) throws(StoreError) {
         for (index, status) in statuses {
             try put(&transaction, databases.meta, IndexStatus.key(index), status.encoded())

@@ -3,23 +3,23 @@ import Core
 import LMDB
 import Records
 
-/// Adds up each index anew and holds the sums against its status: from the stored entries, or from the records. Both
+/// Adds up each index anew and compares the sums with its status: from the stored entries, or from the records. Both
 /// together find entries that are altered, missing or stray, without a lookup.
 struct IndexAudit {
     private struct Index {
         let number: UInt32
         let kept: IndexStatus
-        /// Nil for a dropped index.
+        /// The layout of the keys; nil for a dropped index.
         let layout: IndexKey?
         let dataset: DatasetID?
         var found = IndexStatus()
     }
 
-    /// By number.
+    /// The indexes, by number.
     private var indexes: [Index] = []
-    /// The place of the last entry's index.
+    /// Where the last entry's index is in `indexes`.
     private var place = 0
-    /// The last record's dataset, and the places of its indexes.
+    /// The last record's dataset, and where its indexes are in `indexes`.
     private var dataset: DatasetID?, places: [Int] = []
     /// The unique beginning of the last entry, or the entry of the last record.
     private var bytes: [UInt8] = []
@@ -57,7 +57,7 @@ struct IndexAudit {
         key.withUnsafeBytes { bytes.append(contentsOf: $0.prefix(unique)) }
     }
 
-    /// After the last entry.
+    /// Checks the sums after the last entry.
     func expectEntries() throws(StoreError) {
         for index in indexes
         where index.found.figures != index.kept.figures || index.found.duplicates != index.kept.duplicates {
@@ -85,7 +85,7 @@ struct IndexAudit {
         }
     }
 
-    /// After the last record.
+    /// Checks the sums after the last record.
     ///
     /// - Parameter unsound: datasets whose records are damaged, which says nothing of their indexes.
     func expectRecords(besides unsound: [DatasetID]) throws(StoreError) {

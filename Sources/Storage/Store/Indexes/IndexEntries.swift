@@ -23,7 +23,7 @@ enum IndexEntries {
 
     /// Calls with the key of each entry from `low` on and below `high`, until `body` says false.
     ///
-    /// A damaged key can mislead a search past sound entries. So the entries on both sides of the place where the
+    /// A damaged key can mislead a search past sound entries. So the entries on both sides of the position where the
     /// walk begins are verified, and so is the one that ends it.
     ///
     /// - Returns: whether `body` took all entries of the range.
@@ -46,7 +46,7 @@ enum IndexEntries {
         } catch { throw failure(error) }
     }
 
-    /// The same forwards over many entries, whose pages lie all over the file: each is fetched ahead.
+    /// Walks forwards over many entries, whose pages lie all over the file: each is fetched ahead.
     @inline(__always)
     static func walkFar(
         from low: RawSpan, to high: RawSpan, _ transaction: borrowing ReadTransaction, _ databases: Databases,

@@ -19,14 +19,14 @@ package struct IndexKey: Sendable {
         /// The record's key.
         package fileprivate(set) var key = 0..<0
 
-        /// The bytes of the column at this place, as `IndexKey.append` makes them.
+        /// The bytes of the column at this position, as `IndexKey.append` makes them.
         package func column(_ place: Int) -> Range<Int> {
             (place == 0 ? IndexKey.prefixBytes : ends[place - 1])..<ends[place]
         }
     }
 
     package static let prefixBytes = 4
-    /// What an entry is that fails its checksum, has no record, or is missing.
+    /// The error for an entry that fails its checksum, has no record, or is missing.
     package static let damage = StoreError.corrupt(path: "indexes", what: "an entry is not the one that was written")
     private static let hashBytes = 16
 

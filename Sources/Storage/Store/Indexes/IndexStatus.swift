@@ -20,7 +20,7 @@ package struct IndexStatus: Equatable, Sendable {
     package var entries: UInt64 { figures.records }
     /// The build has passed the last record.
     package var isBuilt: Bool { phase == .built }
-    /// Every record has its entry, so the index may answer questions.
+    /// Every record has its entry, so the index may answer queries.
     package var isUsable: Bool { isBuilt && longKeys == 0 }
 
     /// Whether writes maintain the entry of this record.
@@ -57,7 +57,7 @@ package struct IndexStatus: Equatable, Sendable {
         cursor = bytes.withUnsafeBytes { [UInt8]($0.dropFirst(41)) }
     }
 
-    /// Nil if there is no such index, or its last entry has been cleared.
+    /// Reads an index's status; nil if there is no such index, or its last entry has been cleared.
     static func read(
         _ index: UInt32, _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
     ) throws(StoreError) -> IndexStatus? {
@@ -68,7 +68,7 @@ package struct IndexStatus: Equatable, Sendable {
         return try IndexStatus(decoding: bytes.span.bytes)
     }
 
-    /// Of every index, dropped ones too, by number.
+    /// Reads the status of every index, dropped ones too, by number.
     static func readAll(
         _ transaction: borrowing ReadTransaction, _ databases: Databases
     ) throws(StoreError) -> [(index: UInt32, status: IndexStatus)] {
@@ -78,7 +78,7 @@ package struct IndexStatus: Equatable, Sendable {
             let cursor = try transaction.cursor(databases.meta)
             var more = try cursor.seek(prefix.span.bytes)
             while more, cursor.key.starts(with: prefix) {
-                // The figures of the whole database, `indexes`, begin alike.
+                // The statistics of the whole database, `indexes`, begin alike.
                 if cursor.key.byteCount == prefix.count + 4 {
                     all.append((cursor.key.number(at: prefix.count), try IndexStatus(decoding: cursor.value)))
                 }

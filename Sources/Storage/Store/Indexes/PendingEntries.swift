@@ -16,7 +16,7 @@ struct PendingEntries {
         let index: UInt32
         /// Where the record's key lies in the log entry.
         let key: Range<Int>
-        /// Nil where there is no record.
+        /// The entries before and after the operation; nil where there is no record.
         let old: Entry?, new: Entry?
         /// The field that a refusal names.
         let field: FieldID?

@@ -4,7 +4,7 @@ import Records
 
 /// The refusals of a write by a dataset's indexes.
 extension Rejection {
-    /// Of a new key that no entry has room for.
+    /// The refusal of a new key that is too long for an index entry.
     static func longKey(_ operation: EncodedOperation, at place: Int) -> Rejection {
         let (size, most) = (operation.key.count, Limits.indexedKeyBytes)
         let text = """
@@ -13,7 +13,7 @@ extension Rejection {
         return Rejection(.invalid, operation: place, text: text)
     }
 
-    /// Of an operation whose unique values are taken.
+    /// The refusal of an operation whose unique values are taken.
     ///
     /// A session gives this answer to a retry with any operations, and the disclosure log must not take these for the
     /// ones that were tried. So for a session, `path` is the dataset's number and `text` the operation's SHA-256.
@@ -41,7 +41,7 @@ extension Rejection {
         return write.operations[operation]
     }
 
-    /// Of the operation's bytes, up to its last value.
+    /// The digest of the operation's bytes, up to its last value.
     private static func digest(of operation: EncodedOperation, in bytes: RawSpan) -> String {
         var last: EncodedOperation.Field?
         while let field = operation.field(after: last, in: bytes) { last = field }

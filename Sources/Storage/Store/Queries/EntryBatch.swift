@@ -6,7 +6,7 @@ struct EntryBatch {
     /// So many records fill the processor's nearest cache.
     static let entriesMax = 32
 
-    /// The entries' positions (`EntryRange.sharedBytes`), one behind the other.
+    /// The entries' positions (`EntryRange.sharedBytes`), one after the other.
     private(set) var bytes: [UInt8] = []
     /// Where each lies in `bytes`, and the record's key with which it ends.
     private(set) var entries: [(position: Range<Int>, key: Range<Int>)] = []
@@ -27,7 +27,7 @@ struct EntryBatch {
         entries.removeAll(keepingCapacity: true)
     }
 
-    /// The places of the records among `keys`, in the order of the entries. Nil if they are too few to gain by it.
+    /// The locations of the records among `keys`, in the order of the entries. Nil if they are too few to gain by it.
     mutating func fetch(_ keys: KeyRange, of dataset: DatasetID, in view: borrowing ReadView) -> RecordsAhead? {
         guard entries.count >= ReadView.aheadMin else { return nil }
         let (found, bytes) = (ahead ?? RecordsAhead(), bytes)

@@ -11,7 +11,7 @@ package struct EntryCount {
     package private(set) var tally: Tally
     package private(set) var search: QueryPlan
     private var walk: EntryWalk
-    /// The snapshot's.
+    /// The snapshot's log index.
     private var position: LogIndex
     /// For some columns, the ranges of bytes that pass the filter, ascending.
     private let tests: [(column: Int, ranges: [EntryRange])]
@@ -86,7 +86,7 @@ package struct EntryCount {
         return !hasRoom ? .tooManyGroups : walk.isAtEnd ? .complete : .more
     }
 
-    /// The place of an entry's group. The entry has the value, but for a long text, which only its record has whole.
+    /// The position of an entry's group. The entry has the value, but for a long text, which only its record has whole.
     private static func group(
         of entry: RawSpan, _ parts: IndexKey.Parts, column: RawSpan, _ tally: inout Tally, _ search: inout QueryPlan,
         _ view: borrowing ReadView

@@ -33,7 +33,7 @@ struct EntryRange {
         }
     }
 
-    /// Those of a path. They are disjoint.
+    /// The ranges of a path, which are disjoint.
     static func all(of path: IndexPath, isOrdered: Bool = false) -> [EntryRange] {
         var all: [EntryRange] = []
         for ranges in path.ranges {
@@ -61,7 +61,7 @@ struct EntryRange {
         if bound.lexicographicallyPrecedes(high) { high = bound }
     }
 
-    /// For a range whose positions are keys.
+    /// Narrows a range whose positions are keys.
     mutating func narrow(to keys: KeyRange) {
         // No key with an entry is this long, so the rest of a bound decides nothing. LMDB would refuse it.
         let most = Limits.indexedKeyBytes + 1
@@ -89,7 +89,7 @@ struct KeyRange {
     }
 }
 
-/// A binary heap of places in something else. The caller says which of two comes first.
+/// A binary heap of indices into a list of ranges. The caller says which of two comes first.
 struct RangeHeap {
     private var places: [Int]
 
@@ -106,7 +106,7 @@ struct RangeHeap {
         sink(0, precedes)
     }
 
-    /// The first one may come later now.
+    /// Restores the order after the first element has changed.
     mutating func firstChanged(by precedes: (Int, Int) -> Bool) { sink(0, precedes) }
 
     private mutating func sink(_ slot: Int, _ precedes: (Int, Int) -> Bool) {

@@ -3,7 +3,7 @@ import Catalogue
 import Core
 import Records
 
-/// A question with the indexes that it may use in one snapshot, and what was read for it. Made anew for each step of a
+/// A query with the indexes that it may use in one snapshot, and what was read for it. Made anew for each step of a
 /// request, so an index that was dropped or finished in between changes the way and not the answer.
 package struct QueryPlan {
     /// What a search has read by indexes. It depends only on what the caller sees.
@@ -15,14 +15,15 @@ package struct QueryPlan {
         /// No index ended within `QueryPlan.raceEntries`.
         package internal(set) var isRaceLost = false
 
-        /// In records of a scan of the dataset: an entry takes a quarter of that time, a record by its key eight times.
+        /// The cost in records of a scan of the dataset: an entry takes a quarter of that time, a record by its key
+        /// eight times.
         var cost: Int { entries / 4 + records * QueryPlan.recordCost }
     }
 
     package let question: Query
     let plan: AccessPlan
     let schema: Schema
-    /// Permitted and usable, those with more bound columns first.
+    /// The permitted and usable paths, those with more bound columns first.
     package let paths: [IndexPath]
     package internal(set) var effort = Effort()
 
@@ -35,7 +36,7 @@ package struct QueryPlan {
 
     package static let recordCost = 8
 
-    /// The question has an order, and no index for it.
+    /// The query has an order, and no index for it.
     package var lacksIndex: Bool { question.order != nil && paths.isEmpty }
 
     /// The paths that can find records sooner than the dataset's order does. One in key order makes those needless
@@ -52,7 +53,7 @@ package struct QueryPlan {
 }
 
 extension ReadView {
-    /// Plans a question. Reads the catalogue, and the status of each permitted index.
+    /// Plans a query. Reads the catalogue, and the status of each permitted index.
     package func search(_ question: Query, through plan: AccessPlan) throws(StoreError) -> QueryPlan {
         Self.check(plan, state.policyIndex)
         guard let dataset = catalogue.dataset(plan.dataset), !dataset.indexes.isEmpty,

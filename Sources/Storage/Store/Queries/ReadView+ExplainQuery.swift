@@ -4,8 +4,8 @@ import Core
 import Records
 
 extension ReadView {
-    /// Which indexes a principal's question may use, and why the others are not used. Reads the catalogue and the
-    /// indexes' status, no entry and no record. It is a COUNT if it has a group or the principal may not scan.
+    /// Which indexes a principal's query may use, and why the others are not used. Reads the catalogue and the indexes'
+    /// status, no entry and no record. It is a COUNT if it has a group or the principal may not scan.
     ///
     /// Members: `dataset`; `action`; `refused`, the reason if the request would fail, else null; `indexes`, each with
     /// `fields`, `permitted`, `ranges` and `because`; `needs`, the columns of an index that would serve better, if any.

@@ -6,8 +6,8 @@ import Records
 extension ReadView {
     package typealias Found = (_ key: RawSpan, _ record: borrowing MaskedRecord) -> Bool
 
-    /// Calls with the records that answer a question, in its order, until `body` says false, none is left, or the step
-    /// has cost as much as `examinedMax` records of a scan. The records and their order do not depend on indexes.
+    /// Calls with the records that answer a query, in its order, until `body` says false, none is left, or the step has
+    /// cost as much as `examinedMax` records of a scan. The records and their order do not depend on indexes.
     ///
     /// - Parameters:
     ///   - search: of this snapshot. It must not lack the index for its order.

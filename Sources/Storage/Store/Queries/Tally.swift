@@ -12,7 +12,7 @@ package struct Tally {
 
     package private(set) var records: UInt64 = 0
     let field: FieldDefinition?
-    /// Ascending by value, null first.
+    /// The groups, ascending by value, null first.
     private var found: [Group] = []
     private var bytesLeft: Int
 
@@ -24,7 +24,7 @@ package struct Tally {
     ///   - bytesMax: of all groups in a frame.
     package init(groupedBy field: FieldDefinition?, bytesMax: Int) { (self.field, bytesLeft) = (field, bytesMax) }
 
-    /// Ascending by value, null first.
+    /// The groups, ascending by value, null first.
     package var groups: [(value: Value, records: UInt64)] {
         found.map { group in
             guard let content = group.content else { return (.null, group.records) }
@@ -35,7 +35,7 @@ package struct Tally {
         }
     }
 
-    /// Counts a record that shows the group's field. False, and nothing is counted, if there is no room for its group.
+    /// Counts a record that shows the group's field. False, and nothing is counted, if there is no space for its group.
     @inline(__always)
     package mutating func add(_ record: borrowing MaskedRecord) -> Bool {
         if case .none = field {
@@ -52,13 +52,13 @@ package struct Tally {
         if let group { found[group].records += count }
     }
 
-    /// The place of the record's group, which is made if it is new. Nil if there is no room; the first always has.
+    /// The position of the record's group, which is made if it is new. Nil if there is no space; the first always fits.
     mutating func place(of record: borrowing MaskedRecord) -> Int? {
         guard let id = field?.id else { return nil }
         return record.withContent(of: id) { place(ofContent: $0) }
     }
 
-    /// The same for a value.
+    /// The position of a value's group, likewise.
     mutating func place(of value: Value) -> Int? {
         switch value {
         case let .bool(flag): withUnsafeBytes(of: UInt8(flag ? 1 : 0)) { place(ofContent: $0) }

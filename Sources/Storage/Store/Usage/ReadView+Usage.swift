@@ -19,7 +19,7 @@ extension ReadView {
         return marks
     }
 
-    /// The first `max` marks of the log after a place, ascending. All marks are after `Position.zero`.
+    /// The first `max` marks of the log after a position, ascending. All marks are after `Position.zero`.
     package func marks(
         ofLog log: UInt64, after position: DisclosureMark.Position, max: Int
     ) throws(StoreError) -> [StoredMark] {

@@ -1,14 +1,14 @@
 import Core
 import Cryptography
 
-/// A mark as the state keeps it: a hash in the place of its sums.
+/// A mark as the state keeps it: a hash instead of its sums.
 ///
 ///     time i64 | node string16 | previous: file u32, bytes u64 | SHA-256 of the file | SHA-256 of the sums
 ///     first day i32, last day i32, if it had sums
 package struct StoredMark: Equatable, Sendable {
-    /// Without its sums.
+    /// The mark without its sums.
     package var mark: DisclosureMark
-    /// Of its entry in the replicated log.
+    /// The time of its entry in the replicated log.
     package var time: LogTime
     /// From the first to the last day of its sums; nil if it had none.
     package var days: ClosedRange<LocalDay>?
@@ -25,7 +25,7 @@ package struct StoredMark: Equatable, Sendable {
         sumsHash = whole.sumsHash
     }
 
-    /// The row's value. Log and place are in its key.
+    /// The row's value. Log and position are in its key.
     func encoded() -> [UInt8] {
         var out = ByteWriter(capacity: 128)
         out.write(time.milliseconds)

@@ -26,7 +26,7 @@ enum UsageRows {
 
     static func lastPositionKey(log: UInt64) -> [UInt8] { key(.lastPosition) { $0.write(log) } }
 
-    /// Without a place, what the keys of all the log's marks begin with.
+    /// A mark's key. Without a position, the prefix of all the log's marks.
     static func markKey(log: UInt64, _ position: DisclosureMark.Position? = nil) -> [UInt8] {
         key(.mark) { out in
             out.write(log)
@@ -34,7 +34,7 @@ enum UsageRows {
         }
     }
 
-    /// Without names, what all keys of the month begin with.
+    /// The key of a month's sum. Without names, the prefix of the whole month.
     static func monthKey(year: Int, month: Int, _ names: UsageKey? = nil) -> [UInt8] {
         key(.month) { out in
             out.write(Int32(clamping: year) ^ .min)
@@ -43,7 +43,7 @@ enum UsageRows {
         }
     }
 
-    /// Without a log, what the agreement's keys of the day begin with.
+    /// A charge's key. Without a log, the prefix of the agreement's charges on that day.
     static func chargeKey(day: LocalDay, agreement: String, log: UInt64? = nil) -> [UInt8] {
         key(.charge) { out in
             out.write(day.rawValue ^ .min)
@@ -100,7 +100,7 @@ enum UsageRows {
         try decode(value) { reader throws(DecodingError) in try reader.readPosition() }
     }
 
-    /// The log with which the key of a last place or of a charge ends.
+    /// The log with which the key of a last position or of a charge ends.
     static func log(endingKey key: [UInt8]) -> UInt64 { key.suffix(8).reduce(0) { $0 << 8 | UInt64($1) } }
 
     static func mark(decoding row: Row) throws(StoreError) -> StoredMark {

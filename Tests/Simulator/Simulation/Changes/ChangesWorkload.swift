@@ -61,7 +61,7 @@ enum ChangesWorkload {
         return command(for: agreement)
     }
 
-    /// Nil if every agreement is in force.
+    /// A command that brings an agreement back into force; nil if every agreement is in force.
     private static func repair(of policy: Policy, now: Int64, _ dice: inout Dice) -> Command? {
         if policy.isActive == false { return command(.activate, .principal, ["agency": "b", "code": "sys"]) }
         if !policy.keepsChanges { return dataset(["changes": true]) }

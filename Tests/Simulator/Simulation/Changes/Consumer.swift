@@ -10,7 +10,7 @@ struct Consumer {
 
     struct Row {
         let key: [UInt8]
-        /// Nil for a key that is told alone.
+        /// The row's values; nil for a key that is told alone.
         let values: Values?
     }
 
@@ -18,7 +18,7 @@ struct Consumer {
     struct Answer {
         let place: Int
         let life: Int
-        /// At most so many rows.
+        /// The most rows of the answer.
         let rowsMax: Int
         var feed: Feed
         var rows: [Row] = []
@@ -28,7 +28,7 @@ struct Consumer {
 
     let principal: PrincipalID
     var prefix: [UInt8] = []
-    /// Nil for all.
+    /// The requested fields; nil for all.
     var fields: FieldMask?
     var fromNow = false
 

@@ -2,7 +2,7 @@ import Core
 
 /// What the marks of the disclosure logs 0 and 1 leave in the state.
 struct ModelUsage: Equatable {
-    /// Of each log's last mark.
+    /// The position of each log's last mark.
     var positions = [DisclosureMark.Position.zero, .zero]
     var requests: UInt64 = 0
     /// Records that count against an agreement's limit.

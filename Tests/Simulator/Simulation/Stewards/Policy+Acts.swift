@@ -19,7 +19,7 @@ extension Policy {
         var answer: StewardVerb?
     }
 
-    /// Nil if the act is carried out, or finds its work done.
+    /// Performs a steward's command. Returns nil if it is carried out, or finds its work done.
     ///
     /// - Parameter code: the one that a store has given to a proposal. The oracle demands only that it is new.
     mutating func perform(
@@ -74,7 +74,7 @@ extension Policy {
 extension Policy.Agreement {
     func isOver(at time: Int64) -> Bool { state == .revoked || until ?? .max <= time }
 
-    /// False if the act is refused.
+    /// Applies a steward's command. Returns false if it is refused.
     fileprivate mutating func undergo(_ act: StewardCommand, bySteward: Bool, at time: Int64) -> Bool {
         let wasApproved = state == .approved || state == .suspended
         switch act.verb {
@@ -106,7 +106,7 @@ extension Policy.Agreement {
         return true
     }
 
-    /// False if the document would widen it.
+    /// Narrows the agreement. Returns false if the document would widen it.
     private mutating func narrow(_ document: Document, at time: Int64) -> Bool {
         if let fewer = document.fields {
             guard fewer.isSubset(of: fields) else { return false }

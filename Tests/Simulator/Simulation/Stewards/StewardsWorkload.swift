@@ -3,12 +3,12 @@ import Core
 import Records
 import Store
 
-/// What clients ask for in a world with stewards, besides `ChangesWorkload`: acts on proposed agreements, marks of two
-/// disclosure logs, and indexes.
+/// What clients ask for in a world with stewards, besides `ChangesWorkload`: commands on proposed agreements, marks of
+/// two disclosure logs, and indexes.
 enum StewardsWorkload {
     /// What `foundation` makes: the stewards of the owner `a` and of the partner `b`, and the dataset `bulk`.
     static let ownersSteward = PrincipalID(8), partnersSteward = PrincipalID(9), bulk = DatasetID(12)
-    /// Of every mark's sums.
+    /// The year and day of every mark's sums.
     static let year = 2024, day = LocalDay(rawValue: 20_000)
 
     private static let key =
@@ -132,7 +132,7 @@ enum StewardsWorkload {
 
     private static func time(_ milliseconds: Int64) -> Document { .string(TimestampText.write(milliseconds)) }
 
-    /// Now and then by the wrong steward, or by a system that is none.
+    /// A command, which is sent now and then by the wrong steward, or by a system that is none.
     private static func act(_ verb: StewardVerb, _ members: [Document.Member], _ dice: inout Dice) -> Command {
         let entitled = verb == .propose || verb == .withdraw ? partnersSteward : ownersSteward
         let actor = dice.permille(880) ? entitled : dice.pick([ownersSteward, partnersSteward, ModelState.partner])
