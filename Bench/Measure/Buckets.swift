@@ -26,8 +26,8 @@ package struct Buckets: Codable, Sendable, Equatable {
     /// Adds the samples to a histogram of the layout that they came from.
     func record<Count>(into histogram: inout Histogram<Count>) {
         for bucket in buckets {
-            let room = Count.max - histogram.countForValue(bucket.nanoseconds)
-            histogram.record(bucket.nanoseconds, count: min(Count(clamping: bucket.samples), room))
+            let capacity = Count.max - histogram.countForValue(bucket.nanoseconds)
+            histogram.record(bucket.nanoseconds, count: min(Count(clamping: bucket.samples), capacity))
         }
     }
 

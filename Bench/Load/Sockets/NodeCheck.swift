@@ -34,8 +34,8 @@ package struct NodeCheck: Sendable {
             return []
         }
         defer { GENERAL_NAMES_free(names) }
-        return (0..<OPENSSL_sk_num(names)).compactMap { place in
-            guard let name = OPENSSL_sk_value(names, place)?.assumingMemoryBound(to: GENERAL_NAME.self).pointee,
+        return (0..<OPENSSL_sk_num(names)).compactMap { index in
+            guard let name = OPENSSL_sk_value(names, index)?.assumingMemoryBound(to: GENERAL_NAME.self).pointee,
                 name.type == GEN_URI, let text = name.d.uniformResourceIdentifier?.pointee
             else { return nil }
             return String(decoding: UnsafeBufferPointer(start: text.data, count: Int(text.length)), as: UTF8.self)

@@ -44,7 +44,7 @@ package struct Merge {
         result.load.threads = runs.reduce(0) { $0 &+ $1.load.threads }
         result.load.ratePerSecond = first.load.ratePerSecond.map { $0 * Double(runs.count) }
         result.target.configuration = configuration
-        let operations = first.operations.indices.map { place in Self.sum(runs.map { $0.operations[place] }) }
+        let operations = first.operations.indices.map { index in Self.sum(runs.map { $0.operations[index] }) }
         result.operations = operations.map(\.result)
         result.series = series
         result.usage = usage

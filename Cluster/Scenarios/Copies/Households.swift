@@ -28,8 +28,8 @@ struct Households: Sendable {
 
     /// Fields are numbered in the order of `fields`.
     func operation(_ write: CopyNotes.Write) -> WriteOperation {
-        let fields = Self.fields.enumerated().compactMap { place, name in
-            write.values[name].map { WriteOperation.Field(FieldID(UInt16(place + 1)), .string($0)) }
+        let fields = Self.fields.enumerated().compactMap { index, name in
+            write.values[name].map { WriteOperation.Field(FieldID(UInt16(index + 1)), .string($0)) }
         }
         return WriteOperation(kind: write.kind, dataset: dataset, key: Array(write.key.utf8), fields: fields)
     }

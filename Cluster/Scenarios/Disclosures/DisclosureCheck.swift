@@ -24,10 +24,10 @@ package struct DisclosureCheck {
 
     /// Adds the text of all of a node's files.
     package mutating func add(_ text: [UInt8], of node: String) {
-        for (place, bytes) in text.split(separator: UInt8(ascii: "\n")).enumerated() {
+        for (index, bytes) in text.split(separator: UInt8(ascii: "\n")).enumerated() {
             lineCount += 1
             guard let object = try? JSONReader.document(Array(bytes), file: node), object["event"] != nil else {
-                brokenLines.append("line \(place + 1) of \(node)")
+                brokenLines.append("line \(index + 1) of \(node)")
                 continue
             }
             func text(_ name: String) -> String { object[name]?.string ?? "" }

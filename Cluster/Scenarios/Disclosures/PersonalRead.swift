@@ -87,10 +87,10 @@ package struct PersonalRead: Sendable {
             case .scan: (answer["rows"]?.array ?? []).map { ($0["key"]?.string ?? "", $0["record"] ?? .null) }
             }
         let ids = (answer["disclosures"]?.array ?? []).map { $0.string.flatMap { UInt64($0, radix: 16) } ?? 0 }
-        records = found.enumerated().compactMap { place, row in
+        records = found.enumerated().compactMap { index, row in
             guard row.1 != .null else { return nil }
             let fields = PersonalRegisters.personalFields.filter { row.1[$0]?.string != nil }
-            return Record(key: row.0, fields: Set(fields), id: place < ids.count ? ids[place] : 0)
+            return Record(key: row.0, fields: Set(fields), id: index < ids.count ? ids[index] : 0)
         }
     }
 }

@@ -37,7 +37,7 @@ import JSON
         var reads = (0..<Self.readsInStep).map { _ in PersonalRead(way: way, caller: caller, &random) }
         let step: Document = ["as": .string(caller), "do": "together", "steps": .array(reads.map(\.step))]
         let answers = try await answer(to: step)["answers"]?.array ?? []
-        for (place, answer) in zip(reads.indices, answers) { reads[place].receive(answer) }
+        for (index, answer) in zip(reads.indices, answers) { reads[index].receive(answer) }
         if reads.allSatisfy({ $0.records != nil }) { answeredSteps += 1 }
         return reads
     }

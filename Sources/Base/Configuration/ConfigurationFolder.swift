@@ -25,7 +25,7 @@ package struct ConfigurationFolder {
 
     /// The path as the program has to use it.
     ///
-    /// - Parameter isMade: the program makes the file if it is missing, so that its folder tells the place as well.
+    /// - Parameter isMade: the program makes the file if it is missing, so that its folder tells the location as well.
     package mutating func path(_ path: String, of key: String, isMade: Bool = false) -> String {
         let beside = beside(path)
         guard beside != path else { return path }

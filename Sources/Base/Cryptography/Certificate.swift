@@ -50,9 +50,9 @@ package final class Certificate {
             return []
         }
         defer { GENERAL_NAMES_free(list) }
-        return (0..<OPENSSL_sk_num(list)).compactMap { place in
+        return (0..<OPENSSL_sk_num(list)).compactMap { index in
             var kind: Int32 = 0
-            let name = OPENSSL_sk_value(list, place)?.assumingMemoryBound(to: GENERAL_NAME.self)
+            let name = OPENSSL_sk_value(list, index)?.assumingMemoryBound(to: GENERAL_NAME.self)
             let value = GENERAL_NAME_get0_value(name, &kind)
             guard [GEN_URI, GEN_DNS, GEN_IPADD].contains(kind) else { return nil }
             let bytes = Self.bytes(value?.assumingMemoryBound(to: ASN1_STRING.self))

@@ -22,7 +22,7 @@ package enum JSONEscaping: Sendable, CaseIterable {
 
     /// Writes the text in quotation marks, and advances `end` past it.
     ///
-    /// - Parameter end: has room for `growthMax * text.count + 2` bytes. This is not checked.
+    /// - Parameter end: has space for `growthMax * text.count + 2` bytes. This is not checked.
     package func quote(_ text: UnsafeRawBufferPointer, at end: inout UnsafeMutablePointer<UInt8>) {
         write(text, to: &end)
     }
@@ -30,17 +30,17 @@ package enum JSONEscaping: Sendable, CaseIterable {
     /// Copies each run of bytes that need no escape at once.
     private func write(_ text: UnsafeRawBufferPointer, to out: inout some ByteSink) {
         out.put(UInt8(ascii: "\""))
-        var (start, place) = (0, 0)
-        while let next = candidate(in: text, from: place) {
-            place = next
-            guard let (scalar, length) = Self.scalar(in: text, at: place), escapes(scalar) else {
-                place += 1
+        var (start, offset) = (0, 0)
+        while let next = candidate(in: text, from: offset) {
+            offset = next
+            guard let (scalar, length) = Self.scalar(in: text, at: offset), escapes(scalar) else {
+                offset += 1
                 continue
             }
-            out.put(UnsafeRawBufferPointer(rebasing: text[start..<place]))
+            out.put(UnsafeRawBufferPointer(rebasing: text[start..<offset]))
             escape(scalar, to: &out)
-            place += length
-            start = place
+            offset += length
+            start = offset
         }
         out.put(UnsafeRawBufferPointer(rebasing: text[start...]))
         out.put(UInt8(ascii: "\""))
@@ -50,11 +50,11 @@ package enum JSONEscaping: Sendable, CaseIterable {
     @inline(__always)
     private func candidate(in text: UnsafeRawBufferPointer, from start: Int) -> Int? {
         func isRequired(_ byte: UInt8) -> Bool { byte < 0x20 || byte == 0x22 || byte == 0x5C }
-        let places = start..<text.count
+        let offsets = start..<text.count
         return switch self {
-        case .minimal, .http: places.first { isRequired(text[$0]) }
-        case .script: places.first { isRequired(text[$0]) || text[$0] == UInt8(ascii: "<") }
-        case .audit, .terminal: places.first { isRequired(text[$0]) || text[$0] == 0x7F || text[$0] >= 0xC2 }
+        case .minimal, .http: offsets.first { isRequired(text[$0]) }
+        case .script: offsets.first { isRequired(text[$0]) || text[$0] == UInt8(ascii: "<") }
+        case .audit, .terminal: offsets.first { isRequired(text[$0]) || text[$0] == 0x7F || text[$0] >= 0xC2 }
         }
     }
 
@@ -101,15 +101,15 @@ package enum JSONEscaping: Sendable, CaseIterable {
         }
     }
 
-    /// The character that begins at `place`, and its bytes; nil if they are not UTF-8.
+    /// The character that begins at `offset`, and its bytes; nil if they are not UTF-8.
     @inline(__always)
-    private static func scalar(in text: UnsafeRawBufferPointer, at place: Int) -> (Unicode.Scalar, Int)? {
-        let lead = text[place]
+    private static func scalar(in text: UnsafeRawBufferPointer, at offset: Int) -> (Unicode.Scalar, Int)? {
+        let lead = text[offset]
         guard lead >= 0x80 else { return (Unicode.Scalar(lead), 1) }
         let length = (~lead).leadingZeroBitCount
-        guard (2...4).contains(length), place + length <= text.count else { return nil }
+        guard (2...4).contains(length), offset + length <= text.count else { return nil }
         var value = UInt32(lead) & (0x7F >> UInt32(length))
-        for next in place + 1..<place + length {
+        for next in offset + 1..<offset + length {
             guard UTF8.isContinuation(text[next]) else { return nil }
             value = value << 6 | UInt32(text[next] & 0x3F)
         }

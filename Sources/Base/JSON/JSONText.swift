@@ -132,14 +132,14 @@ package struct JSONText: Sendable {
 
     /// Writes the digits, with leading zeros up to `width`, which is at most 20.
     private mutating func digits(_ value: UInt64, atLeast width: Int = 1) {
-        withUnsafeTemporaryAllocation(byteCount: 20, alignment: 1) { room in
-            var (rest, place) = (value, room.count)
+        withUnsafeTemporaryAllocation(byteCount: 20, alignment: 1) { buffer in
+            var (rest, index) = (value, buffer.count)
             repeat {
-                place -= 1
-                room[place] = UInt8(ascii: "0") + UInt8(rest % 10)
+                index -= 1
+                buffer[index] = UInt8(ascii: "0") + UInt8(rest % 10)
                 rest /= 10
-            } while rest > 0 || room.count - place < width
-            bytes.append(contentsOf: UnsafeRawBufferPointer(rebasing: room[place...]))
+            } while rest > 0 || buffer.count - index < width
+            bytes.append(contentsOf: UnsafeRawBufferPointer(rebasing: buffer[index...]))
         }
     }
 

@@ -35,14 +35,14 @@ struct HeldRecords {
     mutating func release() -> (groups: [[MappedRecord]], circle: [MappedRecord]) {
         let records = records
         (self.records, bytes) = ([], 0)
-        let places = Dictionary(uniqueKeysWithValues: zip(records.map(\.key), records.indices))
+        let indices = Dictionary(uniqueKeysWithValues: zip(records.map(\.key), records.indices))
         var waiting = [Int](repeating: 0, count: records.count)
         var followers = [[Int]](repeating: [], count: records.count)
-        for (place, record) in records.enumerated() {
+        for (index, record) in records.enumerated() {
             for code in codes(record) {
-                guard let named = places[code], named != place else { continue }
-                waiting[place] += 1
-                followers[named].append(place)
+                guard let named = indices[code], named != index else { continue }
+                waiting[index] += 1
+                followers[named].append(index)
             }
         }
         var groups: [[MappedRecord]] = []

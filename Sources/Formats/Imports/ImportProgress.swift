@@ -36,7 +36,7 @@ package struct ImportOptions: Sendable {
 /// Stores the rejected lines and the progress of an import.
 package protocol ImportJournal: AnyObject {
     func write(_ rejects: [Reject]) throws(FileError)
-    /// - Parameter isLast: nothing comes behind it.
+    /// - Parameter isLast: nothing comes after it.
     func save(_ progress: ImportProgress, isLast: Bool) throws(FileError)
 }
 
@@ -85,9 +85,9 @@ package struct RejectGroups: Equatable, Sendable {
     package mutating func add(_ reject: Reject) {
         // The one message that speaks of another line.
         let message = reject.rule == .duplicateKey ? "an earlier line has the same key" : reject.message
-        let place = groups.firstIndex { $0.message == message && $0.column == reject.column }
-        if let place {
-            groups[place].records += 1
+        let position = groups.firstIndex { $0.message == message && $0.column == reject.column }
+        if let position {
+            groups[position].records += 1
         } else if groups.count < Self.groupsMax {
             groups.append(Group(column: reject.column, message: message, records: 1, firstLine: reject.line))
         } else {

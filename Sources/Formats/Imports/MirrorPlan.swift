@@ -60,10 +60,10 @@ package struct MirrorPlan: Sendable {
                     removed += part.count
                     break
                 } catch {
-                    guard case let .node(refusal) = error, refusal.code == .conflict, let place = refusal.operation,
-                        place < part.count
+                    guard case let .node(refusal) = error, refusal.code == .conflict, let index = refusal.operation,
+                        index < part.count
                     else { throw error }
-                    part.remove(at: place)
+                    part.remove(at: index)
                 }
             }
         }

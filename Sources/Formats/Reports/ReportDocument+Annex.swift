@@ -18,10 +18,10 @@ extension ReportDocument {
         for run in Array(sorted.enumerated()).runs(by: \.element.owner) {
             let owner = run[0].element.ownerName.map(Message.verbatim) ?? .anotherAgency
             var (rows, fieldRows): ([[ReportCell]], [[ReportCell]]) = ([], [])
-            for (place, entry) in run {
+            for (position, entry) in run {
                 let name = (language == .english ? entry.nameEnglish : nil) ?? entry.name
                 let head: [ReportCell] = [
-                    .count(Int64(place + 1)),
+                    .count(Int64(position + 1)),
                     address(entry.code).map { .link(name, to: $0) } ?? .named(name, code: entry.code),
                 ]
                 rows.append(head + entry.facts(in: language))

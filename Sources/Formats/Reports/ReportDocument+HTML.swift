@@ -42,9 +42,9 @@ extension ReportSection {
     }
 
     private func table(in localization: Localization) -> HTML {
-        let head: [HTML] = columns.enumerated().map { place, column in
+        let head: [HTML] = columns.enumerated().map { index, column in
             let span: HTML = column.hasBars ? " colspan=\"2\"" : ""
-            let side: HTML = isNumeric(place) && !column.hasBars ? " class=\"number\"" : ""
+            let side: HTML = isNumeric(index) && !column.hasBars ? " class=\"number\"" : ""
             return "<th scope=\"col\"\(span)\(side)>\(column.title(in: localization))</th>"
         }
         let scales = columns.indices.map(scale)
@@ -80,9 +80,9 @@ extension ReportSection {
     }
 
     private func cells(_ row: [ReportCell], _ scales: [Int64]?, _ localization: Localization) -> [HTML] {
-        filled(row).enumerated().map { place, cell -> HTML in
-            guard columns[place].hasBars else { return cell.html(in: localization) }
-            return "\(cell.html(in: localization))<td class=\"bar\">\(cell.bar(of: scales?[place] ?? 0))</td>"
+        filled(row).enumerated().map { index, cell -> HTML in
+            guard columns[index].hasBars else { return cell.html(in: localization) }
+            return "\(cell.html(in: localization))<td class=\"bar\">\(cell.bar(of: scales?[index] ?? 0))</td>"
         }
     }
 }

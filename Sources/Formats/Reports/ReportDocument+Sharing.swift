@@ -7,8 +7,8 @@ extension ReportDocument {
     /// - Parameters:
     ///   - language: chooses among the owners' names.
     ///   - address: of a dataset's page, by its code; nil if it has none.
-    package init(_ figures: SharingStatistics, in language: Language, address: (String) -> String? = { _ in nil }) {
-        let isPublished = figures.index == nil
+    package init(_ statistics: SharingStatistics, in language: Language, address: (String) -> String? = { _ in nil }) {
+        let isPublished = statistics.index == nil
         var notes: [Message] = [
             "Datasets and agreements in force are today's. Requests include those of the owner's own systems.",
             "Proposals are those made in the month, with their outcome until today.",
@@ -17,8 +17,8 @@ extension ReportDocument {
             isPublished
                 ? "Only open and listed datasets are counted."
                 : "Not for publication: this report counts every dataset and names every agency.")
-        if figures.isClosed {
-            notes.append("SHA-256 of the month's marks of the disclosure log: \(figures.marks)")
+        if statistics.isClosed {
+            notes.append("SHA-256 of the month's marks of the disclosure log: \(statistics.marks)")
         } else {
             notes.append("The month is not closed, so its figures will change.")
         }
@@ -36,7 +36,7 @@ extension ReportDocument {
                 rows: zip(parties, rows).map { [$0.cell] + $1.map(ReportCell.count) },
                 total: [.message(.word("total"))] + sums)
         }
-        let datasets = figures.openDatasets.map { dataset -> [ReportCell] in
+        let datasets = statistics.openDatasets.map { dataset -> [ReportCell] in
             let name = (language == .english ? dataset.nameEnglish : nil) ?? dataset.name
             return [
                 address(dataset.code).map { .link(name, to: $0) } ?? .named(name, code: dataset.code),
@@ -44,17 +44,17 @@ extension ReportDocument {
             ]
         }
         // Zeros before the first read would say that nobody wanted what was not there yet.
-        let counted = figures.months.drop { $0.reads.requests == 0 && $0.month != figures.month }
+        let counted = statistics.months.drop { $0.reads.requests == 0 && $0.month != statistics.month }
         let months = counted.map { month -> [ReportCell] in
             [.text(Self.month(month.month, in: language))]
                 + month.reads.numbers(withRecords: !isPublished).map(ReportCell.count)
         }
         self.init(
-            title: "Statistics of sharing for \(Self.month(figures.month, in: language))", time: figures.time,
-            logIndex: figures.index.map { UInt64(clamping: $0) }, notes: notes,
+            title: "Statistics of sharing for \(Self.month(statistics.month, in: language))", time: statistics.time,
+            logIndex: statistics.index.map { UInt64(clamping: $0) }, notes: notes,
             sections: [
-                section("By owner", figures.owners, addsDatasets: true),
-                section("By consumer", figures.consumers, addsDatasets: false),
+                section("By owner", statistics.owners, addsDatasets: true),
+                section("By consumer", statistics.consumers, addsDatasets: false),
                 ReportSection(
                     title: "Open datasets by downloads",
                     notes: ["Records are those that were delivered in the month."],

@@ -11,7 +11,7 @@ extension ReportDocument {
         var sheets = sections.map { $0.sheet(in: localization) }
         if sheets.isEmpty { sheets = [PrintedSheet(name: title, widths: [90], rows: [], isLandscape: false)] }
         sheets[0].rows.insert(contentsOf: notes.map { .note(localization.text($0)) }, at: 0)
-        for place in sheets.indices { sheets[place].rows.insert(contentsOf: head, at: 0) }
+        for index in sheets.indices { sheets[index].rows.insert(contentsOf: head, at: 0) }
         return try PrintedWorkbook.bytes(of: sheets)
     }
 }

@@ -22,11 +22,11 @@ struct TableLayout {
         // A name has about two lines.
         widths = section.columns.map { min($0.title(in: localization).unicodeScalars.count / 2 + 2, 16) }
         for row in section.groups.flatMap(\.rows) + [section.total ?? []] {
-            for (place, cell) in zip(widths.indices, row) {
+            for (index, cell) in zip(widths.indices, row) {
                 let text = cell.text(in: localization)
                 let length = text.unicodeScalars.count
-                widths[place] = max(widths[place], min(length, Self.textCharacters))
-                narrowest[place] = max(narrowest[place], cell.isFigure ? length : Self.longestWord(of: text))
+                widths[index] = max(widths[index], min(length, Self.textCharacters))
+                narrowest[index] = max(narrowest[index], cell.isFigure ? length : Self.longestWord(of: text))
             }
         }
         narrowest = narrowest.map { min($0, Self.wordCharacters) + Self.paddingCharacters }

@@ -64,8 +64,8 @@ enum ColumnTest {
         work -= 1
         switch self {
         case let .among(column, set):
-            guard let place = columns.firstIndex(of: column), place <= leading.count else { return unknown }
-            return place == leading.count ? set : set.contains(leading[place]) ? .all : .empty
+            guard let index = columns.firstIndex(of: column), index <= leading.count else { return unknown }
+            return index == leading.count ? set : set.contains(leading[index]) ? .all : .empty
         case let .all(parts):
             var result = ValueSet.all
             for part in parts where !result.isEmpty {

@@ -42,9 +42,9 @@ package struct IndexPath: Sendable {
     }
 
     /// Whether it has a use for every field of the query's filter, so that another index would hardly be better.
-    package func covers(_ question: Query) -> Bool {
+    package func covers(_ query: Query) -> Bool {
         let bound = FieldMask(index.columns.prefix(boundColumns).lazy.map(\.field))
-        return entryFilter != nil || ranges.isEmpty || question.filter?.fields.isSubset(of: bound) ?? true
+        return entryFilter != nil || ranges.isEmpty || query.filter?.fields.isSubset(of: bound) ?? true
     }
 
     /// All columns are bound to values, so each range is in the order of the records' keys.

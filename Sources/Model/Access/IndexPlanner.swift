@@ -8,7 +8,7 @@ import Records
 /// Pure. It knows the catalogue and the query, never a record or a statistic. The selection's keys play no part: they
 /// narrow what is read, and imply no visibility.
 package struct IndexPlanner {
-    let question: Query
+    let query: Query
     let filter: ColumnTest
     /// The grants of the query's action.
     private let grants: [(fields: FieldMask, condition: ColumnTest)]
@@ -21,21 +21,21 @@ package struct IndexPlanner {
     static let workMax = 50_000
 
     /// - Parameter schema: the whole dataset's, since row conditions see hidden fields too.
-    package init(_ question: Query, through plan: AccessPlan, schema: Schema) {
-        self.question = question
-        filter = ColumnTest(question.filter, schema)
-        named = question.filter?.fields ?? .none
+    package init(_ query: Query, through plan: AccessPlan, schema: Schema) {
+        self.query = query
+        filter = ColumnTest(query.filter, schema)
+        named = query.filter?.fields ?? .none
         grants = plan.grants.compactMap {
-            $0.actions.contains(question.action) ? ($0.fields, ColumnTest($0.condition, schema)) : nil
+            $0.actions.contains(query.action) ? ($0.fields, ColumnTest($0.condition, schema)) : nil
         }
         alwaysShown = grants.reduce(.all) { $0.intersection($1.fields) }
     }
 
     /// The narrowest permitted ranges of the index.
     package func path(through index: IndexDefinition) -> Result<IndexPath, IndexPath.Obstacle> {
-        if let order = question.order, index.columns.last != order.column { return .failure(.otherOrder) }
+        if let order = query.order, index.columns.last != order.column { return .failure(.otherOrder) }
         var arranged = FieldMask.none
-        if let field = question.arrangedBy { arranged.insert(field) }
+        if let field = query.arrangedBy { arranged.insert(field) }
         var needed = filter.neededFields.subtracting(alwaysShown)
         var found = path(through: index, showing: needed.union(arranged))
         // The index may know nothing of where a field of the filter is shown. The records decide that then.
@@ -51,7 +51,7 @@ package struct IndexPlanner {
     /// the row conditions compare to values.
     package func needsNoOther(than path: IndexPath) -> Bool {
         let columns = path.index.columns
-        return question.action == .scan && question.order == nil && path.isInKeyOrder && filter.comparesOnly(columns)
+        return query.action == .scan && query.order == nil && path.isInKeyOrder && filter.comparesOnly(columns)
             && grants.allSatisfy { $0.condition.comparesOnly(columns) }
     }
 
@@ -62,15 +62,15 @@ package struct IndexPlanner {
         var work = Self.workMax
         let choices = bounds(of: index.columns, by: .all([filter, visibility(of: shown)]), &work)
         guard let narrowest = choices.last else { return .failure(.tooManyRanges) }
-        let isOrdered = question.order != nil
+        let isOrdered = query.order != nil
         if isOrdered, choices.count < index.columns.count { return .failure(.unboundBeforeOrder) }
         let isUnbounded = !isOrdered && IndexPath(index: index, ranges: narrowest).boundColumns == 0
-        if isUnbounded, question.action != .count { return .failure(.unbounded) }
+        if isUnbounded, query.action != .count { return .failure(.unbounded) }
         for depth in ((isOrdered ? choices.count : 1)...choices.count).reversed() {
             let bounding = named.intersection(fields(of: index.columns[..<depth]))
             var path = IndexPath(index: index, ranges: choices[depth - 1])
             guard implies(path, visibility(of: shown.union(bounding)), &work) else { continue }
-            if question.action == .count { path.entryFilter = entryFilter(of: path, &work) }
+            if query.action == .count { path.entryFilter = entryFilter(of: path, &work) }
             return isUnbounded && path.entryFilter == nil ? .failure(.unbounded) : .success(path)
         }
         return .failure(isUnbounded ? .unbounded : .hiddenEntries)
@@ -101,8 +101,8 @@ package struct IndexPlanner {
             guard choices.count < columns.count, ranges.allSatisfy(\.next.isDiscrete) else { return choices }
             prefixes.removeAll(keepingCapacity: true)
             for range in ranges {
-                for place in 0..<range.next.count {
-                    prefixes.append(range.leading + [range.next[place].value ?? .null])
+                for position in 0..<range.next.count {
+                    prefixes.append(range.leading + [range.next[position].value ?? .null])
                 }
             }
         }
@@ -119,7 +119,7 @@ package struct IndexPlanner {
     /// columns must be shown.
     private func entryFilter(of path: IndexPath, _ work: inout Int) -> [ValueSet]? {
         let columns = path.index.columns
-        guard question.group.map({ columns.contains(Column($0)) }) ?? true, filter.isSeparable(by: columns),
+        guard query.group.map({ columns.contains(Column($0)) }) ?? true, filter.isSeparable(by: columns),
             implies(path, visibility(of: fields(of: columns[...])), &work)
         else { return nil }
         let sets = columns.map { filter.values(.possible, of: [$0], after: [], &work) }

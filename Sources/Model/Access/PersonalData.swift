@@ -49,21 +49,21 @@ package final class PersonalData: Sendable {
 /// Grants are named by their indices in `grants`.
 extension AccessPlan {
     /// The agreements and the ownership by which the principal may do the action.
-    package func rightPlaces(for action: Actions) -> [Int] {
+    package func rightIndices(for action: Actions) -> [Int] {
         grants.indices.filter { grants[$0].actions.contains(action) && personal?.rights[$0].isClass == false }
     }
 
     /// Whether these grants, which all hold for a record, show the fields of it.
-    package func shows(_ fields: FieldMask, by places: [Int]) -> Bool {
-        !places.isEmpty && fields.isSubset(of: places.reduce(FieldMask.none) { $0.union(grants[$1].fields) })
+    package func shows(_ fields: FieldMask, by indices: [Int]) -> Bool {
+        !indices.isEmpty && fields.isSubset(of: indices.reduce(FieldMask.none) { $0.union(grants[$1].fields) })
     }
 
     /// Whether a question about these personal fields, and perhaps the keys, has the same answer without the `spent`
     /// grants whatever the records are. It must not depend on them, or the refusal would answer the question.
     package func answers(about fields: FieldMask, andKeys: Bool, by others: [Int], without spent: [Int]) -> Bool {
         let everywhere = others.filter { grants[$0].condition == nil }
-        return spent.allSatisfy { place in
-            let needed = grants[place].fields.intersection(fields)
+        return spent.allSatisfy { index in
+            let needed = grants[index].fields.intersection(fields)
             return needed.isEmpty && !andKeys || shows(needed, by: everywhere)
         }
     }
@@ -78,12 +78,12 @@ extension MaskedRecord {
         let shown = mask.intersection(personal.fields).intersection(asked)
         guard personal.hasKeys || !shown.isEmpty else { return nil }
         rights.removeAll(keepingCapacity: true)
-        for place in plan.grants.indices where plan.grants[place].actions.contains(action) {
-            guard !personal.rights[place].isClass,
-                personal.hasKeys || !plan.grants[place].fields.intersection(shown).isEmpty,
-                plan.grants.count == 1 || plan.holds(plan.grants[place], for: record)
+        for index in plan.grants.indices where plan.grants[index].actions.contains(action) {
+            guard !personal.rights[index].isClass,
+                personal.hasKeys || !plan.grants[index].fields.intersection(shown).isEmpty,
+                plan.grants.count == 1 || plan.holds(plan.grants[index], for: record)
             else { continue }
-            rights.append(place)
+            rights.append(index)
         }
         return shown
     }

@@ -89,9 +89,9 @@ package struct Query: Sendable {
 extension MaskedRecord {
     /// Whether the record belongs to the answer.
     @inline(__always)
-    package func answers(_ question: borrowing Query) -> Bool {
-        if let field = question.arrangedBy, !mask.contains(field) { return false }
-        return question.filter.map { fulfils($0) } ?? true
+    package func answers(_ query: borrowing Query) -> Bool {
+        if let field = query.arrangedBy, !mask.contains(field) { return false }
+        return query.filter.map { fulfils($0) } ?? true
     }
 
     /// Calls with the content of a field's value; with nil if it is null or not shown.

@@ -16,7 +16,7 @@ package struct QueryShape: Equatable, Sendable {
     package var nanoseconds: UInt64 = 0
 
     /// The shape of one query, without columns and statistics.
-    package init(_ question: Query, through plan: AccessPlan, dataset: Dataset) {
+    package init(_ query: Query, through plan: AccessPlan, dataset: Dataset) {
         func name(_ field: FieldID) -> String { dataset.schema.field(field)?.name ?? "deleted_\(field)" }
         func shape(_ node: Condition.Node, isFolded: Bool = false) -> String {
             func column(_ field: FieldID) -> String { Column(field, isFolded: isFolded).text(name(field)) }
@@ -31,15 +31,15 @@ package struct QueryShape: Equatable, Sendable {
             case let .not(node): "NOT " + shape(node)
             }
         }
-        var text = question.action == .count ? "COUNT" : "SCAN"
-        if let filter = question.filter { text += " WHERE " + shape(filter.root) }
+        var text = query.action == .count ? "COUNT" : "SCAN"
+        if let filter = query.filter { text += " WHERE " + shape(filter.root) }
         var conditions: [String] = []
-        for grant in plan.grants where grant.actions.contains(question.action) {
+        for grant in plan.grants where grant.actions.contains(query.action) {
             if let one = grant.condition.map({ shape($0.root) }), !conditions.contains(one) { conditions.append(one) }
         }
         if !conditions.isEmpty { text += " UNDER " + conditions.joined(separator: " OR ") }
-        if let column = question.order?.column { text += " ORDER BY " + column.text(name(column.field)) }
-        if let group = question.group { text += " GROUP BY " + name(group) }
+        if let column = query.order?.column { text += " ORDER BY " + column.text(name(column.field)) }
+        if let group = query.group { text += " GROUP BY " + name(group) }
         (self.dataset, self.text) = (dataset.code, text)
     }
 }
@@ -49,7 +49,7 @@ extension IndexPlanner {
     /// dataset has it. Those bound to values come first, then a range's, the order's or the group's.
     package func advice(for dataset: Dataset) -> [String] {
         var shown = filter.neededFields
-        if let field = question.arrangedBy { shown.insert(field) }
+        if let field = query.arrangedBy { shown.insert(field) }
         let visible = visibility(of: shown)
         let wanted = ColumnTest.all([filter, visible])
         var (discrete, ranged, work) = ([Column](), [Column](), Self.workMax)
@@ -58,8 +58,8 @@ extension IndexPlanner {
             if set.isDiscrete { discrete.append(column) } else if !set.isAll { ranged.append(column) }
         }
         let conditioned = visible.columns
-        let group = question.group.map { Column($0) }.flatMap { discrete.contains($0) ? nil : $0 }
-        let last = question.order?.column ?? ranged.first(where: conditioned.contains) ?? ranged.first ?? group
+        let group = query.group.map { Column($0) }.flatMap { discrete.contains($0) ? nil : $0 }
+        let last = query.order?.column ?? ranged.first(where: conditioned.contains) ?? ranged.first ?? group
         var columns = discrete.filter { $0 != last } + (last.map { [$0] } ?? [])
         while columns.count > Limits.indexColumns {
             // Those of the row conditions stay, or the index is not permitted.

@@ -78,8 +78,8 @@ package struct ValueSet: Equatable, Sendable {
     package var isDiscrete: Bool { (0..<count).allSatisfy { self[$0].value != nil } }
 
     /// The intervals, ascending.
-    package subscript(place: Int) -> Interval {
-        let end = 2 * place + (hasNull ? 0 : 1)
+    package subscript(position: Int) -> Interval {
+        let end = 2 * position + (hasNull ? 0 : 1)
         return Interval(low: end > 0 ? cuts[end - 1] : nil, high: end < cuts.count ? cuts[end] : nil)
     }
 
@@ -125,8 +125,8 @@ package struct ValueSet: Equatable, Sendable {
     var widened: ValueSet {
         guard cuts.contains(where: { $0.shortened != nil }) else { return self }
         var set = self
-        for place in 0..<count where self[place].value == nil {
-            for cut in [self[place].low, self[place].high] {
+        for position in 0..<count where self[position].value == nil {
+            for cut in [self[position].low, self[position].high] {
                 if let prefix = cut?.shortened { set = set.union(ValueSet(prefix: prefix)) }
             }
         }

@@ -25,13 +25,13 @@ package struct EncodedOperation {
 
         /// The field that begins at this offset, which an `EncodedOperation` has found whole.
         @inline(__always)
-        init(at place: Int, in bytes: RawSpan) {
+        init(at offset: Int, in bytes: RawSpan) {
             // With the byte before it, in one load.
-            let head = bytes.uncheckedUInt64(place &- 1)
+            let head = bytes.uncheckedUInt64(offset &- 1)
             id = FieldID(rawValue: UInt16(truncatingIfNeeded: head >> 40))
             kind = UInt8(truncatingIfNeeded: head >> 32)
             length = Int32(truncatingIfNeeded: head)
-            let start = place &+ Self.headBytes
+            let start = offset &+ Self.headBytes
             content = Range(uncheckedBounds: (start, start &+ Int(max(0, length))))
         }
     }
@@ -51,10 +51,10 @@ package struct EncodedOperation {
         let start = reader.position
         var isPlain = true
         for _ in 0..<count {
-            let place = reader.position
+            let offset = reader.position
             let head = try reader.readUInt56()
             guard UInt16(truncatingIfNeeded: head >> 40) <= Limits.fieldID else {
-                throw .invalid(at: place, "impossible field number")
+                throw .invalid(at: offset, "impossible field number")
             }
             let length = Int32(truncatingIfNeeded: head)
             if length == RecordLayout.lengthNull { continue }
@@ -64,7 +64,7 @@ package struct EncodedOperation {
                 if TextRules.isPlain(content) { continue }
                 isPlain = false
             }
-            guard Self.isValue(kind, content) else { throw .invalid(at: place, "a value is malformed") }
+            guard Self.isValue(kind, content) else { throw .invalid(at: offset, "a value is malformed") }
         }
         fields = start..<reader.position
         hasPlainStrings = isPlain
@@ -93,8 +93,8 @@ package struct EncodedOperation {
     /// The field that is given after another, or the first; nil at the end.
     package func field(after other: Field?, in bytes: RawSpan) -> Field? {
         invariant(fields.upperBound <= bytes.byteCount, "an operation is looked for in other bytes")
-        let place = other?.content.upperBound ?? fields.lowerBound
-        return place < fields.upperBound ? Field(at: place, in: bytes) : nil
+        let offset = other?.content.upperBound ?? fields.lowerBound
+        return offset < fields.upperBound ? Field(at: offset, in: bytes) : nil
     }
 
     /// The fields that it gives.

@@ -64,13 +64,13 @@ package enum Fold {
     /// Calls with each byte of the folded form, until `take` says false.
     @inline(__always)
     private static func forEachByte(of text: UnsafeRawBufferPointer, _ take: (UInt8) -> Bool) {
-        var (place, hasBegun, owesBlank) = (0, false, false)
-        while place < text.count {
-            let first = text[place]
-            let length = first < 0xC0 ? 1 : min(first < 0xE0 ? 2 : first < 0xF0 ? 3 : 4, text.count - place)
+        var (offset, hasBegun, owesBlank) = (0, false, false)
+        while offset < text.count {
+            let first = text[offset]
+            let length = first < 0xC0 ? 1 : min(first < 0xE0 ? 2 : first < 0xF0 ? 3 : 4, text.count - offset)
             var value = length == 1 ? UInt32(first) : UInt32(first & (0x7F >> UInt8(length)))
-            for next in 1..<length { value = value << 6 | UInt32(text[place + next] & 0x3F) }
-            defer { place += length }
+            for next in 1..<length { value = value << 6 | UInt32(text[offset + next] & 0x3F) }
+            defer { offset += length }
             switch value {
             case 0x300...0x36F: continue
             case 0x09...0x0D, 0x20...0x2F, 0x3A...0x40, 0x5B...0x60, 0x7B...0x7E, 0xA0:
@@ -86,7 +86,7 @@ package enum Fold {
                 case ..<0x80: take(first)
                 case 0xC0...0x24F: latin[Int(value - 0xC0)].utf8.allSatisfy(take)
                 case 0x1E00...0x1EFF: additional[Int(value - 0x1E00)].utf8.allSatisfy(take)
-                default: text[place..<place + length].allSatisfy(take)
+                default: text[offset..<offset + length].allSatisfy(take)
                 }
             guard goesOn else { return }
         }

@@ -64,9 +64,9 @@ extension Schema {
             record.loadUnaligned(fromByteOffset: Self.entry(number), as: Int.self) != 0
         }
         for number in rules.indices { record.storeBytes(of: 0, toByteOffset: Self.entry(number), as: Int.self) }
-        var (place, number, given) = (operation.fields.lowerBound, 0, 0)
-        while place < operation.fields.upperBound {
-            let field = EncodedOperation.Field(at: place, in: bytes)
+        var (offset, number, given) = (operation.fields.lowerBound, 0, 0)
+        while offset < operation.fields.upperBound {
+            let field = EncodedOperation.Field(at: offset, in: bytes)
             // Mostly it is the schema's next one.
             if number >= rules.count || rules[number].id != field.id.rawValue {
                 guard let found = rules.firstIndex(where: { $0.id == field.id.rawValue }) else {
@@ -78,8 +78,8 @@ extension Schema {
             if let rule = broken(number, by: field, in: bytes, isPlain: operation.hasPlainStrings, level) {
                 return SchemaViolation(field: field.id, rule: rule)
             }
-            record.storeBytes(of: place, toByteOffset: Self.entry(number), as: Int.self)
-            (place, number, given) = (field.content.upperBound, number &+ 1, given &+ 1)
+            record.storeBytes(of: offset, toByteOffset: Self.entry(number), as: Int.self)
+            (offset, number, given) = (field.content.upperBound, number &+ 1, given &+ 1)
         }
         guard operation.kind == .put, given < rules.count else { return nil }
         for number in rules.indices where rules[number].required && !isGiven(number) {
@@ -127,10 +127,10 @@ extension Schema {
             end &+= content.byteCount
         }
         for rule in rules {
-            let place = record.loadUnaligned(fromByteOffset: entry, as: Int.self)
+            let offset = record.loadUnaligned(fromByteOffset: entry, as: Int.self)
             var length = RecordLayout.lengthNull
-            if place != 0 {
-                let field = EncodedOperation.Field(at: place, in: bytes)
+            if offset != 0 {
+                let field = EncodedOperation.Field(at: offset, in: bytes)
                 length = field.length
                 add(bytes.extracting(unchecked: field.content))
             } else if let old, let slot = old.slot(of: FieldID(rawValue: rule.id)) {

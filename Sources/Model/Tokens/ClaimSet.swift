@@ -26,37 +26,37 @@ package struct ClaimSet: Equatable, Sendable {
 
     private subscript(name: String) -> Value? { members.first { equals($0.name, name) }?.value }
 
-    private func equals(_ place: Range<Int>, _ text: String) -> Bool {
-        place.count == text.utf8.count && texts[place].elementsEqual(text.utf8)
+    private func equals(_ range: Range<Int>, _ text: String) -> Bool {
+        range.count == text.utf8.count && texts[range].elementsEqual(text.utf8)
     }
 
     package func has(_ name: String) -> Bool { self[name] != nil }
 
     /// The text, the number as it was written, or nil: there is no such claim, or it is a list, an object or null.
     package func text(_ name: String) -> String? {
-        guard case let .scalar(place)? = self[name] else { return nil }
-        return String(decoding: texts[place], as: UTF8.self)
+        guard case let .scalar(range)? = self[name] else { return nil }
+        return String(decoding: texts[range], as: UTF8.self)
     }
 
     /// Whether the claim is this value, or a list that holds it.
     package func holds(_ name: String, _ value: String) -> Bool {
         switch self[name] {
-        case let .scalar(place)?: equals(place, value)
-        case let .list(places)?: elements[places].contains { equals($0, value) }
+        case let .scalar(range)?: equals(range, value)
+        case let .list(ranges)?: elements[ranges].contains { equals($0, value) }
         case .object?, .other?, nil: false
         }
     }
 
     /// Whether the claim is a text of words between spaces, as `scope` is (RFC 8693, 4.2), and has this one.
     func has(_ name: String, word: String) -> Bool {
-        guard case let .scalar(place)? = self[name] else { return false }
-        return texts[place].split(separator: UInt8(ascii: " ")).contains { $0.elementsEqual(word.utf8) }
+        guard case let .scalar(range)? = self[name] else { return false }
+        return texts[range].split(separator: UInt8(ascii: " ")).contains { $0.elementsEqual(word.utf8) }
     }
 
     /// The claim that marks the token as one of a sandbox key; nil if there is none.
     var sandboxClaim: String? {
         for member in members {
-            guard case let .scalar(place) = member.value, Issuer.marksSandbox(texts[member.name], texts[place]) else {
+            guard case let .scalar(range) = member.value, Issuer.marksSandbox(texts[member.name], texts[range]) else {
                 continue
             }
             return String(decoding: texts[member.name], as: UTF8.self)
@@ -69,13 +69,13 @@ package struct ClaimSet: Equatable, Sendable {
         guard !has(path), let (set, value) = nested(Array(path.utf8)[...]) else { return }
         let name = keep(path.utf8)
         switch value {
-        case let .scalar(place):
-            let text = keep(set.texts[place])
+        case let .scalar(range):
+            let text = keep(set.texts[range])
             members.append(Member(name: name, value: .scalar(text)))
-        case let .list(places):
+        case let .list(ranges):
             let first = elements.count
-            for place in set.elements[places] {
-                let element = keep(set.texts[place])
+            for range in set.elements[ranges] {
+                let element = keep(set.texts[range])
                 elements.append(element)
             }
             members.append(Member(name: name, value: .list(first..<elements.count)))
@@ -92,8 +92,8 @@ package struct ClaimSet: Equatable, Sendable {
         }
         guard let member = fitting.max(by: { $0.name.count < $1.name.count }) else { return nil }
         guard member.name.count < path.count else { return (self, member.value) }
-        guard case let .object(place) = member.value else { return nil }
-        return (try? ClaimsReader.read(Array(texts[place])))?.nested(path.dropFirst(member.name.count + 1))
+        guard case let .object(range) = member.value else { return nil }
+        return (try? ClaimsReader.read(Array(texts[range])))?.nested(path.dropFirst(member.name.count + 1))
     }
 
     /// Appends to `texts`, and returns where.
@@ -105,15 +105,15 @@ package struct ClaimSet: Equatable, Sendable {
 
     /// Whether the claim is this one value.
     package func equals(_ name: String, _ value: String) -> Bool {
-        guard case let .scalar(place)? = self[name] else { return false }
-        return equals(place, value)
+        guard case let .scalar(range)? = self[name] else { return false }
+        return equals(range, value)
     }
 
     /// A time in whole seconds since 1970 (NumericDate of RFC 7519, 2), whether written as a number or as a text; nil
     /// if the claim is no time, or one after the year 9999.
     package func seconds(_ name: String) -> Int64? {
-        guard case let .scalar(place)? = self[name] else { return nil }
-        let digits = texts[place]
+        guard case let .scalar(range)? = self[name] else { return nil }
+        let digits = texts[range]
         let isPlain = digits.allSatisfy { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) }
         if isPlain, (1...12).contains(digits.count) {
             let seconds = digits.reduce(Int64(0)) { $0 * 10 + Int64($1 - UInt8(ascii: "0")) }

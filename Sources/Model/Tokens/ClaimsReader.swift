@@ -92,9 +92,9 @@ struct ClaimsReader {
         names.removeLast(names.count - first)
     }
 
-    private func hash(_ place: Range<Int>) -> UInt64 {
+    private func hash(_ range: Range<Int>) -> UInt64 {
         let none: [UInt8] = []
-        return UInt64(truncatingIfNeeded: XXH3.hash(set.texts.span.bytes.extracting(place), none.span.bytes))
+        return UInt64(truncatingIfNeeded: XXH3.hash(set.texts.span.bytes.extracting(range), none.span.bytes))
     }
 
     private mutating func forget(from mark: Int) { set.texts.removeLast(set.texts.count - mark) }
@@ -106,7 +106,7 @@ struct ClaimsReader {
         repeat {
             let mark = set.texts.count
             let element = try value(depth: depth - 1, isClaim: false)
-            if isClaim, case let .scalar(place) = element { set.elements.append(place) } else { forget(from: mark) }
+            if isClaim, case let .scalar(range) = element { set.elements.append(range) } else { forget(from: mark) }
         } while try goesOn(UInt8(ascii: "]"))
         return .list(first..<set.elements.count)
     }

@@ -103,8 +103,8 @@ struct IssuerExplanation {
 
     func signature(_ signer: Issuer.Key?, _ parts: SignedToken) -> TokenCheck.Finding {
         func name(_ key: Issuer.Key) -> String {
-            let place = issuer.keys.firstIndex(of: key).map { "keys[\($0)]" } ?? "a key"
-            return "\(place) (\(key.algorithm.rawValue), until \(time(key.until.milliseconds)))"
+            let label = issuer.keys.firstIndex(of: key).map { "keys[\($0)]" } ?? "a key"
+            return "\(label) (\(key.algorithm.rawValue), until \(time(key.until.milliseconds)))"
         }
         if let signer { return .passed(.signature, "signed by \(name(signer))") }
         let past = issuer.keys.filter { $0.until.milliseconds <= milliseconds }.map(name)

@@ -36,12 +36,12 @@ package struct SignedToken: Sendable {
         else {
             throw .parts(token.reduce(1) { $1 == point ? $0 + 1 : $0 })
         }
-        func part(_ part: Part, _ place: Range<Int>) throws(Fault) -> [UInt8] {
-            guard let bytes = Base64.decode(token.span.extracting(place)) else { throw .base64(part) }
+        func part(_ part: Part, _ range: Range<Int>) throws(Fault) -> [UInt8] {
+            guard let bytes = Base64.decode(token.span.extracting(range)) else { throw .base64(part) }
             return bytes
         }
-        func members(_ name: Part, _ place: Range<Int>) throws(Fault) -> ClaimSet {
-            let bytes = try part(name, place)
+        func members(_ name: Part, _ range: Range<Int>) throws(Fault) -> ClaimSet {
+            let bytes = try part(name, range)
             do throws(ClaimsFault) { return try ClaimsReader.read(bytes) } catch { throw .json(name, error) }
         }
         signature = try part(.signature, last + 1..<token.count)

@@ -26,8 +26,10 @@ package struct TokenVerifier {
     /// - Parameters:
     ///   - token: header, claims and signature, as the gateway sent them.
     ///   - gateway: the principal of the connection's certificate.
-    ///   - milliseconds: since 1970: the later of the node's clock and the log's time, so that a clock that was set back lets nobody in again.
-    ///   - grace: milliseconds for which the token counts beyond its `exp`, but never beyond its key. The caller bounds it.
+    ///   - milliseconds: since 1970: the later of the node's clock and the log's time, so that a clock that was set
+    ///     back revives no expired token.
+    ///   - grace: milliseconds for which the token counts beyond its `exp`, but never beyond its key. The caller
+    ///     bounds it.
     package mutating func verify(
         _ token: [UInt8], from gateway: PrincipalID, in catalogue: Catalogue, at milliseconds: Int64, grace: Int64 = 0
     ) -> Result<VerifiedToken, TokenRefusal> {

@@ -86,7 +86,7 @@ extension Answering {
             guard search.effort.records >= QueryMetrics.manyRecords else { return }
         }
         // No advice helps a question that has its index and many records, nor one that is by keys or about everything.
-        let question = search.question
+        let question = search.query
         guard !search.paths.contains(where: { $0.covers(question) }),
             !question.fields.isEmpty || !selection.hasKeys && plan.grants.allSatisfy({ $0.condition != nil }),
             let dataset = view.catalogue.dataset(plan.dataset)

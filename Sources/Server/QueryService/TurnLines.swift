@@ -235,7 +235,7 @@ final class TurnLines {
     private func chargeWholePlan(_ read: LoggedRead, about fields: FieldMask, andKeys: Bool, records: UInt64 = 1)
         -> Bool
     {
-        rights = read.plan.rightPlaces(for: read.action)
+        rights = read.plan.rightIndices(for: read.action)
         return charge(read, records) { read.plan.answers(about: fields, andKeys: andKeys, by: $0, without: $1) }
     }
 

@@ -10,7 +10,7 @@ extension DisclosureLine {
         var next = 0
         var (keyTexts, personTexts): ([UInt8], [UInt8]) = ([], [])
         let count = max(keys.count, persons.count)
-        let room = Limits.disclosureLineBytes - head.count - Self.listsBytes
+        let capacity = Limits.disclosureLineBytes - head.count - Self.listsBytes
         repeat {
             keyTexts.removeAll(keepingCapacity: true)
             personTexts.removeAll(keepingCapacity: true)
@@ -19,7 +19,7 @@ extension DisclosureLine {
                 let before = (keys: keyTexts.count, persons: personTexts.count)
                 Self.append(keys, next, to: &keyTexts)
                 Self.append(persons, next, to: &personTexts)
-                if keyTexts.count + personTexts.count > room, next > first {
+                if keyTexts.count + personTexts.count > capacity, next > first {
                     keyTexts.removeSubrange(before.keys...)
                     personTexts.removeSubrange(before.persons...)
                     break
@@ -36,10 +36,10 @@ extension DisclosureLine {
     /// Bytes of the names and brackets of both lists, and of the line's end.
     private static let listsBytes = 32
 
-    private static func append(_ list: TextList, _ place: Int, to out: inout [UInt8]) {
-        guard place < list.count else { return }
+    private static func append(_ list: TextList, _ position: Int, to out: inout [UInt8]) {
+        guard position < list.count else { return }
         if !out.isEmpty { out.append(UInt8(ascii: ",")) }
-        list.withText(at: place) { text in
+        list.withText(at: position) { text in
             if let text { JSONEscaping.audit.quote(text, into: &out) } else { out += "null".utf8 }
         }
     }

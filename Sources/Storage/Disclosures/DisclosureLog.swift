@@ -43,7 +43,7 @@ package final class DisclosureLog: Sendable {
     let wake = Doorbell()
     let ended = Doorbell()
     /// The condition as the last check of the folder found it.
-    let lookedCondition = Atomic(Condition.ready.rawValue)
+    let checkedCondition = Atomic(Condition.ready.rawValue)
     let hasFailed = Atomic(false)
     /// The time by `options.clock` after which the call of the disk that is in progress hangs; `.max` without one.
     let deadline = Atomic(UInt64.max)
@@ -68,7 +68,7 @@ package final class DisclosureLog: Sendable {
                 brokenAt: opening.brokenAt))
         // The thread is its only owner from its start on.
         nonisolated(unsafe) let thread = LogThread(self, writer)
-        thread.look()
+        thread.checkFolder()
         thread.publish(at: options.wallClock())
         // It is never joined, since it may hang in a sync for good.
         NamedThread("kho-disclosures") { thread.run() }.detach()
@@ -80,7 +80,7 @@ package final class DisclosureLog: Sendable {
         let now = options.clock().nanoseconds
         if now > deadline.load(ordering: .sequentiallyConsistent) { fail(.hangs) }
         if hasFailed.load(ordering: .relaxed) { return .failed }
-        return Condition(rawValue: lookedCondition.load(ordering: .relaxed)) ?? .failed
+        return Condition(rawValue: checkedCondition.load(ordering: .relaxed)) ?? .failed
     }
 
     /// The logs that `chargedAtOpening` and the lines since then belong to.

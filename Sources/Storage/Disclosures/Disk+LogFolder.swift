@@ -5,7 +5,7 @@ import Glibc
 extension Disk {
     /// The free bytes for a folder that may not exist yet. Throws if this process could not write a log there.
     /// Changes nothing.
-    package func room(forLogIn folder: String) throws(DiskError) -> Int {
+    package func freeBytes(forLogIn folder: String) throws(DiskError) -> Int {
         let nearest = try nearestFolder(to: folder)
         let free = try openFolder(nearest).freeBytes()
         if self is SystemDisk, access(nearest, W_OK | X_OK) != 0 { throw DiskError("write", nearest, errno) }

@@ -3,11 +3,11 @@ import Core
 /// The writing of the log.
 extension Limits {
     /// Milliseconds between two checks of the folder and its free space.
-    static let disclosureLookMilliseconds: UInt64 = 1_000
+    static let disclosureCheckMilliseconds: UInt64 = 1_000
     /// Bytes of lines after which the free space is checked sooner.
-    static let disclosureLookBytes = 1 << 20
+    static let disclosureCheckBytes = 1 << 20
     /// Free bytes below which `counts` wait in memory, so that they do not fail the log on a full disk.
-    static let disclosureCountsRoomBytes = 4 << 20
+    static let disclosureCountsFreeBytes = 4 << 20
     /// Marks that wait in memory, some 100 KB each at most. Older ones are made again from the files.
     static let disclosureHeldMarks = 16
     /// Bytes of the writer's buffer that are kept after a large batch.

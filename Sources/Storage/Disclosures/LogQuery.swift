@@ -84,18 +84,18 @@ struct LineMatcher {
             query.agreement.map(line.agreements.contains) != false, isOfConsumer(line.principal)
         else { return nil }
         let (lineKeys, linePersons) = (line.keys.texts, line.persons.texts)
-        var places = Array(0..<max(lineKeys.count, linePersons.count))
+        var positions = Array(0..<max(lineKeys.count, linePersons.count))
         if line.event == .asked {
             guard [persons, keys].allSatisfy({ $0.isEmpty || Self.names($0, in: line.selection) }) else { return nil }
         } else if !persons.isEmpty || !keys.isEmpty {
             // The keys of a dataset that names no person may be people's numbers all the same.
             let numbers = linePersons.isEmpty ? lineKeys : linePersons
-            places.removeAll { !Self.has(persons, numbers, at: $0) || !Self.has(keys, lineKeys, at: $0) }
-            guard !places.isEmpty else { return nil }
+            positions.removeAll { !Self.has(persons, numbers, at: $0) || !Self.has(keys, lineKeys, at: $0) }
+            guard !positions.isEmpty else { return nil }
         }
         func shown(_ texts: [String?], isAsked: Bool) -> Document {
             guard showsAll || isAsked else { return .null }
-            return .array(places.filter { $0 < texts.count }.map { texts[$0].map(Document.string) ?? .null })
+            return .array(positions.filter { $0 < texts.count }.map { texts[$0].map(Document.string) ?? .null })
         }
         return Self.row(
             of: line, selection: selection(of: line), keys: shown(lineKeys, isAsked: !keys.isEmpty),
@@ -110,9 +110,9 @@ struct LineMatcher {
     }
 
     /// Whether the text at the index is one of the spellings; true if there are none.
-    private static func has(_ spellings: [[UInt8]], _ texts: [String?], at place: Int) -> Bool {
+    private static func has(_ spellings: [[UInt8]], _ texts: [String?], at position: Int) -> Bool {
         guard !spellings.isEmpty else { return true }
-        guard place < texts.count, let text = texts[place] else { return false }
+        guard position < texts.count, let text = texts[position] else { return false }
         return spellings.contains { $0.elementsEqual(LogQuery.bare(text).utf8) }
     }
 
@@ -173,7 +173,7 @@ struct BytePattern {
     init(_ bytes: [UInt8]) {
         self.bytes = bytes
         shifts = [Int](repeating: bytes.count, count: 256)
-        for (place, byte) in bytes.dropLast().enumerated() { shifts[Int(byte)] = bytes.count - 1 - place }
+        for (position, byte) in bytes.dropLast().enumerated() { shifts[Int(byte)] = bytes.count - 1 - position }
     }
 
     func occurs(in text: UnsafeRawBufferPointer) -> Bool {

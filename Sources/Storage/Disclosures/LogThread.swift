@@ -12,7 +12,7 @@ final class LogThread {
     private var nextLook = MonotonicTime.now()
     private var bytesSinceLook = 0
     /// Whether a `counts` line can be written without the risk of failing the log.
-    private var hasRoomForCounts = false
+    private var hasSpaceForCounts = false
     /// The last file whose first lines have got a mark at once.
     private var announced: LogFile?
 
@@ -37,7 +37,7 @@ final class LogThread {
                 log.wake.sleep(nanoseconds: untilLook)
                 continue
             }
-            turn(work, looks: untilLook == 0 || !work.cuts.isEmpty || bytesSinceLook >= Limits.disclosureLookBytes)
+            turn(work, looks: untilLook == 0 || !work.cuts.isEmpty || bytesSinceLook >= Limits.disclosureCheckBytes)
             work.appends.removeAll(keepingCapacity: true)
             (work.cuts, work.leftLog) = ([], nil)
         }
@@ -58,7 +58,7 @@ final class LogThread {
 
     private func turn(_ work: DisclosureLog.Work, looks: Bool) {
         if work.leftLog == writer.name.log { writer.beginNewLog() }
-        if looks || writer.isUnlinked { look() }
+        if looks || writer.isUnlinked { checkFolder() }
         let time = options.wallClock()
         let isDue = period != time / Limits.disclosureCountsMilliseconds || !work.cuts.isEmpty || work.isLast
         period = time / Limits.disclosureCountsMilliseconds
@@ -66,7 +66,7 @@ final class LogThread {
         var isDurable = false
         if !hasFailed {
             writer.closeFile(unlessOf: LocalDay(at: time))
-            let counts = isDue && hasRoomForCounts ? takeCounts() : []
+            let counts = isDue && hasSpaceForCounts ? takeCounts() : []
             isDurable = work.appends.isEmpty && counts.isEmpty || write(work, counts, at: time)
         }
         for append in work.appends { append.done(isDurable) }
@@ -78,7 +78,7 @@ final class LogThread {
             if isDue || isFirst { writer.cut() }
         }
         publish(at: time)
-        for done in work.cuts { done(isDurable && (hasRoomForCounts || log.reads.withLock { $0.isEmpty })) }
+        for done in work.cuts { done(isDurable && (hasSpaceForCounts || log.reads.withLock { $0.isEmpty })) }
     }
 
     private func write(_ work: DisclosureLog.Work, _ counts: [DisclosureLine], at time: Int64) -> Bool {
@@ -120,22 +120,22 @@ final class LogThread {
     }
 
     /// Finds out whether the folder can be written, and how much free space it has.
-    func look() {
-        (nextLook, bytesSinceLook) = (MonotonicTime.now().adding(milliseconds: Limits.disclosureLookMilliseconds), 0)
+    func checkFolder() {
+        (nextLook, bytesSinceLook) = (MonotonicTime.now().adding(milliseconds: Limits.disclosureCheckMilliseconds), 0)
         let (free, trouble) = watched { () -> (Int?, DisclosureLog.Trouble?) in
             do throws(DiskError) {
                 if !hasFailed { try keepFolder() }
-                let free = try options.disk.room(forLogIn: options.folder)
+                let free = try options.disk.freeBytes(forLogIn: options.folder)
                 return (free, free < options.freeBytesMin ? .lowSpace : nil)
             } catch {
                 if Self.isLockedByOther(error) { log.fail(.inUse) }
                 return (nil, .unwritable(error))
             }
         }
-        hasRoomForCounts = trouble == nil || free ?? 0 >= Limits.disclosureCountsRoomBytes
+        hasSpaceForCounts = trouble == nil || free ?? 0 >= Limits.disclosureCountsFreeBytes
         log.progress.withLock { ($0.metrics.freeBytes, $0.metrics.trouble) = (free, trouble) }
         let condition: DisclosureLog.Condition = trouble == nil ? .ready : trouble == .lowSpace ? .lowSpace : .failed
-        log.lookedCondition.store(condition.rawValue, ordering: .relaxed)
+        log.checkedCondition.store(condition.rawValue, ordering: .relaxed)
     }
 
     private func keepFolder() throws(DiskError) {

@@ -16,7 +16,7 @@ package struct TextList: Equatable, Sendable {
     package var byteCount: Int { bytes.count }
     /// The elements as strings. Allocates for each.
     package var texts: [String?] {
-        (0..<count).map { place in withText(at: place) { $0.map { String(decoding: $0, as: UTF8.self) } } }
+        (0..<count).map { index in withText(at: index) { $0.map { String(decoding: $0, as: UTF8.self) } } }
     }
 
     /// Adds UTF-8, which is not checked.
@@ -33,9 +33,9 @@ package struct TextList: Equatable, Sendable {
     package mutating func appendNull() { ends.append(~Int32(bytes.count)) }
 
     /// Calls with the element's bytes, or with nil for a null.
-    package func withText<T>(at place: Int, _ body: (UnsafeRawBufferPointer?) -> T) -> T {
-        guard ends[place] >= 0 else { return body(nil) }
-        let start = place == 0 ? 0 : Int(max(ends[place - 1], ~ends[place - 1]))
-        return bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[start..<Int(ends[place])])) }
+    package func withText<T>(at index: Int, _ body: (UnsafeRawBufferPointer?) -> T) -> T {
+        guard ends[index] >= 0 else { return body(nil) }
+        let start = index == 0 ? 0 : Int(max(ends[index - 1], ~ends[index - 1]))
+        return bytes.withUnsafeBytes { body(UnsafeRawBufferPointer(rebasing: $0[start..<Int(ends[index])])) }
     }
 }

@@ -13,9 +13,9 @@ struct ContentDigestion {
 
     init(_ dataset: Dataset) {
         for field in dataset.schema.fields {
-            let place = Int(field.id.rawValue)
-            while labels.count <= place { labels.append([]) }
-            labels[place] = Array(field.name.utf8) + [0, field.kind.rawValue]
+            let index = Int(field.id.rawValue)
+            while labels.count <= index { labels.append([]) }
+            labels[index] = Array(field.name.utf8) + [0, field.kind.rawValue]
         }
     }
 
@@ -23,9 +23,9 @@ struct ContentDigestion {
     func digest(key: RawSpan, _ record: borrowing RecordView) -> RecordsDigest {
         var sum: UInt128 = 0
         record.forEachSlot { slot in
-            let place = Int(slot.id.rawValue)
-            guard slot.length >= 0, place < labels.count, !labels[place].isEmpty else { return }
-            let label = labels[place]
+            let index = Int(slot.id.rawValue)
+            guard slot.length >= 0, index < labels.count, !labels[index].isEmpty else { return }
+            let label = labels[index]
             sum &+= XXH3.hash(label.span.bytes, record.content(slot))
         }
         let words = InlineArray<1, UInt128>(repeating: sum.littleEndian)

@@ -82,21 +82,21 @@ package struct RecordQuestions: Sendable {
     ) throws(LMDBError) {
         var table = record.start
         var (found, slot): (FieldID?, RecordView.Slot?) = (nil, nil)
-        for (place, question) in questions.enumerated() {
+        for (index, question) in questions.enumerated() {
             switch question {
             case let .hasValue(field), let .hasNone(field), let .isNotListed(field, _):
                 if found != field { (found, slot) = (field, record.slot(of: field, from: &table)) }
             }
             let hasValue = slot.map { !$0.isNull } ?? false
             switch question {
-            case .hasValue: counts[place] += hasValue ? 1 : 0
-            case .hasNone: counts[place] += hasValue ? 0 : 1
+            case .hasValue: counts[index] += hasValue ? 1 : 0
+            case .hasNone: counts[index] += hasValue ? 0 : 1
             case let .isNotListed(_, list):
                 guard let slot, hasValue else { continue }
                 let code = record.content(slot)
                 let isKey = (1...Limits.recordKeyBytes).contains(code.byteCount)
                 if isKey, try transaction.get(databases.records, list.rawValue, code) != nil { continue }
-                counts[place] += 1
+                counts[index] += 1
             }
         }
     }

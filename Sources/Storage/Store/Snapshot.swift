@@ -133,7 +133,7 @@ package final class SnapshotSource: @unchecked Sendable {
 
     /// Adds entries of the current database until the chunk is full or the database ends.
     private func fill(_ transaction: borrowing ReadTransaction, _ out: inout ByteWriter) throws(StoreError) {
-        let summed = SummedDatabase(place: database)
+        let summed = SummedDatabase(number: database)
         do {
             let cursor = try transaction.cursor(generation.databases.all[database])
             var more: Bool

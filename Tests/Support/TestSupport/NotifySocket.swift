@@ -5,17 +5,17 @@ import Glibc
 package final class NotifySocket {
     private let descriptor: Int32
 
-    /// - Parameter address: a path, or a name of the abstract space behind `@`.
+    /// - Parameter address: a path, or a name of the abstract space after `@`.
     package init(_ address: String) throws {
         descriptor = socket(AF_UNIX, Int32(SOCK_DGRAM.rawValue | SOCK_CLOEXEC.rawValue | SOCK_NONBLOCK.rawValue), 0)
         var name = sockaddr_un()
         name.sun_family = sa_family_t(AF_UNIX)
         var bytes = Array(address.utf8)
         if bytes.first == UInt8(ascii: "@") { bytes[0] = 0 } else { bytes.append(0) }
-        let room = MemoryLayout.size(ofValue: name.sun_path)
-        guard bytes.count <= room else { throw InVain("\(address) is too long for a socket") }
+        let capacity = MemoryLayout.size(ofValue: name.sun_path)
+        guard bytes.count <= capacity else { throw InVain("\(address) is too long for a socket") }
         withUnsafeMutableBytes(of: &name.sun_path) { $0.copyBytes(from: bytes) }
-        let length = socklen_t(MemoryLayout<sockaddr_un>.size - room + bytes.count)
+        let length = socklen_t(MemoryLayout<sockaddr_un>.size - capacity + bytes.count)
         let result = withUnsafePointer(to: &name) { pointer in
             pointer.withMemoryRebound(to: sockaddr.self, capacity: 1) { bind(descriptor, $0, length) }
         }

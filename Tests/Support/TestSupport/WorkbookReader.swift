@@ -31,9 +31,9 @@ package struct WorkbookReader {
             formats[$0.attributes["numFmtId"] ?? ""] ?? "?"
         }
         let shared = texts.all.filter { $0.name == "t" }.map { Self.unescaped($0.text) }
-        for (place, sheet) in try Elements(parts, "xl/workbook.xml").all.filter({ $0.name == "sheet" }).enumerated() {
+        for (index, sheet) in try Elements(parts, "xl/workbook.xml").all.filter({ $0.name == "sheet" }).enumerated() {
             var rows: [Row] = []
-            for element in try Elements(parts, "xl/worksheets/sheet\(place + 1).xml").all {
+            for element in try Elements(parts, "xl/worksheets/sheet\(index + 1).xml").all {
                 if element.name == "row" {
                     rows.append([:])
                     guard element.attributes["r"] == "\(rows.count)" else {
@@ -60,18 +60,18 @@ package struct WorkbookReader {
 
     /// A container's parts, found by its directory, with their checksums and sizes compared.
     private static func parts(_ bytes: [UInt8]) throws -> [String: [UInt8]] {
-        func number(_ place: Int, _ count: Int) -> Int {
-            (0..<count).reversed().reduce(0) { $0 << 8 | Int(bytes[place + $1]) }
+        func number(_ index: Int, _ count: Int) -> Int {
+            (0..<count).reversed().reduce(0) { $0 << 8 | Int(bytes[index + $1]) }
         }
         let end = bytes.count - 22
         guard end > 0, number(end, 4) == 0x0605_4B50 else { throw InVain("the container has no end") }
         var parts: [String: [UInt8]] = [:]
-        var place = number(end + 16, 4)
-        guard place + number(end + 12, 4) == end else { throw InVain("the directory is not before the end") }
+        var index = number(end + 16, 4)
+        guard index + number(end + 12, 4) == end else { throw InVain("the directory is not before the end") }
         for _ in 0..<number(end + 10, 2) {
-            let (checksum, packed, size) = (number(place + 16, 4), number(place + 20, 4), number(place + 24, 4))
-            let (length, start) = (number(place + 28, 2), number(place + 42, 4))
-            let name = String(decoding: bytes[(place + 46)..<(place + 46 + length)], as: UTF8.self)
+            let (checksum, packed, size) = (number(index + 16, 4), number(index + 20, 4), number(index + 24, 4))
+            let (length, start) = (number(index + 28, 2), number(index + 42, 4))
+            let name = String(decoding: bytes[(index + 46)..<(index + 46 + length)], as: UTF8.self)
             let data = start + 30 + number(start + 26, 2) + number(start + 28, 2)
             let part = try inflated(Array(bytes[data..<data + packed]), size)
             guard part.count == size, crc32(0, part, uInt(size)) == uLong(checksum), number(start, 4) == 0x0403_4B50,
@@ -79,7 +79,7 @@ package struct WorkbookReader {
                 number(data + packed + 8, 4) == packed, number(data + packed + 12, 4) == size
             else { throw InVain("\(name) has another checksum or size") }
             parts[name] = part
-            place += 46 + length
+            index += 46 + length
         }
         return parts
     }
@@ -160,5 +160,5 @@ private final class Elements: NSObject, XMLParserDelegate {
         open.removeLast()
     }
 
-    func parser(_ parser: XMLParser, foundCharacters text: String) { for place in open { all[place].text += text } }
+    func parser(_ parser: XMLParser, foundCharacters text: String) { for index in open { all[index].text += text } }
 }

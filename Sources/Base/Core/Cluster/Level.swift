@@ -12,11 +12,11 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     package static let first = Level(rawValue: 0)
 
     /// From release 0.2.0 on:
-    /// - What a document leaves out of an object stays as it is, `null` takes it away, and only a verb gives back a right
-    ///   that was taken (`Catalogue.completed`).
+    /// - What a document leaves out of an object stays as it is, `null` takes it away, and only a verb gives back a
+    ///   right that was taken (`Catalogue.completed`).
     /// - Objects can be deleted, and one entry can hold several changes of the catalogue.
     /// - Names are measured in letters, not in bytes.
-    /// - A condition's `|` and `%` are signs of their own before or behind a sign that combines with them.
+    /// - A condition's `|` and `%` are characters of their own before or after one that combines with them.
     /// - Text has no characters newer than `TextRules.newestCharacters` (`boundsCharacters`).
     /// - Rights are applied as the documents promise them (`correctsRights`).
     /// - There are issuers of tokens, and principals have identities there (`knowsIssuers`).
@@ -31,7 +31,8 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - A write is refused if a name that it used may have moved (`checksDescriptions`).
     /// - Issuers can require more forms of claims (`knowsClaimForms`).
     /// - A dataset's key has a title (`knowsKeyTitles`).
-    /// - Reads are logged and counted; datasets name their person, and agreements have a daily limit (`logsDisclosures`).
+    /// - Reads are logged and counted; datasets name their person, and agreements have a daily limit
+    ///   (`logsDisclosures`).
     /// - Datasets can keep their changes for WATCH (`keepsChanges`).
     /// - Datasets can have indexes, and agreements the action `probe` (`knowsIndexes`).
     /// - Commands travel to the leader in groups (`groupsProposals`).

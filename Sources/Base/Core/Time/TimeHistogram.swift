@@ -20,15 +20,15 @@ package struct TimeHistogram: Sendable {
     }
 
     package mutating func add(_ other: TimeHistogram) {
-        for place in buckets.indices { buckets[place] &+= other.buckets[place] }
+        for index in buckets.indices { buckets[index] &+= other.buckets[index] }
         nanoseconds &+= other.nanoseconds
     }
 
     /// How many took no longer than each of `bounds`, and at the end how many there are.
     package var cumulative: [UInt64] {
         var sum: UInt64 = 0
-        return buckets.indices.map { place in
-            sum += buckets[place]
+        return buckets.indices.map { index in
+            sum += buckets[index]
             return sum
         }
     }

@@ -1,7 +1,7 @@
 /// What a node tells the cluster about its disclosure log: a hash of a file so far, and the sums of the lines since
 /// its mark before.
 ///
-///     log u64 | node string16 | previous: file u32, bytes u64 | place: file u32, bytes u64 | SHA-256, 32 bytes
+///     log u64 | node string16 | previous: file u32, bytes u64 | position: file u32, bytes u64 | SHA-256, 32 bytes
 ///     count u32, (day i32 | owner, dataset, principal string16 | requests, records, not found, downloads u64)…
 ///     count u32, (day i32 | agreement string16 | records u64)…
 package struct DisclosureMark: Equatable, Sendable {

@@ -21,10 +21,10 @@ package struct RecentSyncs: Sendable {
     /// - Parameter time: when the sync ended.
     package mutating func add(nanoseconds: UInt64, at time: MonotonicTime) {
         let number = time.nanoseconds / 1_000_000_000
-        let place = Int(number % Self.seconds)
-        if ring[place].number != number { ring[place] = Second(number: number) }
-        ring[place].syncs += 1
-        if nanoseconds > Self.slowNanoseconds { ring[place].slow += 1 }
+        let index = Int(number % Self.seconds)
+        if ring[index].number != number { ring[index] = Second(number: number) }
+        ring[index].syncs += 1
+        if nanoseconds > Self.slowNanoseconds { ring[index].slow += 1 }
     }
 
     package func areSlow(at time: MonotonicTime) -> Bool {

@@ -6,7 +6,8 @@ extension FileRecords {
     /// The records of a file in the form that `kho export` writes: commas and the fields' names, or an object a line.
     /// It is read once, so it may be a pipe, and nothing is found out or assumed.
     ///
-    /// - Parameter requiresAll: a record without a value for a required field is rejected, and a column for each must be there.
+    /// - Parameter requiresAll: a record without a value for a required field is rejected, and a column for each must
+    ///   be there.
     package static func exact(
         _ source: consuming TextBlocks, _ format: FileFormat, names: ColumnNames, normalises: Bool = false,
         requiresAll: Bool

@@ -9,7 +9,7 @@ import Tabular
 /// must never change.
 struct JoinedKey: Sendable {
     /// The columns of the parts, each with its field as the target.
-    private let parts: [(place: Int, column: Reading.Column)]
+    private let parts: [(index: Int, column: Reading.Column)]
     private let reading: Reading
     private let cells: CellReader
 
@@ -18,8 +18,8 @@ struct JoinedKey: Sendable {
     /// A separator within a part. No part is empty, so two separators never follow each other otherwise.
     private static let escaped = Array("~~-".utf8)
 
-    init(_ reading: Reading, places: [Int]) {
-        parts = places.map { ($0, reading.columns[$0]) }
+    init(_ reading: Reading, indices: [Int]) {
+        parts = indices.map { ($0, reading.columns[$0]) }
         self.reading = reading
         cells = CellReader(reading: reading)
     }
@@ -49,8 +49,8 @@ struct JoinedKey: Sendable {
     /// Throws if a part is empty or no value of its field, or if the key is too long.
     func key(of row: FileRow) throws(KeyText.Failure) -> [UInt8] {
         var texts: [[UInt8]] = []
-        for (place, column) in parts {
-            let cell = place < row.cells.count ? row.cells[place] : FileCell(kind: .missing, start: 0, end: 0)
+        for (index, column) in parts {
+            let cell = index < row.cells.count ? row.cells[index] : FileCell(kind: .missing, start: 0, end: 0)
             do throws(KeyText.Failure) {
                 texts.append(
                     try row.bytes.withUnsafeBytes { bytes in

@@ -55,34 +55,34 @@ struct KeyParts {
     func contains(_ target: Reading.Target) -> Bool { target == .key || target.field.map(fields.contains) == true }
 
     /// The column of each part. Throws if one is missing, or if the file has keys of its own.
-    func places(in survey: Survey) throws(FileRefusal) -> [Int] {
+    func indices(in survey: Survey) throws(FileRefusal) -> [Int] {
         let columns = survey.columns.map(\.column)
         if !fields.contains(ownKey), let key = columns.first(where: { $0.target == .field(ownKey) }) {
             throw FileRefusal(
                 "the file has a column for the key already", column: key.name,
                 remedy: "leave out \(option: "key-from"), or add \(option: "ignore", key.name)")
         }
-        var places: [Int] = []
+        var indices: [Int] = []
         for field in fields where survey.rows > 0 {
-            guard let place = columns.firstIndex(where: { $0.target == .field(field) }) else {
+            guard let index = columns.firstIndex(where: { $0.target == .field(field) }) else {
                 let hint = NearestName.hint(field.name, among: columns.map(\.name))
                 throw FileRefusal(
                     "the file has no column \"\(field.name)\" for the key\(hint)",
                     remedy: "\(option: "key-from") takes the file's headings or names of fields")
             }
-            places.append(place)
+            indices.append(index)
         }
-        return places
+        return indices
     }
 
     /// Makes the key of a reading that was decided from `Survey.withJoinedKey`, and leaves in the reading only what
     /// is stored.
-    func finish(_ reading: inout Reading, at places: [Int], _ survey: Survey) -> JoinedKey {
+    func finish(_ reading: inout Reading, at indices: [Int], _ survey: Survey) -> JoinedKey {
         reading.columns.removeLast()
-        let key = JoinedKey(reading, places: places)
-        for (place, column) in reading.columns.enumerated()
+        let key = JoinedKey(reading, indices: indices)
+        for (index, column) in reading.columns.enumerated()
         where column.target.field?.id == Self.noField || survey.isIgnored(column.name) {
-            reading.columns[place].target = .none
+            reading.columns[index].target = .none
         }
         return key
     }

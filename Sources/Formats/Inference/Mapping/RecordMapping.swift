@@ -42,8 +42,8 @@ package struct RecordMapping: Sendable {
     /// The fast check; nil if each row has to be mapped.
     var check: RowCheck?
 
-    /// - Parameter requiresAll: a record without a value for a required field is rejected here; otherwise the file may speak of
-    ///   some fields only.
+    /// - Parameter requiresAll: a record without a value for a required field is rejected here; otherwise the file may
+    ///   speak of some fields only.
     /// - Parameter repeated: keys that come more than once; nil if nobody has looked.
     package init(_ reading: Reading, names: ColumnNames, requiresAll: Bool, repeated: KeyHashes? = nil) {
         self.names = names
@@ -71,10 +71,10 @@ package struct RecordMapping: Sendable {
             draft.reject(names.keyName, error.rule, error.message)
         }
         row.bytes.withUnsafeBytes { bytes in
-            for (place, column) in reading.columns.enumerated() {
+            for (index, column) in reading.columns.enumerated() {
                 let cell =
-                    place < row.cells.count
-                    ? row.cells[place] : FileCell(kind: reading.isJSON ? .missing : .null, start: 0, end: 0)
+                    index < row.cells.count
+                    ? row.cells[index] : FileCell(kind: reading.isJSON ? .missing : .null, start: 0, end: 0)
                 let text = UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end])
                 switch column.target {
                 case .none: continue

@@ -8,12 +8,12 @@ import Tabular
 final class RowCheck: Sendable {
     /// The check of one column. It is a class, so that checking a cell copies nothing.
     private final class Part: Sendable {
-        let place: Int
+        let index: Int
         let column: Reading.Column
         let field: FieldDefinition
 
-        init(_ place: Int, _ column: Reading.Column, _ field: FieldDefinition) {
-            (self.place, self.column, self.field) = (place, column, field)
+        init(_ index: Int, _ column: Reading.Column, _ field: FieldDefinition) {
+            (self.index, self.column, self.field) = (index, column, field)
         }
     }
 
@@ -23,7 +23,7 @@ final class RowCheck: Sendable {
     private let repeated: KeyHashes
     private let joinedKey: JoinedKey?
     /// The index of the key's column; nil if the key is joined.
-    private let keyPlace: Int?
+    private let keyIndex: Int?
     private let keyTitle: [UInt8]
     private let keyText: KeyText
 
@@ -37,29 +37,29 @@ final class RowCheck: Sendable {
         guard !reading.isExact, keys.count == (joinedKey == nil ? 1 : 0), !schema.fields.contains(where: \.required),
             !columns.contains(where: { $0.target == .unknown || $0.target == .key && $0.isDamaged })
         else { return nil }
-        parts = columns.indices.compactMap { place in
-            columns[place].target.field.map { Part(place, columns[place], $0) }
+        parts = columns.indices.compactMap { index in
+            columns[index].target.field.map { Part(index, columns[index], $0) }
         }
         cells = CellReader(reading: reading)
         self.schema = schema
         self.repeated = repeated
         self.joinedKey = joinedKey
-        keyPlace = keys.first
+        keyIndex = keys.first
         keyTitle = keys.first.map { Array(columns[$0].name.utf8) } ?? []
         keyText = KeyText(reading: reading, digits: keys.first.map { columns[$0].digits } ?? 0)
     }
 
     func passes(_ row: FileRow) -> Bool {
         row.bytes.withUnsafeBytes { (bytes: UnsafeRawBufferPointer) -> Bool in
-            for part in parts where part.place < row.cells.count {
-                let cell = row.cells[part.place]
+            for part in parts where part.index < row.cells.count {
+                let cell = row.cells[part.index]
                 guard takes(cell.kind, UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end]), part) else {
                     return false
                 }
             }
-            guard let keyPlace else { return isSingle(try? joinedKey?.key(of: row)) }
-            guard keyPlace < row.cells.count else { return false }
-            let cell = row.cells[keyPlace]
+            guard let keyIndex else { return isSingle(try? joinedKey?.key(of: row)) }
+            guard keyIndex < row.cells.count else { return false }
+            let cell = row.cells[keyIndex]
             let text = UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end])
             if text.trimmed.elementsEqual(keyTitle) { return false }
             if keyText.digits == 0, KeyText.isKey(cell.kind, text) { return !repeated.contains(text) }

@@ -71,10 +71,10 @@ struct ColumnTitle {
         func take(_ name: String) -> Bool { taken.insert(name.utf8.filter { $0 != UInt8(ascii: "_") }).inserted }
         // A title that is a name keeps it.
         let own = titles.map { isName($0) && !reserved.contains($0) && take($0) }
-        return titles.enumerated().map { place, title in
-            guard !own[place] else { return title }
+        return titles.enumerated().map { index, title in
+            guard !own[index] else { return title }
             var base = slug(spaced(title), separator: "_")
-            if base.isEmpty { base = "column_\(place + 1)" }
+            if base.isEmpty { base = "column_\(index + 1)" }
             if !isName(base) || reserved.contains(base) { base = "column_" + base }
             var (name, number) = (base, 1)
             while !take(name) {

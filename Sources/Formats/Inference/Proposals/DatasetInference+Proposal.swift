@@ -6,10 +6,10 @@ import Tabular
 extension DatasetInference {
     /// The columns that become the key and the fields.
     func imported(key: [Int]) -> [Int] {
-        let others = profile.columns.indices.filter { place in
-            let column = profile.columns[place]
-            return !key.contains(place) && !ignored.contains(place) && !unnamed.contains(place) && !column.hasNoKind
-                && !profile.numbersRows(place) && (column.values > 0 || !profile.titles[place].written.isEmpty)
+        let others = profile.columns.indices.filter { index in
+            let column = profile.columns[index]
+            return !key.contains(index) && !ignored.contains(index) && !unnamed.contains(index) && !column.hasNoKind
+                && !profile.numbersRows(index) && (column.values > 0 || !profile.titles[index].written.isEmpty)
         }
         guard !key.isEmpty else { return others }
         return (key + others.prefix(Limits.fieldsPerDataset - (key.count > 1 ? key.count : 0))).sorted()
@@ -25,13 +25,13 @@ extension DatasetInference {
         proposal.keyName = names[isJoined ? names.count - 1 : key[0]]
         proposal.isKeyPersonal = key.contains(where: profile.isPersonal)
         if isJoined { proposal.options.keyColumns = key.map { names[$0] } }
-        for place in kept {
-            let (name, title) = (names[place], profile.titles[place])
-            let isKey = !isJoined && place == key[0]
+        for index in kept {
+            let (name, title) = (names[index], profile.titles[index])
+            let isKey = !isJoined && index == key[0]
             let choice = KindChoice(
-                profile.columns[place], title, name: name, options, isKey: isKey, isText: texts.contains(place))
-            proposal.remarks[name] = choice.remarks.map { profile.isPersonal(place) ? .init(text: $0.text) : $0 }
-            if !isGiven, !isJoined, place < key[0], profile.rank(place) == .titledCode, !profile.isUnique(place) {
+                profile.columns[index], title, name: name, options, isKey: isKey, isText: texts.contains(index))
+            proposal.remarks[name] = choice.remarks.map { profile.isPersonal(index) ? .init(text: $0.text) : $0 }
+            if !isGiven, !isJoined, index < key[0], profile.rank(index) == .titledCode, !profile.isUnique(index) {
                 proposal.remarks[name]?.append(.init(text: "Not the key, because values repeat or are missing."))
             }
             if let digits = choice.lostZerosDigits {
@@ -46,7 +46,7 @@ extension DatasetInference {
                 FieldDefinition(
                     id: FieldID(UInt16(proposal.fields.count + 1)), name: name,
                     title: title.text.isEmpty ? name : title.text, kind: choice.kind, scale: choice.scale,
-                    sensitivity: profile.isPersonal(place) ? .personal : .internal))
+                    sensitivity: profile.isPersonal(index) ? .personal : .internal))
             if choice.decimal != options.decimal.all { proposal.options.decimal.columns[name] = choice.decimal }
             if choice.dates != options.dates.all { proposal.options.dates.columns[name] = choice.dates }
             if choice.takesDates { proposal.options.dates.columns[name] = choice.dates ?? .ymd }
@@ -72,12 +72,12 @@ extension DatasetInference {
     /// otherwise.
     private func setLengths(_ fields: inout [FieldDefinition]) throws(FileRefusal) {
         for (growth, least) in [(8, Limits.fieldBytes), (5, 256), (4, 16)] {
-            for place in fields.indices where fields[place].kind.fixedBytes == nil {
-                let longest = names.firstIndex(of: fields[place].name).map { profile.columns[$0].bytesMax } ?? 0
+            for index in fields.indices where fields[index].kind.fixedBytes == nil {
+                let longest = names.firstIndex(of: fields[index].name).map { profile.columns[$0].bytesMax } ?? 0
                 // An element of a list is stored with its length.
-                let needed = fields[place].kind == .list ? longest * 2 + 4 : longest
+                let needed = fields[index].kind == .list ? longest * 2 + 4 : longest
                 let most = needed <= least ? least : (needed * growth / 4 + 255) / 256 * 256
-                fields[place].maxBytes = most == Limits.fieldBytes ? nil : most
+                fields[index].maxBytes = most == Limits.fieldBytes ? nil : most
             }
             if Schema(version: 0, fields: fields).recordBytesMax <= Limits.recordBytes { return }
         }
@@ -114,15 +114,15 @@ extension DatasetInference {
             proposal.warnings.append("only the sheet \"\(sheet)\" is read, and not \(others); --sheet chooses another")
         }
         var surplus = 0
-        for place in profile.columns.indices where !kept.contains(place) && !ignored.contains(place) {
-            let title = profile.titles[place].written
-            if profile.numbersRows(place) {
+        for index in profile.columns.indices where !kept.contains(index) && !ignored.contains(index) {
+            let title = profile.titles[index].written
+            if profile.numbersRows(index) {
                 proposal.notes.append("The column of row numbers is not imported.")
-            } else if profile.columns[place].hasNoKind {
+            } else if profile.columns[index].hasNoKind {
                 proposal.warnings.append("\"\(title)\" is not imported: no field takes objects or times of day")
-            } else if unnamed.contains(place) {
+            } else if unnamed.contains(index) {
                 proposal.warnings.append("the member \"\(title)\" is not imported: give it a plain name of its own")
-            } else if profile.columns[place].values > 0 || !title.isEmpty {
+            } else if profile.columns[index].values > 0 || !title.isEmpty {
                 surplus += 1
             }
         }

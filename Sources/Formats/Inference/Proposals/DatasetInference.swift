@@ -39,13 +39,13 @@ struct DatasetInference {
             given.keyColumns.count > 1
             && profile.titles.contains { $0.written.contains(",") && $0.written.folded == whole.folded }
         for name in isOne ? [whole] : given.keyColumns {
-            guard let place = columns(called: name).first else {
+            guard let index = columns(called: name).first else {
                 let known = Array(names.dropLast())
                 throw FileRefusal(
                     "the file has no column \"\(name)\" for the key\(NearestName.hint(name, among: known))",
                     remedy: "\(option: "key") takes these names: \(known.joined(separator: ", "))")
             }
-            if !givenKey.contains(place) { givenKey.append(place) }
+            if !givenKey.contains(index) { givenKey.append(index) }
         }
         ignored.removeAll(where: givenKey.contains)
     }
@@ -96,10 +96,10 @@ struct DatasetInference {
     }
 
     /// Makes the columns texts. Returns false if none of them can still become one.
-    private mutating func makeTexts(_ places: [Int], in proposal: DatasetProposal) -> Bool {
-        let open = places.filter { place in
-            proposal.fields.contains { $0.name == names[place] && $0.kind != .string }
-                && profile.columns[place].typed == 0 && !texts.contains(place)
+    private mutating func makeTexts(_ indices: [Int], in proposal: DatasetProposal) -> Bool {
+        let open = indices.filter { index in
+            proposal.fields.contains { $0.name == names[index] && $0.kind != .string }
+                && profile.columns[index].typed == 0 && !texts.contains(index)
         }
         texts.formUnion(open)
         return !open.isEmpty
@@ -127,9 +127,9 @@ struct DatasetInference {
             $0.column == reject.column && $0.rule == reject.rule && (isAlike || $0.message == reject.message)
         }
         if known == nil { causes.append(.init(column: reject.column, rule: reject.rule, message: reject.message)) }
-        let place = known ?? causes.count - 1
-        causes[place].count += 1
-        if causes[place].lines.count < linesMax { causes[place].lines.append(reject.line) }
+        let index = known ?? causes.count - 1
+        causes[index].count += 1
+        if causes[index].lines.count < linesMax { causes[index].lines.append(reject.line) }
     }
 
     // MARK: Columns
@@ -139,7 +139,7 @@ struct DatasetInference {
         let titles = profile.titles
         let titled = titles.indices.filter { titles[$0].written == name || titles[$0].written.showingHidden == name }
         guard titled.isEmpty else { return titled }
-        if let place = names.dropLast().firstIndex(of: name) { return [place] }
+        if let index = names.dropLast().firstIndex(of: name) { return [index] }
         return titles.indices.filter { !name.folded.isEmpty && titles[$0].written.folded == name.folded }
     }
 
@@ -166,9 +166,9 @@ struct DatasetInference {
         let left = titles.indices.filter { !kept.contains($0) }
         if table.layout.isJSON {
             let ignored = left.map { titles[$0].written.showingHidden }
-            let lost = kept.filter { place in
-                let member = titles[place].written
-                return name(sought.target(of: member)) != names[place] || ignored.contains(member.showingHidden)
+            let lost = kept.filter { index in
+                let member = titles[index].written
+                return name(sought.target(of: member)) != names[index] || ignored.contains(member.showingHidden)
             }
             guard lost.isEmpty || lost.contains(where: givenKey.contains) else { return lost }
             proposal.options.ignored = ignored
@@ -183,9 +183,9 @@ struct DatasetInference {
         options.ignored = filled.map { titles[$0].written }
         func fits() -> Bool {
             guard let found = try? layout(), table.hasRows(of: found) else { return false }
-            return kept.allSatisfy { place in
-                place < found.columns.count && name(found.columns[place].target) == names[place]
-                    && !options.ignored.contains { $0 == found.columns[place].name }
+            return kept.allSatisfy { index in
+                index < found.columns.count && name(found.columns[index].target) == names[index]
+                    && !options.ignored.contains { $0 == found.columns[index].name }
             }
                 && options.ignored.allSatisfy { ignored in
                     ignored.showingHidden == ignored && found.columns.contains { $0.name == ignored }

@@ -52,8 +52,8 @@ struct FoundTable {
 
     /// The members of a record, by which further records are told from other objects.
     private static func names(of members: [String]) -> ColumnNames {
-        let fields = members.dropFirst().prefix(Limits.fieldsPerDataset).enumerated().map { place, name in
-            FieldDefinition(id: FieldID(UInt16(place + 1)), name: name, kind: .string)
+        let fields = members.dropFirst().prefix(Limits.fieldsPerDataset).enumerated().map { index, name in
+            FieldDefinition(id: FieldID(UInt16(index + 1)), name: name, kind: .string)
         }
         return ColumnNames(schema: Schema(version: 0, fields: fields), keyName: members.first ?? "")
     }
@@ -98,12 +98,12 @@ struct FoundTable {
         let workbook = try Workbook(search.file)
         let sheets = try search.filledSheets(workbook)
         var best: (table: FoundTable, score: (Int, Int, Int), fault: FileRefusal?)?
-        for (place, rows, fault) in sheets {
-            var table = FoundTable(FileLayout(file: search.file, rows: .sheet(workbook, place)), rows, search.options)
-            table.sheet = workbook.sheets[place].name
-            table.otherSheets = sheets.filter { $0.place != place }.map { workbook.sheets[$0.place].name }
+        for (index, rows, fault) in sheets {
+            var table = FoundTable(FileLayout(file: search.file, rows: .sheet(workbook, index)), rows, search.options)
+            table.sheet = workbook.sheets[index].name
+            table.otherSheets = sheets.filter { $0.index != index }.map { workbook.sheets[$0.index].name }
             let size = table.layout.columns.count * min(table.firstRows.count, HeaderSearch.rowsMax / 2)
-            let score = (workbook.sheets[place].isHidden ? 0 : 1, table.header == nil || size == 0 ? 0 : 1, size)
+            let score = (workbook.sheets[index].isHidden ? 0 : 1, table.header == nil || size == 0 ? 0 : 1, size)
             if best.map({ score > $0.score }) ?? true { best = (table, score, fault) }
         }
         guard let best else { throw empty }

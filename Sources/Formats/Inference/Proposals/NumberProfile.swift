@@ -125,11 +125,11 @@ struct ListProfile {
 
     /// Whether the text has a list separator. It reads each byte once, since most cells are a single element.
     private static func hasSeparator(_ text: UnsafeRawBufferPointer) -> Bool {
-        var place = 0
-        while place < text.count {
-            let byte = text[place]
+        var index = 0
+        while index < text.count {
+            let byte = text[index]
             if byte == 0x7C || byte == 0x2C || byte == 0x3B || byte == 0x0A { return true }
-            place += 1
+            index += 1
         }
         return false
     }

@@ -15,16 +15,16 @@ extension TableProfile {
     private static let partBytesMax = 250
 
     /// The column's rank; nil for a column that cannot be a part of the key.
-    func rank(_ place: Int) -> Rank? {
-        let (title, column) = (titles[place], columns[place])
-        guard !numbersRows(place), !title.isRowNumber, column.values > 0, !column.hasNoKind, column.lists.arrays == 0,
+    func rank(_ index: Int) -> Rank? {
+        let (title, column) = (titles[index], columns[index])
+        guard !numbersRows(index), !title.isRowNumber, column.values > 0, !column.hasNoKind, column.lists.arrays == 0,
             column.bytesMax <= Self.partBytesMax
         else { return nil }
         if title.isTelephone { return .telephone }
         if title.isCode { return .titledCode }
         if column.dates + column.times > 0 { return .date }
         if column.numbers.count == column.values, !column.hasLongCodes {
-            let isFirst = (0..<place).allSatisfy(numbersRows)
+            let isFirst = (0..<index).allSatisfy(numbersRows)
             return isFirst && column.numbers.digitCells == column.values ? .code : .amount
         }
         return column.codes == column.values ? .code : .text
@@ -32,13 +32,13 @@ extension TableProfile {
 
     /// The columns that can be a part of the key, best first.
     var ranked: [Int] {
-        columns.indices.compactMap { place in rank(place).map { ($0, place) } }.sorted { $0 < $1 }.map(\.1)
+        columns.indices.compactMap { index in rank(index).map { ($0, index) } }.sorted { $0 < $1 }.map(\.1)
     }
 
     /// Whether the column only counts the records, under no title or a usual one.
-    func numbersRows(_ place: Int) -> Bool {
-        columns[place].countsRows && columns[place].values > 0
-            && (titles[place].isRowNumber || titles[place].written.isEmpty)
+    func numbersRows(_ index: Int) -> Bool {
+        columns[index].countsRows && columns[index].values > 0
+            && (titles[index].isRowNumber || titles[index].written.isEmpty)
     }
 
     /// The key's columns in the order of the file; empty if no column can be one. If all columns together do not tell
@@ -55,12 +55,12 @@ extension TableProfile {
         if let open, rank(open) != .text { return [open] }
         if let single = singles.first(where: { rank($0) == .titledCode }) ?? open { return [single] }
         // The order is: texts and dates; years and other small numbers; personal columns; measured amounts.
-        func order(_ place: Int) -> Int {
-            let column = columns[place]
-            if isPersonal(place) { return 2 }
-            guard rank(place) == .amount else { return 0 }
+        func order(_ index: Int) -> Int {
+            let column = columns[index]
+            if isPersonal(index) { return 2 }
+            guard rank(index) == .amount else { return 0 }
             let isPeriod = column.numbers.digitCells == records && column.numbers.digitsMin == column.numbers.digitsMax
-            return isPeriod && column.numbers.digitsMax <= 4 && !isUnique(place) ? 1 : 3
+            return isPeriod && column.numbers.digitsMax <= 4 && !isUnique(index) ? 1 : 3
         }
         // No part of a key may be empty.
         let filled = ranked.filter { columns[$0].values == records }
@@ -92,10 +92,10 @@ extension TableProfile {
 
     /// Whether the column looks personal, by its title, or by values such as `Nguyễn Văn An`, `0912345678` or the 12
     /// digits of an identity card.
-    func isPersonal(_ place: Int) -> Bool {
-        let column = columns[place]
+    func isPersonal(_ index: Int) -> Bool {
+        let column = columns[index]
         let numbers = column.numbers
-        if titles[place].isPersonal { return true }
+        if titles[index].isPersonal { return true }
         guard column.values > 0 else { return false }
         if numbers.digitCells == column.values, numbers.hasLeadingZeros, numbers.digitsMin == numbers.digitsMax {
             return numbers.digitsMin == 12
@@ -120,8 +120,8 @@ extension TableProfile {
         var row = FileRow()
         while try reader.next(&row) {
             guard row.fault == nil, row.hasContent, doubted[row.line] == nil else { continue }
-            for (part, place) in parts.enumerated() {
-                let hash = row.withText(at: place) { text in
+            for (part, index) in parts.enumerated() {
+                let hash = row.withText(at: index) { text in
                     let isASCII = text.allSatisfy { $0 < 0x80 }
                     return isASCII ? Self.hash(text) : Self.hash((try? keyText.key(.string, text)) ?? [])
                 }

@@ -74,30 +74,30 @@ struct TableProfile {
     private mutating func add(_ row: FileRow) {
         records += 1
         row.bytes.withUnsafeBytes { bytes in
-            for place in columns.indices {
-                let cell = place < row.cells.count ? row.cells[place] : FileCell(kind: .missing, start: 0, end: 0)
+            for index in columns.indices {
+                let cell = index < row.cells.count ? row.cells[index] : FileCell(kind: .missing, start: 0, end: 0)
                 let text = UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end])
-                columns[place].add(cell.kind, text, line: row.line)
-                guard keys[place] != nil else { continue }
+                columns[index].add(cell.kind, text, line: row.line)
+                guard keys[index] != nil else { continue }
                 if KeyText.isKey(cell.kind, text) {
-                    keys[place]?.insert(text)
+                    keys[index]?.insert(text)
                 } else if let key = try? keyText.key(cell.kind, text) {
-                    keys[place]?.insert(key)
+                    keys[index]?.insert(key)
                 } else {
-                    keys[place] = nil
+                    keys[index] = nil
                 }
             }
         }
         guard records == Self.watchedFrom else { return }
         dropRepeatedKeys()
-        for place in ranked.filter(isUnique).dropFirst(Self.watchedMax) { keys[place] = nil }
-        for place in keys.indices where rank(place) == nil { keys[place] = nil }
+        for index in ranked.filter(isUnique).dropFirst(Self.watchedMax) { keys[index] = nil }
+        for index in keys.indices where rank(index) == nil { keys[index] = nil }
     }
 
     private mutating func dropRepeatedKeys() {
-        for place in keys.indices {
-            keys[place]?.sort()
-            if keys[place]?.repeated.count != 0 { keys[place] = nil }
+        for index in keys.indices {
+            keys[index]?.sort()
+            if keys[index]?.repeated.count != 0 { keys[index] = nil }
         }
     }
 
@@ -124,8 +124,8 @@ private struct RowShape {
     init(_ table: FoundTable) {
         let (rows, columns) = (table.firstRows, table.layout.columns)
         titles = columns.map { Array($0.name.utf8) }
-        numberColumn = columns.indices.first { place in
-            ColumnTitle(columns[place].name).isRowNumber && rows.count { Self.hasNumber($0, place) } * 4 >= rows.count
+        numberColumn = columns.indices.first { index in
+            ColumnTitle(columns[index].name).isRowNumber && rows.count { Self.hasNumber($0, index) } * 4 >= rows.count
         }
         let counts = rows.map(Self.filled).sorted()
         usual = counts.isEmpty ? 0 : counts[counts.count * 3 / 4]
@@ -140,9 +140,9 @@ private struct RowShape {
         wasOdd =
             filled < usual && (filled == 1 || wasOdd || row.line > nextLine) || numberingLines.contains(row.line)
             || numberColumn.map { !Self.hasNumber(row, $0) } ?? false
-            || (0..<min(row.cells.count, titles.count, 4)).contains { place in
-                row.withText(at: place) { text in
-                    !text.isEmpty && text.elementsEqual(titles[place]) || FormWords.isTotal(text)
+            || (0..<min(row.cells.count, titles.count, 4)).contains { index in
+                row.withText(at: index) { text in
+                    !text.isEmpty && text.elementsEqual(titles[index]) || FormWords.isTotal(text)
                         || FormWords.mayBeCaption(text) && FormWords.isCaption(text)
                 }
             }
@@ -151,7 +151,7 @@ private struct RowShape {
     }
 
     private static func filled(_ row: FileRow) -> Int {
-        row.cells.indices.count { place in row.withText(at: place) { !$0.isEmpty } }
+        row.cells.indices.count { index in row.withText(at: index) { !$0.isEmpty } }
     }
 
     private static func hasNumber(_ row: FileRow, _ column: Int) -> Bool {

@@ -60,10 +60,10 @@ struct TitleSearch {
     }
 
     /// The header that begins with this row.
-    func header(at place: Int) -> Header {
-        var titles = texts[place]
-        var end = place + 1
-        while end < rows.count, continues(end, titles, top: place) {
+    func header(at index: Int) -> Header {
+        var titles = texts[index]
+        var end = index + 1
+        while end < rows.count, continues(end, titles, top: index) {
             var group = ""
             titles = (0..<max(titles.count, texts[end].count)).map { column in
                 let (upper, lower) = (column < titles.count ? titles[column] : "", text(end, column))
@@ -73,34 +73,34 @@ struct TitleSearch {
             }
             end += 1
         }
-        return Header(rows: place..<end, titles: titles)
+        return Header(rows: index..<end, titles: titles)
     }
 
-    private func numbersColumns(_ place: Int) -> Bool { place > 0 && ColumnNumbering(texts[place])?.hasSigns == true }
+    private func numbersColumns(_ index: Int) -> Bool { index > 0 && ColumnNumbering(texts[index])?.hasSigns == true }
 
     /// Whether the row has the parts of groups above it, or only units, and nothing below the first title.
-    private func continues(_ place: Int, _ titles: [String], top: Int) -> Bool {
-        let filled = texts[place].indices.filter { !texts[place][$0].isEmpty }
+    private func continues(_ index: Int, _ titles: [String], top: Int) -> Bool {
+        let filled = texts[index].indices.filter { !texts[index][$0].isEmpty }
         guard let first = titles.firstIndex(where: { !$0.isEmpty }), let start = filled.first, start > first,
-            texts[top].count(where: { !$0.isEmpty }) > 1, !hasValues(place)
+            texts[top].count(where: { !$0.isEmpty }) > 1, !hasValues(index)
         else { return false }
-        let isUnits = filled.allSatisfy { text(place, $0).hasPrefix("(") && text(place, $0).hasSuffix(")") }
+        let isUnits = filled.allSatisfy { text(index, $0).hasPrefix("(") && text(index, $0).hasSuffix(")") }
         return isUnits
             || filled.count > 1 && (start..<width).contains { $0 >= titles.count || titles[$0].isEmpty }
-                && filled.contains { !text(place - 1, $0).isEmpty && text(place - 1, $0 + 1).isEmpty }
+                && filled.contains { !text(index - 1, $0).isEmpty && text(index - 1, $0 + 1).isEmpty }
     }
 
     /// Whether the row has numbers, dates or codes. Years and numbers that count up may be titles.
-    private func hasValues(_ place: Int) -> Bool {
+    private func hasValues(_ index: Int) -> Bool {
         var numbers: [Int] = []
-        for (column, text) in texts[place].enumerated() where text.utf8.contains(where: { $0.decimalDigit != nil }) {
+        for (column, text) in texts[index].enumerated() where text.utf8.contains(where: { $0.decimalDigit != nil }) {
             if let number = Int(text) {
                 if !(1900...2100).contains(number) { numbers.append(number) }
                 continue
             }
-            let isValue = rows[place].withText(at: column) { NumberText($0).isNumber || MomentText($0) != nil }
+            let isValue = rows[index].withText(at: column) { NumberText($0).isNumber || MomentText($0) != nil }
             let letters = text.utf8.filter { $0.decimalDigit == nil }
-            if isValue || letters == self.text(place + 1, column).utf8.filter({ $0.decimalDigit == nil }) {
+            if isValue || letters == self.text(index + 1, column).utf8.filter({ $0.decimalDigit == nil }) {
                 return true
             }
         }

@@ -16,44 +16,44 @@ struct DecimalDecision {
     }
 
     mutating func decide(_ columns: inout [Reading.Column]) throws(FileRefusal) {
-        var open: [(place: Int, field: FieldDefinition)] = []
+        var open: [(index: Int, field: FieldDefinition)] = []
         var settled: Set<DecimalSign> = []
-        for place in columns.indices {
-            guard let field = columns[place].target.field, [.int64, .double, .decimal].contains(field.kind) else {
+        for index in columns.indices {
+            guard let field = columns[index].target.field, [.int64, .double, .decimal].contains(field.kind) else {
                 continue
             }
-            if let given = options.decimal.value(columns[place].name, field.name) {
-                columns[place].decimal = given
+            if let given = options.decimal.value(columns[index].name, field.name) {
+                columns[index].decimal = given
                 continue
             }
-            let numbers = numbers(place)
+            let numbers = numbers(index)
             switch numbers.finding {
             case .any:
-                if let provenSign, !survey.columns[place].quotedNumbers.isEmpty { columns[place].decimal = provenSign }
+                if let provenSign, !survey.columns[index].quotedNumbers.isEmpty { columns[index].decimal = provenSign }
             case let .settled(sign):
                 // 500.000 beside 2.5, in a field that has no third place.
                 if !field.takesThreePlaces, numbers.hasOtherPlaces, numbers.zeroLine > 0,
                     numbers.ambiguousSign != sign.other
                 {
-                    throw ambiguous(place, field, sign, line: numbers.zeroLine)
+                    throw ambiguous(index, field, sign, line: numbers.zeroLine)
                 }
-                columns[place].decimal = sign
+                columns[index].decimal = sign
                 settled.insert(sign)
-            case .ambiguous: open.append((place, field))
+            case .ambiguous: open.append((index, field))
             case let .contradiction(point, comma):
                 throw FileRefusal(
-                    "line \(point) has a decimal point, and line \(comma) a decimal comma", column: columns[place].name,
+                    "line \(point) has a decimal point, and line \(comma) a decimal comma", column: columns[index].name,
                     line: max(point, comma),
                     remedy: "mend one of them, or \(option: "decimal", "point") or \(option: "decimal", "comma")")
             }
         }
-        for (place, field) in open {
-            let numbers = numbers(place)
+        for (index, field) in open {
+            let numbers = numbers(index)
             let others = settled.count == 1 ? settled.first : nil
             guard let sign = decimal(numbers, field, others: others) else {
-                throw ambiguous(place, field, numbers.ambiguousSign ?? .point, line: numbers.ambiguousLine)
+                throw ambiguous(index, field, numbers.ambiguousSign ?? .point, line: numbers.ambiguousLine)
             }
-            columns[place].decimal = sign
+            columns[index].decimal = sign
             if sign == others { sayTaken(sign, numbers, field) }
         }
         if columns.contains(where: { $0.decimal == .comma }), options.decimal.all == nil { say("decimal comma") }
@@ -65,8 +65,8 @@ struct DecimalDecision {
         return hasQuoted && !survey.hasIdleNumberQuotes ? survey.ownSign : nil
     }
 
-    private func numbers(_ place: Int) -> NumberEvidence {
-        let column = survey.columns[place]
+    private func numbers(_ index: Int) -> NumberEvidence {
+        let column = survey.columns[index]
         var numbers = column.numbers
         if survey.hasIdleNumberQuotes { numbers.add(column.quotedNumbers) }
         return numbers
@@ -128,13 +128,13 @@ struct DecimalDecision {
         if !assumptions.contains(assumption) { assumptions.append(assumption) }
     }
 
-    private func ambiguous(_ place: Int, _ field: FieldDefinition, _ sign: DecimalSign, line: Int) -> FileRefusal {
+    private func ambiguous(_ index: Int, _ field: FieldDefinition, _ sign: DecimalSign, line: Int) -> FileRefusal {
         // The option for all columns would change the others too.
-        let isAlone = survey.columns.indices.allSatisfy { $0 == place || numbers($0).finding == .any }
+        let isAlone = survey.columns.indices.allSatisfy { $0 == index || numbers($0).finding == .any }
         let column = isAlone ? "" : field.name + "="
         return FileRefusal(
             "the \(sign.rawValue) before three digits may group thousands or begin a fraction",
-            column: survey.columns[place].column.name, line: line,
+            column: survey.columns[index].column.name, line: line,
             remedy: """
                 \(option: "decimal", column + sign.other.rawValue), if 1\(sign.text)250 is more than a thousand; \
                 \(option: "decimal", column + sign.rawValue), if it is a little more than one

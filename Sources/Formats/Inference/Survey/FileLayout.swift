@@ -215,8 +215,8 @@ struct LayoutSearch {
     func header(in rows: [FileRow], isExportedSheet: Bool = false) -> HeaderSearch.Header? {
         let search = HeaderSearch(names: names, isExportedSheet: isExportedSheet)
         guard let line = options.header else { return search.header(in: rows) }
-        guard let place = rows.firstIndex(where: { $0.line == line }),
-            let header = search.header(in: rows, at: place), header.columns.contains(where: { $0.target == .key })
+        guard let index = rows.firstIndex(where: { $0.line == line }),
+            let header = search.header(in: rows, at: index), header.columns.contains(where: { $0.target == .key })
         else { return nil }
         return search.extended(header, rows)
     }

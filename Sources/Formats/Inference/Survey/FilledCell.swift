@@ -23,9 +23,9 @@ struct FilledCell {
     /// Whether the cell is a number, a date or a truth value in a field of such a kind, in any notation.
     var isValue = false
 
-    init?(_ row: FileRow, _ place: Int, _ kind: Kind) {
-        guard kind != .unread, place < row.cells.count else { return nil }
-        let cell = row.cells[place]
+    init?(_ row: FileRow, _ index: Int, _ kind: Kind) {
+        guard kind != .unread, index < row.cells.count else { return nil }
+        let cell = row.cells[index]
         let isEmpty = row.bytes.withUnsafeBytes { bytes in
             var text = UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end]).trimmed
             if cell.kind == .formattedNumber { text = FormattedNumber(text).number }

@@ -32,11 +32,11 @@ struct HeaderSearch {
     /// Finds the header; nil if no row names the key.
     func header(in rows: [FileRow]) -> Header? {
         var best: Header?
-        for place in rows.indices {
-            guard let header = header(in: rows, at: place), header.columns.contains(where: { $0.target == .key })
+        for index in rows.indices {
+            guard let header = header(in: rows, at: index), header.columns.contains(where: { $0.target == .key })
             else { continue }
             // A table above this one is no title. The first pass refuses a second table with other columns.
-            if let upper = best, upper.named > 1, hasRecords(extended(upper, rows), rows[..<place]) { break }
+            if let upper = best, upper.named > 1, hasRecords(extended(upper, rows), rows[..<index]) { break }
             if header.named > best?.named ?? 0 { best = header }
         }
         return best.map { extended($0, rows) }
@@ -87,12 +87,12 @@ struct HeaderSearch {
     }
 
     /// What the row gives as a header, with the one below it if the first one's cells are only groups.
-    func header(in rows: [FileRow], at place: Int) -> Header? {
-        var texts = Self.texts(rows[place])
+    func header(in rows: [FileRow], at index: Int) -> Header? {
+        var texts = Self.texts(rows[index])
         var columns = self.columns(texts)
         var used = 1
-        if let key = columns.firstIndex(where: { $0.target == .key }), place + 1 < rows.count {
-            let lower = Self.texts(rows[place + 1])
+        if let key = columns.firstIndex(where: { $0.target == .key }), index + 1 < rows.count {
+            let lower = Self.texts(rows[index + 1])
             if key >= lower.count || lower[key].isEmpty, self.columns(lower).contains(where: { $0.target.isNamed }) {
                 texts = (0..<max(texts.count, lower.count)).map { column in
                     let below = column < lower.count ? lower[column] : ""
@@ -104,7 +104,7 @@ struct HeaderSearch {
         }
         // Columns without a name at the end are those of the sheet's edge.
         return Header(
-            columns: columns, rows: place + used, named: columns.count { $0.target.isNamed }, line: rows[place].line,
+            columns: columns, rows: index + used, named: columns.count { $0.target.isNamed }, line: rows[index].line,
             isSplit: used == 2)
     }
 
@@ -115,7 +115,7 @@ struct HeaderSearch {
     }
 
     static func texts(_ row: FileRow) -> [String] {
-        row.cells.indices.map { place in row.withText(at: place) { String(decoding: $0, as: UTF8.self) } }
+        row.cells.indices.map { index in row.withText(at: index) { String(decoding: $0, as: UTF8.self) } }
     }
 
     /// Whether the header has titles for people. Below a program's names come records, and one of these may be 1, 2, 3,

@@ -31,9 +31,9 @@ package struct KeyHashes: Equatable, Sendable {
     /// The hashes that occur more than once. Needs `sort` first.
     package var repeated: KeyHashes {
         var repeated = KeyHashes()
-        for place in hashes.indices.dropFirst()
-        where hashes[place] == hashes[place - 1] && repeated.hashes.last != hashes[place] {
-            repeated.hashes.append(hashes[place])
+        for index in hashes.indices.dropFirst()
+        where hashes[index] == hashes[index - 1] && repeated.hashes.last != hashes[index] {
+            repeated.hashes.append(hashes[index])
         }
         return repeated
     }

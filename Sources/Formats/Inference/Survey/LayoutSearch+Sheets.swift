@@ -48,9 +48,9 @@ extension LayoutSearch {
 
     private func candidates(_ workbook: Workbook) throws(FileRefusal) -> [Candidate] {
         var all: [Candidate] = []
-        for (place, rows, fault) in try filledSheets(workbook) {
-            var candidate = Candidate(sheet: workbook.sheets[place], fault: fault)
-            var layout = FileLayout(file: file, rows: .sheet(workbook, place))
+        for (index, rows, fault) in try filledSheets(workbook) {
+            var candidate = Candidate(sheet: workbook.sheets[index], fault: fault)
+            var layout = FileLayout(file: file, rows: .sheet(workbook, index))
             if options.columns != nil {
                 candidate.layout = try given(layout, rows)
             } else if let header = header(in: rows, isExportedSheet: layout.isExportedSheet) {
@@ -65,33 +65,33 @@ extension LayoutSearch {
     /// The sheet that was asked for, or else all that have something in them, each with its first rows.
     func filledSheets(
         _ workbook: Workbook
-    ) throws(FileRefusal) -> [(place: Int, rows: [FileRow], fault: FileRefusal?)] {
+    ) throws(FileRefusal) -> [(index: Int, rows: [FileRow], fault: FileRefusal?)] {
         let sheets = workbook.sheets
-        var places = Array(sheets.indices)
+        var indices = Array(sheets.indices)
         if let wanted = options.sheet {
             // A keyboard may compose accents otherwise than the workbook does.
             let exact = sheets.firstIndex { $0.name.utf8.elementsEqual(wanted.utf8) }
             let alike = sheets.firstIndex { $0.name == wanted || $0.name.showingHidden == wanted }
-            guard let place = exact ?? alike else {
+            guard let index = exact ?? alike else {
                 throw FileRefusal(
                     "the workbook has no sheet of this name; it has \(sheets.map(\.name).joined(separator: ", "))",
                     remedy: sheets.first.map { "\(option: "sheet", $0.name)" })
             }
-            places = [place]
+            indices = [index]
         }
-        var all: [(place: Int, rows: [FileRow], fault: FileRefusal?)] = []
-        for place in places {
+        var all: [(index: Int, rows: [FileRow], fault: FileRefusal?)] = []
+        for index in indices {
             var fault: FileRefusal?
             var rows: [FileRow] = []
-            do throws(FileRefusal) { try readFirstRows(try workbook.rows(of: place), into: &rows) } catch {
+            do throws(FileRefusal) { try readFirstRows(try workbook.rows(of: index), into: &rows) } catch {
                 // A fault in a cell matters only on the sheet that is read, where the first pass meets it again.
-                guard error.line > 0, places.count > 1 else { throw error }
+                guard error.line > 0, indices.count > 1 else { throw error }
                 fault = error
-                fault?.message = "sheet \"\(sheets[place].name)\": \(error.message)"
+                fault?.message = "sheet \"\(sheets[index].name)\": \(error.message)"
             }
             let isEmpty = rows.count < HeaderSearch.rowsMax && !rows.contains(where: \.hasContent)
-            if places.count > 1, fault == nil, isEmpty || Self.describesAnExport(sheets[place], rows) { continue }
-            all.append((place, rows, fault))
+            if indices.count > 1, fault == nil, isEmpty || Self.describesAnExport(sheets[index], rows) { continue }
+            all.append((index, rows, fault))
         }
         return all
     }

@@ -66,8 +66,8 @@ struct OddRows {
         if isNumbered { numbered += 1 }
         if isCode { codes += 1 }
         // The second half of the capacity is for rows without a number.
-        let room = Self.cellsMax / kinds.count / (isNumbered || numberColumn == nil ? 2 : 1)
-        if !isCode, candidates.count < room {
+        let capacity = Self.cellsMax / kinds.count / (isNumbered || numberColumn == nil ? 2 : 1)
+        if !isCode, candidates.count < capacity {
             var own = Tally(columns: kinds.map { _ in .zero })
             Self.add(row, kinds, to: &own)
             let isProse = row.withText(at: keyColumn) { key in
@@ -84,11 +84,11 @@ struct OddRows {
     private static func add(_ row: FileRow, _ kinds: [FilledCell.Kind], to tally: inout Tally) {
         tally.rows += 1
         row.bytes.withUnsafeBytes { bytes in
-            for place in 0..<min(kinds.count, row.cells.count) where kinds[place] != .unread {
-                let cell = row.cells[place]
+            for index in 0..<min(kinds.count, row.cells.count) where kinds[index] != .unread {
+                let cell = row.cells[index]
                 guard cell.start < cell.end else { continue }
                 let text = UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end])
-                tally.columns[place] += kinds[place] == .number ? amount(text, cell.kind) : SIMD3(0, 0, 1)
+                tally.columns[index] += kinds[index] == .number ? amount(text, cell.kind) : SIMD3(0, 0, 1)
             }
         }
     }
@@ -125,9 +125,9 @@ struct OddRows {
         }
         let records = all - (none - taken)
         marks.append(records)
-        return odd.enumerated().compactMap { place, row in
-            let here = marks[place + 1]
-            let parts = [here - marks[place], marks[place + 2] - here, here, records - here, records]
+        return odd.enumerated().compactMap { index, row in
+            let here = marks[index + 1]
+            let parts = [here - marks[index], marks[index + 2] - here, here, records - here, records]
             let summed = parts.filter { isSum(row, of: $0) }.map(\.rows).max() ?? 0
             let nearlyAll = Double(records.rows) * 0.9
             let lacksValues = zip(row.own.columns, records.columns).contains { $0.z == 0 && $1.z > nearlyAll }

@@ -52,13 +52,13 @@ struct ReadingDecision {
 
     private func columns() throws(FileRefusal) -> [Reading.Column] {
         var columns: [Reading.Column] = []
-        for (place, found) in survey.columns.enumerated() {
+        for (index, found) in survey.columns.enumerated() {
             var column = found.column
             column.digits = options.digits.value(column.name, survey.name(of: column.target)) ?? 0
             column.nulls = options.nulls(of: column.name, survey.name(of: column.target))
             column.takesCross = !found.hasOtherYes
             column.isDamaged = options.encoding == nil && texts(found).damagedTexts > 0
-            if column.target == .unknown, !survey.layout.isJSON { column.target = try unknown(found, place) }
+            if column.target == .unknown, !survey.layout.isJSON { column.target = try unknown(found, index) }
             if column.target.isNamed, let other = columns.first(where: { $0.target == column.target }) {
                 throw FileRefusal(
                     "the columns \"\(other.name)\" and \"\(column.name)\" are the same field", column: column.name,
@@ -83,8 +83,8 @@ struct ReadingDecision {
         }
         let targets = survey.columns.map(\.column.target)
         let end = targets.indices.filter { targets[$0] == .key }.dropFirst().first ?? targets.count
-        let names = targets.indices.map { place in
-            place < end && !targets[..<place].contains(targets[place]) ? survey.name(of: targets[place]) : ""
+        let names = targets.indices.map { index in
+            index < end && !targets[..<index].contains(targets[index]) ? survey.name(of: targets[index]) : ""
         }
         let given: OptionText = """
             \(option: "columns", names.joined(separator: ",")) \(option: "header", String(survey.layout.headerLine))
@@ -96,13 +96,13 @@ struct ReadingDecision {
 
     /// Leaves an unknown column out if it is empty or it counts the rows; anything else may be a field whose name is
     /// misspelt.
-    private func unknown(_ column: ColumnSurvey, _ place: Int) throws(FileRefusal) -> Reading.Target {
+    private func unknown(_ column: ColumnSurvey, _ index: Int) throws(FileRefusal) -> Reading.Target {
         let name = column.column.name
         if column.firstLine == 0 { return .none }
         if column.numbersRows { return .none }
         guard !name.isEmpty else {
             throw FileRefusal(
-                "column \(place + 1) has values and no name", line: column.firstLine,
+                "column \(index + 1) has values and no name", line: column.firstLine,
                 remedy: "give it a name in the header, or \(option: "columns")")
         }
         guard !survey.names.isAmbiguous(name) else {
@@ -219,43 +219,43 @@ struct ReadingDecision {
     private mutating func decideDates(_ columns: inout [Reading.Column]) throws(FileRefusal) {
         var open: [Int] = []
         var settled: Set<DateOrder> = []
-        for place in columns.indices {
-            guard let field = columns[place].target.field, [.date, .timestamp].contains(field.kind) else { continue }
-            if let given = options.dates.value(columns[place].name, field.name) {
-                columns[place].dates = given
-                columns[place].hasShortYears = true
+        for index in columns.indices {
+            guard let field = columns[index].target.field, [.date, .timestamp].contains(field.kind) else { continue }
+            if let given = options.dates.value(columns[index].name, field.name) {
+                columns[index].dates = given
+                columns[index].hasShortYears = true
                 settled.insert(given)
                 continue
             }
-            columns[place].dates = .dmy
-            switch survey.columns[place].moments.finding {
+            columns[index].dates = .dmy
+            switch survey.columns[index].moments.finding {
             case .any: break
             case let .settled(order):
-                columns[place].dates = order
+                columns[index].dates = order
                 settled.insert(order)
-                if let line = survey.columns[place].swappedLine { throw Self.swapped(columns[place].name, line) }
-            case .ambiguous: open.append(place)
+                if let line = survey.columns[index].swappedLine { throw Self.swapped(columns[index].name, line) }
+            case .ambiguous: open.append(index)
             case let .contradiction(day, month):
                 throw FileRefusal(
-                    "line \(day) has the day first, and line \(month) the month", column: columns[place].name,
+                    "line \(day) has the day first, and line \(month) the month", column: columns[index].name,
                     line: max(day, month),
                     remedy: "mend one of them, or \(option: "dates", "dmy") or \(option: "dates", "mdy")")
             }
         }
-        for place in open {
-            let moments = survey.columns[place].moments
+        for index in open {
+            let moments = survey.columns[index].moments
             if settled.count == 1, let order = settled.first, order != .ymd {
-                columns[place].dates = order
+                columns[index].dates = order
                 guard order == .mdy, options.dates.all == nil else { continue }
-                let (name, line) = (survey.name(of: columns[place].target), String(moments.ambiguousLine))
+                let (name, line) = (survey.name(of: columns[index].target), String(moments.ambiguousLine))
                 assumptions.append(
                     "the date order of other columns for \(name) in line \(line) (or \(option: "dates", name + "=dmy"))"
                 )
             } else if moments.looksDayFirst {
-                columns[place].dates = .dmy
+                columns[index].dates = .dmy
             } else {
                 throw FileRefusal(
-                    "the day or the month may stand first", column: columns[place].name, line: moments.ambiguousLine,
+                    "the day or the month may stand first", column: columns[index].name, line: moments.ambiguousLine,
                     remedy: "\(option: "dates", "dmy") if the day does, \(option: "dates", "mdy") if the month does")
             }
         }
@@ -290,17 +290,17 @@ struct ReadingDecision {
     }
 
     private mutating func decideLists(_ columns: inout [Reading.Column]) throws(FileRefusal) {
-        for place in columns.indices {
-            guard let field = columns[place].target.field, field.kind == .list else { continue }
-            let found = survey.columns[place]
-            let given = options.lists.value(columns[place].name, field.name)
-            if found.hasLines { decideLines(&columns[place], isGiven: given != nil) }
+        for index in columns.indices {
+            guard let field = columns[index].target.field, field.kind == .list else { continue }
+            let found = survey.columns[index]
+            let given = options.lists.value(columns[index].name, field.name)
+            if found.hasLines { decideLines(&columns[index], isGiven: given != nil) }
             if let given {
-                columns[place].lists = given
+                columns[index].lists = given
             } else if found.commaLine > 0, !found.hasBars, !isOwn {
                 throw FileRefusal(
                     "the commas or semicolons may separate the list's elements or be part of them; Kho separates them by |",
-                    column: columns[place].name,
+                    column: columns[index].name,
                     line: found.commaLine,
                     remedy:
                         "\(option: "lists", "','") or \(option: "lists", "';'") if they separate, \(option: "lists", "'|'") if not"

@@ -39,13 +39,13 @@ struct RowComparison {
     mutating func add(_ row: FileRow, end: Int) {
         records += 1
         nextLine = end
-        for place in columns.indices {
-            guard let cell = FilledCell(row, place, columns[place].kind) else { continue }
-            columns[place].filled += 1
-            if cell.isCount { columns[place].hasCounts = true }
+        for index in columns.indices {
+            guard let cell = FilledCell(row, index, columns[index].kind) else { continue }
+            columns[index].filled += 1
+            if cell.isCount { columns[index].hasCounts = true }
             guard let number = cell.number else { continue }
-            columns[place].sum += number
-            columns[place].greatest = max(columns[place].greatest, number)
+            columns[index].sum += number
+            columns[index].greatest = max(columns[index].greatest, number)
         }
     }
 

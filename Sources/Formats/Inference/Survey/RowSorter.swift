@@ -84,8 +84,8 @@ struct RowSorter {
         let isNumbered = layout.numberingKey != nil || layout.doubtfulLine > 0
         if last == .header, isNumbered, ColumnNumbering(HeaderSearch.texts(row)) != nil { return true }
         guard last != nil || row.line > nextLine || nameOutlines.contains(key) else { return false }
-        let mayNameKey = row.cells.indices.contains { place in
-            row.withText(at: place) {
+        let mayNameKey = row.cells.indices.contains { index in
+            row.withText(at: index) {
                 !$0.isEmpty && Outline($0) == keyOutline
                     && names.target(of: String(decoding: $0, as: UTF8.self)) == .key
             }
@@ -111,25 +111,25 @@ struct RowSorter {
 
     /// Whether the row has a text that is no count, as the name of a record is.
     private func hasName(_ row: FileRow) -> Bool {
-        layout.columns.indices.contains { place in
-            FilledCell.Kind(layout.columns[place].target) == .text
-                && FilledCell(row, place, .text).map { !$0.isCount && !$0.isPlaceholder } == true
+        layout.columns.indices.contains { index in
+            FilledCell.Kind(layout.columns[index].target) == .text
+                && FilledCell(row, index, .text).map { !$0.isCount && !$0.isPlaceholder } == true
         }
     }
 
     /// Whether the row has a name, and a number, a date or a truth value where records have these.
     private func hasValues(_ row: FileRow) -> Bool {
-        layout.columns.indices.contains { place in
-            FilledCell(row, place, FilledCell.Kind(layout.columns[place].target))?.isValue == true
+        layout.columns.indices.contains { index in
+            FilledCell(row, index, FilledCell.Kind(layout.columns[index].target))?.isValue == true
         } && hasName(row)
     }
 
     /// Whether the word for a total replaces the key or the row's number, or is anywhere in a row without a key.
     private func isTotal(_ row: FileRow, _ key: Outline) -> Bool {
-        (0..<(key.isEmpty ? row.cells.count : keyColumn + 1)).contains { place in
-            (key.isEmpty || place == keyColumn || !layout.columns[place].target.isNamed)
-                && row.withText(at: place, FormWords.isTotal)
-                && !(place == keyColumn && row.withText(at: place, FormWords.isNumbered) && hasName(row))
+        (0..<(key.isEmpty ? row.cells.count : keyColumn + 1)).contains { index in
+            (key.isEmpty || index == keyColumn || !layout.columns[index].target.isNamed)
+                && row.withText(at: index, FormWords.isTotal)
+                && !(index == keyColumn && row.withText(at: index, FormWords.isNumbered) && hasName(row))
         }
     }
 
@@ -143,12 +143,12 @@ struct RowSorter {
         if row.withText(at: keyColumn, { FormWords.isCaption($0) }) { return true }
         guard key.isEmpty || !hasValues(row) else { return false }
         let withDates = followsGap || !key.hasDigit
-        let hasCaption = row.cells.indices.contains { place in
-            row.withText(at: place) { FormWords.isCaption($0, withDates: withDates) }
+        let hasCaption = row.cells.indices.contains { index in
+            row.withText(at: index) { FormWords.isCaption($0, withDates: withDates) }
         }
         if hasCaption { return true }
         guard !hasWordKeys else { return false }
-        let first = row.cells.indices.first { place in row.withText(at: place) { !$0.isEmpty } } ?? 0
+        let first = row.cells.indices.first { index in row.withText(at: index) { !$0.isEmpty } } ?? 0
         if row.withText(at: key.isEmpty ? first : keyColumn, FormWords.isOfficeOrNote) { return true }
         return !key.isEmpty && followsGap && !row.bytes.contains { $0 &- 0x30 < 10 }
     }
@@ -186,11 +186,11 @@ private struct Outline: Equatable {
 
 extension FileRow {
     /// Lends the text that a cell shows, without white space at its ends; an empty one if the row is shorter.
-    func withText<Result>(at place: Int, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
-        let range = place < cells.count ? cells[place].start..<cells[place].end : 0..<0
+    func withText<Result>(at index: Int, _ body: (UnsafeRawBufferPointer) -> Result) -> Result {
+        let range = index < cells.count ? cells[index].start..<cells[index].end : 0..<0
         return bytes.withUnsafeBytes { bytes in
             let text = UnsafeRawBufferPointer(rebasing: bytes[range])
-            guard !text.isEmpty, cells[place].kind == .formattedNumber else { return body(text.trimmed) }
+            guard !text.isEmpty, cells[index].kind == .formattedNumber else { return body(text.trimmed) }
             let cell = FormattedNumber(text)
             return body(cell.shown ?? cell.number)
         }

@@ -58,8 +58,8 @@ extension FileRow {
                 lines[lines.count - 1].append(text)
                 continue
             }
-            for (place, line) in text.split(whereSeparator: isLineEnd).enumerated() {
-                if place > 0 { lines.append([]) }
+            for (index, line) in text.split(whereSeparator: isLineEnd).enumerated() {
+                if index > 0 { lines.append([]) }
                 lines[lines.count - 1] += line.split(separator: separator, omittingEmptySubsequences: false)
             }
         }

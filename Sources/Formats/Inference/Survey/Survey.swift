@@ -204,16 +204,16 @@ struct Survey {
         }
         row.bytes.withUnsafeBytes { bytes in
             totalLine = isTotal(row, bytes) ? row.line : 0
-            for (place, cell) in row.cells.enumerated() {
+            for (index, cell) in row.cells.enumerated() {
                 let text = UnsafeRawBufferPointer(rebasing: bytes[cell.start..<cell.end])
-                guard place < columns.count else {
+                guard index < columns.count else {
                     if longLine == 0, !text.trimmed.isEmpty { longLine = row.line }
                     continue
                 }
                 if cell.kind == .text, text.isEmpty { hasEmptyCells = true }
                 if cell.kind == .quoted, !quotesOrdinaryCells { quotesOrdinaryCells = Self.isOrdinary(text) }
-                columns[place].add(cell.kind, text, line: row.line)
-                if place == keyColumn { add(key: cell.kind, text) }
+                columns[index].add(cell.kind, text, line: row.line)
+                if index == keyColumn { add(key: cell.kind, text) }
             }
         }
         if totalLine == 0 { oddRows?.add(row) }

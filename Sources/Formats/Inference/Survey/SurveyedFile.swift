@@ -38,14 +38,14 @@ package struct SurveyedFile {
         layout.findTitlesOlderThanTheKeys(sought)
         var survey = Survey(layout, names: sought, options: options, codeDigits: codeDigits, keyParts: parts)
         try survey.run()
-        let places = try parts?.places(in: survey) ?? []
+        let indices = try parts?.indices(in: survey) ?? []
         var decision = ReadingDecision(parts == nil ? survey : survey.withJoinedKey, options)
         var reading = try decision.reading()
-        for (place, column) in reading.columns.enumerated() {
+        for (index, column) in reading.columns.enumerated() {
             guard let field = column.target.field, field.kind == .string else { continue }
-            reading.columns[place].takesDates = [column.name, field.name].contains { options.dates.columns[$0] != nil }
+            reading.columns[index].takesDates = [column.name, field.name].contains { options.dates.columns[$0] != nil }
         }
-        let joinedKey = parts?.finish(&reading, at: places, survey)
+        let joinedKey = parts?.finish(&reading, at: indices, survey)
         (self.reading, self.joinedKey) = (reading, joinedKey)
         let doubts = survey.doubts
         (assumptions, doubtCount) = (layout.notes + decision.assumptions + doubts, doubts.count)
@@ -81,8 +81,8 @@ extension FileLayout {
     fileprivate mutating func findTitlesOlderThanTheKeys(_ names: ColumnNames) {
         guard isExportedSheet, names.keyTitle != nil else { return }
         let earlier = names.withoutKeyTitle
-        for place in columns.indices where columns[place].target == .unknown {
-            columns[place].target = earlier.target(of: columns[place].name)
+        for index in columns.indices where columns[index].target == .unknown {
+            columns[index].target = earlier.target(of: columns[index].name)
         }
     }
 }

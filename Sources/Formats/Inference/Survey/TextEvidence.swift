@@ -45,12 +45,12 @@ struct TextEvidence {
     }
 
     private mutating func add(_ damage: LetterDamage, texts: Int, line: Int) {
-        guard let place = damaged.firstIndex(where: { $0.damage == damage }) else {
+        guard let index = damaged.firstIndex(where: { $0.damage == damage }) else {
             damaged.append((damage, texts, line))
             return
         }
-        damaged[place].texts += texts
-        damaged[place].line = min(damaged[place].line, line)
+        damaged[index].texts += texts
+        damaged[index].line = min(damaged[index].line, line)
     }
 
     /// Joins what was found in cells with quotation marks.

@@ -37,7 +37,7 @@ enum JSONNumber {
         return written(whole + fraction, point: whole.count + exponent, isNegative: isNegative)
     }
 
-    /// - Parameter point: how many digits stand before the decimal point; below 0 for zeros behind it.
+    /// - Parameter point: how many digits are before the decimal point; below 0 for zeros after it.
     private static func written(_ digits: [UInt8], point: Int, isNegative: Bool) -> String? {
         let zero = UInt8(ascii: "0")
         let leading = digits.prefix { $0 == zero }.count

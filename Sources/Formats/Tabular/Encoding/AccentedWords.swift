@@ -12,27 +12,27 @@ struct AccentedWords {
     init(_ text: UnsafeRawBufferPointer) {
         var start = 0
         var hasAccent = false
-        var place = 0
-        while place < text.count {
-            let byte = text[place]
+        var offset = 0
+        while offset < text.count {
+            let byte = text[offset]
             if byte < 0x80 {
                 if !(0x61...0x7A).contains(byte | 0x20) {
-                    if hasAccent { add(text, start..<place) }
-                    (start, hasAccent) = (place + 1, false)
+                    if hasAccent { add(text, start..<offset) }
+                    (start, hasAccent) = (offset + 1, false)
                 }
-                place += 1
+                offset += 1
                 continue
             }
-            let scalar = UTF8Scalar(text, at: place)
+            let scalar = UTF8Scalar(text, at: offset)
             if !(0xC0..<0x250).contains(scalar.value), VietnameseLetter(scalar.value) == .none {
-                if hasAccent { add(text, start..<place) }
-                (start, hasAccent) = (place + scalar.length, false)
+                if hasAccent { add(text, start..<offset) }
+                (start, hasAccent) = (offset + scalar.length, false)
             } else {
                 hasAccent = true
             }
-            place += scalar.length
+            offset += scalar.length
         }
-        if hasAccent { add(text, start..<place) }
+        if hasAccent { add(text, start..<offset) }
     }
 
     /// Adds a word with a character beyond ASCII.
@@ -42,16 +42,16 @@ struct AccentedWords {
         var parts = SyllableParts()
         var (letters, signs) = (0, 0)
         var hasDot = false
-        var place = word.lowerBound
-        while place < word.upperBound {
-            if text[place] < 0x80 {
-                parts.add(VietnameseLetter(latin: text[place]))
+        var offset = word.lowerBound
+        while offset < word.upperBound {
+            if text[offset] < 0x80 {
+                parts.add(VietnameseLetter(latin: text[offset]))
                 letters += 1
-                place += 1
+                offset += 1
                 continue
             }
-            let scalar = UTF8Scalar(text, at: place)
-            place += scalar.length
+            let scalar = UTF8Scalar(text, at: offset)
+            offset += scalar.length
             if VietnameseLetter.isMark(scalar.value) {
                 parts.add(mark: scalar.value)
                 continue
@@ -78,8 +78,8 @@ struct AccentedWords {
     /// Counts the ASCII words that are syllables and those that are not. Abbreviations are neither.
     static func plain(_ text: UnsafeRawBufferPointer) -> (syllables: Int, others: Int) {
         var (syllables, others) = (0, 0)
-        var place = 0
-        while let word = text.nextRun(from: &place, where: { $0 >= 0x80 || (0x61...0x7A).contains($0 | 0x20) }) {
+        var offset = 0
+        while let word = text.nextRun(from: &offset, where: { $0 >= 0x80 || (0x61...0x7A).contains($0 | 0x20) }) {
             guard word.allSatisfy({ $0 < 0x80 }), word.contains(where: { $0 >= 0x61 }) else { continue }
             if VietnameseSyllable.matches(word) { syllables += 1 } else { others += 1 }
         }

@@ -13,7 +13,7 @@ package struct EncodingGuess: Sendable {
     /// For each candidate, the words with accents, and how many of them are syllables.
     private var words = [Int](repeating: 0, count: candidates.count)
     private var syllables = [Int](repeating: 0, count: candidates.count)
-    private var room: [UInt8] = []
+    private var buffer: [UInt8] = []
 
     package init() {}
 
@@ -23,15 +23,15 @@ package struct EncodingGuess: Sendable {
         let text = UnsafeRawBufferPointer(rebasing: text.prefix(Self.bytesMax - bytes))
         bytes += text.count
         texts += 1
-        for (place, encoding) in Self.candidates.enumerated() {
-            room.removeAll(keepingCapacity: true)
+        for (offset, encoding) in Self.candidates.enumerated() {
+            buffer.removeAll(keepingCapacity: true)
             var decoder = TextDecoder(encoding)
-            decoder.decode(text, into: &room)
-            decoder.finish(into: &room)
-            let found = room.withUnsafeBytes { AccentedWords($0) }
-            words[place] += found.count
-            syllables[place] += found.syllables
-            if encoding == .windows1252, room.withUnsafeBytes({ LostLetters.areIn($0) }) { textsWithLosses += 1 }
+            decoder.decode(text, into: &buffer)
+            decoder.finish(into: &buffer)
+            let found = buffer.withUnsafeBytes { AccentedWords($0) }
+            words[offset] += found.count
+            syllables[offset] += found.syllables
+            if encoding == .windows1252, buffer.withUnsafeBytes({ LostLetters.areIn($0) }) { textsWithLosses += 1 }
         }
     }
 

@@ -49,7 +49,7 @@ struct FontCodes: Sendable {
 
     /// Passes on the codes that looked like the beginning of a character, and were none.
     mutating func finish(_ use: (UInt8?) -> Void) {
-        for place in 0..<heldCount { use(UInt8(truncatingIfNeeded: held >> UInt32(8 * place))) }
+        for index in 0..<heldCount { use(UInt8(truncatingIfNeeded: held >> UInt32(8 * index))) }
         (held, heldCount, scalar) = (0, 0, 0)
     }
 }

@@ -34,12 +34,12 @@ enum FontLetters {
         )
         let (circumflex, breve) = (UInt32(0x302), UInt32(0x306))
         var marks = [(UInt32, UInt32)](repeating: (0, 0), count: 32)
-        for (place, tone) in [grave, acute, 0, tilde, dot, hook].enumerated() { marks[place] = (circumflex, tone) }
-        for (place, tone) in [(0x08, grave), (0x09, acute), (0x0A, 0), (0x0B, dot), (0x1A, hook), (0x1C, tilde)] {
-            marks[place] = (breve, tone)
+        for (index, tone) in [grave, acute, 0, tilde, dot, hook].enumerated() { marks[index] = (circumflex, tone) }
+        for (index, tone) in [(0x08, grave), (0x09, acute), (0x0A, 0), (0x0B, dot), (0x1A, hook), (0x1C, tilde)] {
+            marks[index] = (breve, tone)
         }
-        for (place, tone) in [(0x0F, dot), (0x15, tilde), (0x18, grave), (0x19, acute), (0x1B, hook)] {
-            marks[place].0 = tone
+        for (index, tone) in [(0x0F, dot), (0x15, tilde), (0x18, grave), (0x19, acute), (0x1B, hook)] {
+            marks[index].0 = tone
         }
         return marks
     }()

@@ -21,15 +21,15 @@ package enum LetterDamage: Sendable, Equatable {
 
     private static func misreading(of text: UnsafeRawBufferPointer) -> LetterDamage? {
         guard let couldBeUTF8 = couldBeMisread(text) else { return nil }
-        var room: [UInt8] = []
+        var buffer: [UInt8] = []
         if couldBeUTF8 {
-            let words = words(of: text, as: .utf8Twice, &room)
+            let words = words(of: text, as: .utf8Twice, &buffer)
             if words.hasVietnameseLetter || words.areSyllables { return .utf8Twice }
         }
         let words = AccentedWords(text)
         if words.syllables == words.count { return nil }
         for (damage, encoding) in [(LetterDamage.vni, TextEncoding.vni), (.tcvn3, .tcvn3)] {
-            let words = Self.words(of: text, as: encoding, &room)
+            let words = Self.words(of: text, as: encoding, &buffer)
             guard words.areSyllables else { continue }
             // In other languages a word with accents may happen to fit, as in `Kalmar län`. The others do not.
             let plain = AccentedWords.plain(text)
@@ -39,13 +39,13 @@ package enum LetterDamage: Sendable, Equatable {
     }
 
     private static func words(
-        of text: UnsafeRawBufferPointer, as encoding: TextEncoding, _ room: inout [UInt8]
+        of text: UnsafeRawBufferPointer, as encoding: TextEncoding, _ buffer: inout [UInt8]
     ) -> AccentedWords {
         var decoder = TextDecoder(encoding)
-        room.removeAll(keepingCapacity: true)
-        decoder.decode(text, into: &room)
-        decoder.finish(into: &room)
-        return room.withUnsafeBytes { AccentedWords($0) }
+        buffer.removeAll(keepingCapacity: true)
+        decoder.decode(text, into: &buffer)
+        decoder.finish(into: &buffer)
+        return buffer.withUnsafeBytes { AccentedWords($0) }
     }
 
     /// Whether each character is one that a program puts for a byte of another encoding; nil if not. True if these
@@ -54,15 +54,15 @@ package enum LetterDamage: Sendable, Equatable {
         var isUTF8 = true
         /// How many more bytes the character has that the bytes make.
         var missing = 0
-        var place = 0
-        while place < text.count {
-            if text[place] < 0x80 {
+        var offset = 0
+        while offset < text.count {
+            if text[offset] < 0x80 {
                 if missing > 0 { isUTF8 = false }
-                place += 1
+                offset += 1
                 continue
             }
-            let scalar = UTF8Scalar(text, at: place)
-            place += scalar.length
+            let scalar = UTF8Scalar(text, at: offset)
+            offset += scalar.length
             if !isUTF8, scalar.value < 0x100 { continue }
             guard let byte = byte(for: scalar.value) else { return nil }
             if byte & 0xC0 == 0x80 {
@@ -96,20 +96,20 @@ package enum LetterDamage: Sendable, Equatable {
         init(_ text: UnsafeRawBufferPointer) {
             let (lowest, highest): (UInt64, UInt64) = (0x0101_0101_0101_0101, 0x8080_8080_8080_8080)
             var (high, marks): (UInt64, UInt64) = (0, 0)
-            var place = 0
-            while place + 8 <= text.count {
-                let bytes = text.loadUnaligned(fromByteOffset: place, as: UInt64.self)
+            var offset = 0
+            while offset + 8 <= text.count {
+                let bytes = text.loadUnaligned(fromByteOffset: offset, as: UInt64.self)
                 let unlike = bytes ^ (lowest * 0x3F)
                 high |= bytes
                 // The highest bit of each byte that is a question mark; perhaps of one above it, which is examined
                 // again.
                 marks |= (unlike &- lowest) & ~unlike
-                place += 8
+                offset += 8
             }
-            while place < text.count {
-                high |= UInt64(text[place])
-                if text[place] == 0x3F { marks |= 0x80 }
-                place += 1
+            while offset < text.count {
+                high |= UInt64(text[offset])
+                if text[offset] == 0x3F { marks |= 0x80 }
+                offset += 1
             }
             hasAccents = high & highest != 0
             hasQuestionMark = marks & highest != 0

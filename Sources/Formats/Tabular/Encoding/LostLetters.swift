@@ -12,8 +12,8 @@ enum LostLetters {
 
     static func areIn(_ text: UnsafeRawBufferPointer) -> Bool {
         var words = 0
-        var place = 0
-        while words < wordsMax, let chunk = text.nextRun(from: &place, where: { $0 > 0x20 }) {
+        var offset = 0
+        while words < wordsMax, let chunk = text.nextRun(from: &offset, where: { $0 > 0x20 }) {
             // Digits and these signs are those of codes and addresses.
             guard chunk.contains(mark),
                 !chunk.contains(where: { (0x30...0x3A).contains($0) || "/=&@_%#+*".utf8.contains($0) })
@@ -22,7 +22,7 @@ enum LostLetters {
             while words < wordsMax, let word = chunk.nextRun(from: &inChunk, where: { $0 == mark || !$0.isSeparator }) {
                 guard word.contains(mark) else { continue }
                 words += 1
-                if isDamaged(word, endsChunk: inChunk == chunk.count, endsText: place == text.count) { return true }
+                if isDamaged(word, endsChunk: inChunk == chunk.count, endsText: offset == text.count) { return true }
             }
         }
         return false
@@ -52,17 +52,17 @@ enum LostLetters {
     /// Whether some letters instead of the question marks make a syllable.
     private static func completes(_ parts: SyllableParts, _ word: UnsafeRawBufferPointer, from start: Int) -> Bool {
         var parts = parts
-        var place = start
-        while place < word.count {
-            if word[place] == mark {
+        var offset = start
+        while offset < word.count {
+            if word[offset] == mark {
                 return candidates.contains { letter in
                     var parts = parts
                     parts.add(letter)
-                    return completes(parts, word, from: place + 1)
+                    return completes(parts, word, from: offset + 1)
                 }
             }
-            let scalar = UTF8Scalar(word, at: place)
-            place += scalar.length
+            let scalar = UTF8Scalar(word, at: offset)
+            offset += scalar.length
             parts.add(VietnameseLetter(scalar.value))
         }
         return parts.isSyllable
@@ -80,11 +80,11 @@ extension UInt8 {
 }
 
 extension UnsafeRawBufferPointer {
-    /// The next run of bytes that satisfy `isSuch`; nil if none is left. Moves `place` past it.
-    func nextRun(from place: inout Int, where isSuch: (UInt8) -> Bool) -> UnsafeRawBufferPointer? {
-        while place < count, !isSuch(self[place]) { place += 1 }
-        let start = place
-        while place < count, isSuch(self[place]) { place += 1 }
-        return start == place ? nil : UnsafeRawBufferPointer(rebasing: self[start..<place])
+    /// The next run of bytes that satisfy `isSuch`; nil if none is left. Moves `offset` past it.
+    func nextRun(from offset: inout Int, where isSuch: (UInt8) -> Bool) -> UnsafeRawBufferPointer? {
+        while offset < count, !isSuch(self[offset]) { offset += 1 }
+        let start = offset
+        while offset < count, isSuch(self[offset]) { offset += 1 }
+        return start == offset ? nil : UnsafeRawBufferPointer(rebasing: self[start..<offset])
     }
 }

@@ -45,13 +45,13 @@ struct SyllableRules: Sendable {
                 consonants[Int(Self.pack(initial).consonants)] |= bit
             }
         }
-        for (place, final) in Self.finals.enumerated().dropFirst() {
-            consonants[Int(Self.pack(Substring(final)).consonants)] |= UInt8(place) << 4
+        for (index, final) in Self.finals.enumerated().dropFirst() {
+            consonants[Int(Self.pack(Substring(final)).consonants)] |= UInt8(index) << 4
         }
         for rhyme in Self.rhymes.split(whereSeparator: \.isWhitespace) {
             let parts = Self.pack(rhyme)
             let final = parts.consonants == 0 ? 0 : consonants[Int(parts.consonants)] >> 4
-            vowels[Int(parts.vowels)] |= 1 << UInt16(final) | Self.tonePlaces(parts.vowels)
+            vowels[Int(parts.vowels)] |= 1 << UInt16(final) | Self.tonePositions(parts.vowels)
         }
     }
 
@@ -68,16 +68,16 @@ struct SyllableRules: Sendable {
 
     /// A tone mark appears on the last of ă â ê ô ơ ư; else on the second of three vowels, and of two before a final;
     /// else on the first. `oa`, `oe` and `uy` without a final have it on either.
-    private static func tonePlaces(_ vowels: UInt32) -> UInt16 {
+    private static func tonePositions(_ vowels: UInt32) -> UInt16 {
         let letters = [8, 4, 0].map { vowels >> $0 & 15 }.drop { $0 == 0 }
-        let places: (open: UInt16, closed: UInt16)
+        let indices: (open: UInt16, closed: UInt16)
         if let marked = letters.lastIndex(where: { [2, 3, 5, 8, 9, 11].contains($0) }) {
-            places = (1 << UInt16(marked - letters.startIndex), 1 << UInt16(marked - letters.startIndex))
+            indices = (1 << UInt16(marked - letters.startIndex), 1 << UInt16(marked - letters.startIndex))
         } else {
             let eitherWay = [7 << 4 | 1, 7 << 4 | 4, 10 << 4 | 12].contains(vowels)
-            places = (letters.count == 3 ? 2 : eitherWay ? 3 : 1, letters.count == 1 ? 1 : 2)
+            indices = (letters.count == 3 ? 2 : eitherWay ? 3 : 1, letters.count == 1 ? 1 : 2)
         }
-        return places.open << 10 | places.closed << 13
+        return indices.open << 10 | indices.closed << 13
     }
 
     /// The vowels that the initial may precede.
@@ -93,11 +93,11 @@ struct SyllableRules: Sendable {
         }
     }
 
-    func allows(_ packed: UInt32, final: UInt32, tone: UInt8, tonePlace: UInt32) -> Bool {
+    func allows(_ packed: UInt32, final: UInt32, tone: UInt8, toneIndex: UInt32) -> Bool {
         let rule = vowels[Int(packed)]
-        let place = final == 0 ? 0 : final < 1024 ? Int(consonants[Int(final)] >> 4) : 0
-        guard final == 0 || place != 0, rule & 1 << UInt16(place) != 0 else { return false }
-        if Self.stops.contains(place) && tone < 4 { return false }
-        return tone == 0 || rule >> (final == 0 ? 10 : 13) & 1 << UInt16(tonePlace) != 0
+        let index = final == 0 ? 0 : final < 1024 ? Int(consonants[Int(final)] >> 4) : 0
+        guard final == 0 || index != 0, rule & 1 << UInt16(index) != 0 else { return false }
+        if Self.stops.contains(index) && tone < 4 { return false }
+        return tone == 0 || rule >> (final == 0 ? 10 : 13) & 1 << UInt16(toneIndex) != 0
     }
 }

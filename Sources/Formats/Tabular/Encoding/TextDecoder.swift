@@ -10,7 +10,7 @@ package struct TextDecoder: Sendable {
     private var letters: any LetterDecoder
     /// The outer decoder, for letters of a font in a file of UTF-16.
     private var characters: UTF16Decoder?
-    private var room: [UInt8] = []
+    private var buffer: [UInt8] = []
 
     /// `file` is what `TextEncoding.certain` says of the file. It only matters for an encoding of letters in a file of
     /// UTF-16.
@@ -34,17 +34,17 @@ package struct TextDecoder: Sendable {
     /// Appends the text of the block, but for a letter at its end that may go on.
     package mutating func decode(_ bytes: UnsafeRawBufferPointer, into out: inout [UInt8]) {
         guard characters != nil else { return letters.decode(bytes, into: &out) }
-        room.removeAll(keepingCapacity: true)
-        characters?.decode(bytes, into: &room)
-        room.withUnsafeBytes { letters.decode($0, into: &out) }
+        buffer.removeAll(keepingCapacity: true)
+        characters?.decode(bytes, into: &buffer)
+        buffer.withUnsafeBytes { letters.decode($0, into: &out) }
     }
 
     /// Appends what was held back. Call it once, after the last block.
     package mutating func finish(into out: inout [UInt8]) {
         if characters != nil {
-            room.removeAll(keepingCapacity: true)
-            characters?.finish(into: &room)
-            room.withUnsafeBytes { letters.decode($0, into: &out) }
+            buffer.removeAll(keepingCapacity: true)
+            characters?.finish(into: &buffer)
+            buffer.withUnsafeBytes { letters.decode($0, into: &out) }
         }
         letters.finish(into: &out)
     }

@@ -35,8 +35,8 @@ package enum TextEncoding: String, CaseIterable, Sendable {
     private static func isUTF16(_ bytes: ArraySlice<UInt8>, high: Int) -> Bool {
         var ascii = 0
         var awaitsLowSurrogate = false
-        for place in stride(from: 0, to: bytes.count - 1, by: 2) {
-            let unit = UInt16(bytes[place + high]) << 8 | UInt16(bytes[place + 1 - high])
+        for offset in stride(from: 0, to: bytes.count - 1, by: 2) {
+            let unit = UInt16(bytes[offset + high]) << 8 | UInt16(bytes[offset + 1 - high])
             guard awaitsLowSurrogate == (0xDC00...0xDFFF).contains(unit) else { return false }
             awaitsLowSurrogate = (0xD800...0xDBFF).contains(unit)
             switch unit {

@@ -10,26 +10,26 @@ struct UTF8Scalar {
 
     /// Reads the character that begins there.
     @inline(__always)
-    init(_ text: UnsafeRawBufferPointer, at place: Int) {
-        let lead = text[place]
+    init(_ text: UnsafeRawBufferPointer, at offset: Int) {
+        let lead = text[offset]
         if lead < 0x80 {
             self.init(value: UInt32(lead), length: 1)
-        } else if lead >= 0xC2, lead < 0xE0, place + 1 < text.count, text[place + 1] & 0xC0 == 0x80 {
-            self.init(value: UInt32(lead & 0x1F) << 6 | UInt32(text[place + 1] & 0x3F), length: 2)
+        } else if lead >= 0xC2, lead < 0xE0, offset + 1 < text.count, text[offset + 1] & 0xC0 == 0x80 {
+            self.init(value: UInt32(lead & 0x1F) << 6 | UInt32(text[offset + 1] & 0x3F), length: 2)
         } else {
-            self.init(sequence: text, at: place, lead: UInt32(lead))
+            self.init(sequence: text, at: offset, lead: UInt32(lead))
         }
     }
 
     @inline(__always)
     private init(value: UInt32, length: Int) { (self.value, self.length) = (value, length) }
 
-    private init(sequence text: UnsafeRawBufferPointer, at place: Int, lead: UInt32) {
+    private init(sequence text: UnsafeRawBufferPointer, at offset: Int, lead: UInt32) {
         self.init(value: Self.invalid, length: 1)
         let length = Self.length(lead: UInt8(lead))
-        guard length > 1, place + length <= text.count else { return }
+        guard length > 1, offset + length <= text.count else { return }
         var value = lead & (0x7F >> UInt32(length))
-        for byte in text[place + 1..<place + length] {
+        for byte in text[offset + 1..<offset + length] {
             guard byte & 0xC0 == 0x80 else { return }
             value = value << 6 | UInt32(byte & 0x3F)
         }

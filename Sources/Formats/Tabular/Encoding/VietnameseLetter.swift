@@ -92,15 +92,15 @@ struct VietnameseLetter: Equatable, Sendable {
             set(scalar, none.code)
         }
         for scalar in scalars("¡¢£¤¥¦§¨©ª«¬\u{AD}®µ¶·¸¹»¼½¾×÷") { set(scalar, sign.code) }
-        for (place, pair) in zip(smallVowels, capitalVowels).enumerated() {
-            let code = VietnameseLetter(base: UInt8(place / 6) + 1, tone: UInt8(place % 6)).code
+        for (index, pair) in zip(smallVowels, capitalVowels).enumerated() {
+            let code = VietnameseLetter(base: UInt8(index / 6) + 1, tone: UInt8(index % 6)).code
             set(pair.0, code)
             set(pair.1, code)
         }
-        for (place, scalar) in consonants.enumerated() {
-            set(scalar, UInt8(place) + 13)
+        for (index, scalar) in consonants.enumerated() {
+            set(scalar, UInt8(index) + 13)
             // Đ directly precedes đ. Every other capital is 32 code points before its small letter.
-            set(scalar == 0x111 ? 0x110 : scalar - 32, UInt8(place) + 13)
+            set(scalar == 0x111 ? 0x110 : scalar - 32, UInt8(index) + 13)
         }
         // The Icelandic letter looks like Đ. Old keyboards type it, and Excel writes it where an encoding lacks Đ.
         for scalar in scalars("Ðð") { set(scalar, codes[0x111]) }

@@ -7,10 +7,10 @@ package enum VietnameseSyllable {
     /// Whether a word in UTF-8, composed or decomposed, is a syllable.
     package static func matches(_ word: UnsafeRawBufferPointer) -> Bool {
         var parts = SyllableParts()
-        var place = 0
-        while place < word.count {
-            let scalar = UTF8Scalar(word, at: place)
-            place += scalar.length
+        var offset = 0
+        while offset < word.count {
+            let scalar = UTF8Scalar(word, at: offset)
+            offset += scalar.length
             if VietnameseLetter.isMark(scalar.value) {
                 parts.add(mark: scalar.value)
             } else {
@@ -31,7 +31,7 @@ struct SyllableParts {
     private var vowelCount: UInt32 = 0
     private var tone: UInt8 = 0
     /// The index of the vowel with the tone mark, from 0.
-    private var tonePlace: UInt32 = 0
+    private var toneIndex: UInt32 = 0
     /// Whether the word has something that no syllable has.
     private(set) var isForeign = false
 
@@ -42,7 +42,7 @@ struct SyllableParts {
             if final != 0 { isForeign = true }
             if letter.tone != 0 {
                 if tone != 0 { isForeign = true }
-                (tone, tonePlace) = (letter.tone, vowelCount)
+                (tone, toneIndex) = (letter.tone, vowelCount)
             }
             vowels = vowels << 4 | base
             vowelCount &+= 1
@@ -60,13 +60,13 @@ struct SyllableParts {
             return isForeign = true
         }
         vowels = vowels & ~15 | UInt32(letter.base)
-        if letter.tone != 0 { (tone, tonePlace) = (letter.tone, vowelCount - 1) }
+        if letter.tone != 0 { (tone, toneIndex) = (letter.tone, vowelCount - 1) }
     }
 
     var isSyllable: Bool {
         guard !isForeign, (1...4).contains(vowelCount) else { return false }
         let rules = SyllableRules.shared
-        var (vowels, count, tonePlace) = (vowels, vowelCount, tonePlace)
+        var (vowels, count, toneIndex) = (vowels, vowelCount, toneIndex)
         var before = rules.initials(initial)
         let first = vowels >> (4 * (count - 1))
         let isGi = initial == SyllableRules.g && first == SyllableRules.i
@@ -78,10 +78,10 @@ struct SyllableParts {
             if count > 1, !isGiê {
                 count -= 1
                 vowels &= 1 << (4 * count) - 1
-                tonePlace = tonePlace == 0 ? 0 : tonePlace - 1
+                toneIndex = toneIndex == 0 ? 0 : toneIndex - 1
             }
         }
         guard count <= 3, before & rules.kind(ofFirst: vowels >> (4 * (count - 1))) != 0 else { return false }
-        return rules.allows(vowels, final: final, tone: tone, tonePlace: tonePlace)
+        return rules.allows(vowels, final: final, tone: tone, toneIndex: toneIndex)
     }
 }

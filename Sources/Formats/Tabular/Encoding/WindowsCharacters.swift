@@ -50,7 +50,7 @@ struct WindowsCharacters: Sendable {
         func set(_ scalar: UInt32, _ byte: UInt8) {
             bytes[Int(scalar < 0x400 ? scalar : scalar - 0x2000 + 0x400)] = byte
         }
-        for (place, scalar) in signs.enumerated() { set(scalar, UInt8(place) + 0x80) }
+        for (index, scalar) in signs.enumerated() { set(scalar, UInt8(index) + 0x80) }
         for (byte, scalar) in vietnameseChanges { set(scalar, byte) }
         return bytes
     }()

@@ -49,16 +49,16 @@ package final class InputFile: Sendable {
 
     /// Fills the buffer from the offset on and returns the count, which is short only at the end. Throws if the file
     /// changed.
-    package func read(at offset: Int, into room: UnsafeMutableRawBufferPointer) throws(FileRefusal) -> Int {
+    package func read(at offset: Int, into buffer: UnsafeMutableRawBufferPointer) throws(FileRefusal) -> Int {
         switch contents {
         case let .memory(bytes):
-            let part = bytes[min(offset, size)..<min(offset + room.count, size)]
-            room.copyBytes(from: part)
+            let part = bytes[min(offset, size)..<min(offset + buffer.count, size)]
+            buffer.copyBytes(from: part)
             return part.count
         case let .file(file, modified):
             var done = 0
-            while done < room.count {
-                let count = pread(file, room.baseAddress.map { $0 + done }, room.count - done, off_t(offset + done))
+            while done < buffer.count {
+                let count = pread(file, buffer.baseAddress.map { $0 + done }, buffer.count - done, off_t(offset + done))
                 if count < 0, errno == EINTR { continue }
                 guard count >= 0 else { throw FileRefusal(FileError(operation: "read", path: name, code: errno)) }
                 if count == 0 { break }
@@ -75,9 +75,9 @@ package final class InputFile: Sendable {
     /// Reads up to `count` bytes from the offset on.
     package func bytes(at offset: Int, count: Int) throws(FileRefusal) -> [UInt8] {
         var refusal: FileRefusal?
-        let bytes = [UInt8](unsafeUninitializedCapacity: max(0, min(count, size - offset))) { room, filled in
+        let bytes = [UInt8](unsafeUninitializedCapacity: max(0, min(count, size - offset))) { buffer, filled in
             do throws(FileRefusal) {
-                filled = try read(at: offset, into: UnsafeMutableRawBufferPointer(room))
+                filled = try read(at: offset, into: UnsafeMutableRawBufferPointer(buffer))
             } catch { refusal = error }
         }
         if let refusal { throw refusal }

@@ -51,9 +51,9 @@ package struct TextBlocks: ~Copyable {
 
     /// Appends the next bytes, about a block or as many as are asked for; false at the end.
     package mutating func append(to text: inout [UInt8], atLeast wanted: Int = 0) throws(FileRefusal) -> Bool {
-        let room = max(blockBytes, wanted)
-        if raw.count < room { raw = [UInt8](repeating: 0, count: room) }
-        let count = try read(room)
+        let capacity = max(blockBytes, wanted)
+        if raw.count < capacity { raw = [UInt8](repeating: 0, count: capacity) }
+        let count = try read(capacity)
         offset += count
         guard count > 0 else {
             let before = text.count
@@ -69,14 +69,14 @@ package struct TextBlocks: ~Copyable {
         return true
     }
 
-    private mutating func read(_ room: Int) throws(FileRefusal) -> Int {
+    private mutating func read(_ capacity: Int) throws(FileRefusal) -> Int {
         switch source {
         case let .file(file):
             var refusal: FileRefusal?
             let offset = offset
             let count = raw.withUnsafeMutableBytes { raw -> Int in
                 do throws(FileRefusal) {
-                    return try file.read(at: offset, into: UnsafeMutableRawBufferPointer(rebasing: raw[..<room]))
+                    return try file.read(at: offset, into: UnsafeMutableRawBufferPointer(rebasing: raw[..<capacity]))
                 } catch {
                     refusal = error
                     return 0
@@ -86,7 +86,7 @@ package struct TextBlocks: ~Copyable {
             return count
         case let .stream(file, name):
             while true {
-                let count = Glibc.read(file, &raw, room)
+                let count = Glibc.read(file, &raw, capacity)
                 if count < 0, errno == EINTR { continue }
                 guard count >= 0 else { throw FileRefusal(FileError(operation: "read", path: name, code: errno)) }
                 return count

@@ -41,16 +41,16 @@ package struct CSVRecords: Sendable {
         let separator = dialect.separator.byte
         let most = growth * (record.byteCount + key.byteCount) + (columns.fields.count + 2) * CellContent.fixedTextBytes
         try out.append(addingCapacity: most) { (output: inout OutputSpan<UInt8>) throws(RecordError) in
-            try output.withUnsafeMutableBufferPointer { (room, count) throws(RecordError) in
-                guard let start = room.baseAddress else { return }
+            try output.withUnsafeMutableBufferPointer { (buffer, count) throws(RecordError) in
+                guard let start = buffer.baseAddress else { return }
                 var text = TextOutput(start)
                 var found = state
                 key.withUnsafeBytes { text.writeCell(key: $0, dialect, &found) }
                 try record.withUnsafeBytes { (bytes) throws(RecordError) in
-                    var place = view.start
+                    var position = view.start
                     for field in columns.fields {
                         text.write(separator)
-                        let content = try CellContent(view.slot(of: field.id, from: &place), in: bytes)
+                        let content = try CellContent(view.slot(of: field.id, from: &position), in: bytes)
                         text.writeCell(content, dialect, &found)
                     }
                 }

@@ -13,8 +13,8 @@ package struct JSONRecords: Sendable {
 
     package init(_ columns: RecordColumns) {
         fields = columns.fields
-        names = ([columns.keyName] + fields.map(\.name)).enumerated().map { place, name in
-            Array(((place == 0 ? "{" : ",") + JSONWriter.compact(.string(name)) + ":").utf8)
+        names = ([columns.keyName] + fields.map(\.name)).enumerated().map { position, name in
+            Array(((position == 0 ? "{" : ",") + JSONWriter.compact(.string(name)) + ":").utf8)
         }
         namesBytes = names.reduce(0) { $0 + $1.count }
     }
@@ -26,16 +26,16 @@ package struct JSONRecords: Sendable {
         let texts = JSONEscaping.growthMax * (record.byteCount + key.byteCount)
         let most = texts + namesBytes + (fields.count + 2) * CellContent.fixedTextBytes
         try out.append(addingCapacity: most) { (output: inout OutputSpan<UInt8>) throws(RecordError) in
-            try output.withUnsafeMutableBufferPointer { (room, count) throws(RecordError) in
-                guard let start = room.baseAddress else { return }
+            try output.withUnsafeMutableBufferPointer { (buffer, count) throws(RecordError) in
+                guard let start = buffer.baseAddress else { return }
                 var text = TextOutput(start)
                 names[0].withUnsafeBytes { text.write($0) }
                 key.withUnsafeBytes { text.writeJSON(key: $0) }
                 try record.withUnsafeBytes { (bytes) throws(RecordError) in
-                    var place = view.start
+                    var position = view.start
                     for (number, field) in fields.enumerated() {
                         names[number + 1].withUnsafeBytes { text.write($0) }
-                        text.writeJSON(try CellContent(view.slot(of: field.id, from: &place), in: bytes))
+                        text.writeJSON(try CellContent(view.slot(of: field.id, from: &position), in: bytes))
                     }
                 }
                 text.write("}\n")
@@ -72,9 +72,9 @@ extension TextOutput {
         case let .bytes(bytes): quoted { $0.write(hexadecimal: bytes) }
         case let .list(elements):
             write(UInt8(ascii: "["))
-            var place = 0
-            while let element = CellContent.element(of: elements, at: &place) {
-                let isFirst = place == element.count + 2
+            var position = 0
+            while let element = CellContent.element(of: elements, at: &position) {
+                let isFirst = position == element.count + 2
                 if !isFirst { write(UInt8(ascii: ",")) }
                 writeJSON(text: element)
             }

@@ -7,9 +7,9 @@ enum ListText {
     static func text(of list: UnsafeRawBufferPointer) -> [UInt8] {
         var text: [UInt8] = []
         text.reserveCapacity(list.count)
-        var place = 0
-        while let element = CellContent.element(of: list, at: &place) {
-            if place != element.count + 2 { text.append(UInt8(ascii: "|")) }
+        var offset = 0
+        while let element = CellContent.element(of: list, at: &offset) {
+            if offset != element.count + 2 { text.append(UInt8(ascii: "|")) }
             text += element
         }
         let isPlain = text.withUnsafeBytes {
@@ -23,8 +23,8 @@ enum ListText {
     /// looked for.
     static func isPlain(_ list: UnsafeRawBufferPointer, joined text: UnsafeRawBufferPointer) -> Bool {
         guard !list.isEmpty else { return true }
-        var place = 0
-        while let element = CellContent.element(of: list, at: &place) {
+        var offset = 0
+        while let element = CellContent.element(of: list, at: &offset) {
             guard isPlain(element) else { return false }
         }
         // A bracket begins an array, and a brace what the reader may not see.
@@ -42,8 +42,8 @@ enum ListText {
 
     static func json(_ list: UnsafeRawBufferPointer) -> String {
         var elements: [Document] = []
-        var place = 0
-        while let element = CellContent.element(of: list, at: &place) {
+        var offset = 0
+        while let element = CellContent.element(of: list, at: &offset) {
             elements.append(.string(String(decoding: element, as: UTF8.self)))
         }
         return JSONWriter.compact(.array(elements))

@@ -75,22 +75,22 @@ enum CellContent {
         guard content.count >= 2 else { throw .malformed("list: cut off") }
         let count = Int(content[0]) << 8 | Int(content[1])
         let elements = UnsafeRawBufferPointer(rebasing: content[2...])
-        var place = 0
+        var position = 0
         for _ in 0..<count {
-            guard let element = element(of: elements, at: &place) else { throw .malformed("list: cut off") }
+            guard let element = element(of: elements, at: &position) else { throw .malformed("list: cut off") }
             guard isText(element) else { throw .malformed("list: not UTF-8") }
         }
-        guard place == elements.count else { throw .malformed("list: bytes left over") }
+        guard position == elements.count else { throw .malformed("list: bytes left over") }
         return elements
     }
 
     /// The element that begins there; nil at the end.
-    static func element(of list: UnsafeRawBufferPointer, at place: inout Int) -> UnsafeRawBufferPointer? {
-        guard place + 2 <= list.count else { return nil }
-        let start = place + 2
-        let end = start + Int(list[place]) << 8 + Int(list[place + 1])
+    static func element(of list: UnsafeRawBufferPointer, at position: inout Int) -> UnsafeRawBufferPointer? {
+        guard position + 2 <= list.count else { return nil }
+        let start = position + 2
+        let end = start + Int(list[position]) << 8 + Int(list[position + 1])
         guard end <= list.count else { return nil }
-        place = end
+        position = end
         return UnsafeRawBufferPointer(rebasing: list[start..<end])
     }
 }

@@ -86,86 +86,86 @@ extension CSVRows {
 
         mutating func row(in text: UnsafeRawBufferPointer, from start: Int, into row: inout FileRow) -> Outcome {
             guard start < text.count else { return isLast ? .end : .needsMore }
-            var place = start
+            var offset = start
             while true {
                 guard row.cells.count < InputLimits.cells else {
                     return .refused("the row has more than \(InputLimits.cells) cells")
                 }
-                var begin = place
+                var begin = offset
                 if !isStrict { while begin < text.count, text[begin] == 0x20 { begin += 1 } }
                 let cellStart = row.bytes.count
                 if begin < text.count, text[begin] == 0x22 {
-                    if let outcome = quotedCell(text, begin, &place, &row) { return outcome }
+                    if let outcome = quotedCell(text, begin, &offset, &row) { return outcome }
                 } else {
-                    if let message = plainCell(text, &place, &row) { return .refused(message) }
+                    if let message = plainCell(text, &offset, &row) { return .refused(message) }
                 }
                 guard row.bytes.count - cellStart <= InputLimits.cellBytes else {
                     return .refused(
                         "cell \(row.cells.count) has more than \(ByteSize.text(InputLimits.cellBytes)); is a closing quotation mark missing?"
                     )
                 }
-                guard place < text.count else { return isLast ? .row(end: place) : .needsMore }
-                let byte = text[place]
-                place += 1
+                guard offset < text.count else { return isLast ? .row(end: offset) : .needsMore }
+                let byte = text[offset]
+                offset += 1
                 if byte == separator { continue }
                 if byte == 0x0D {
-                    guard place < text.count || isLast else { return .needsMore }
-                    if place < text.count, text[place] == 0x0A {
-                        place += 1
+                    guard offset < text.count || isLast else { return .needsMore }
+                    if offset < text.count, text[offset] == 0x0A {
+                        offset += 1
                     } else if isStrict {
                         return .refused("a carriage return without a line feed")
                     }
                 }
                 lines += 1
-                return .row(end: place)
+                return .row(end: offset)
             }
         }
 
         /// Takes the bytes up to a separator, a line's end or the end.
-        private func plainCell(_ text: UnsafeRawBufferPointer, _ place: inout Int, _ row: inout FileRow) -> String? {
-            let start = place
-            while place < text.count {
-                let byte = text[place]
+        private func plainCell(_ text: UnsafeRawBufferPointer, _ offset: inout Int, _ row: inout FileRow) -> String? {
+            let start = offset
+            while offset < text.count {
+                let byte = text[offset]
                 if byte == separator || byte == 0x0A || byte == 0x0D { break }
                 if byte == 0x22, isStrict {
                     return
                         "a quotation mark inside an unquoted cell; put the cell in quotation marks and double this one"
                 }
-                place += 1
+                offset += 1
             }
-            row.append(.text, text[start..<place])
+            row.append(.text, text[start..<offset])
             return nil
         }
 
         /// Takes a cell in quotation marks, and checks that it ends after them. Nil if it does.
         private mutating func quotedCell(
-            _ text: UnsafeRawBufferPointer, _ mark: Int, _ place: inout Int, _ row: inout FileRow
+            _ text: UnsafeRawBufferPointer, _ mark: Int, _ offset: inout Int, _ row: inout FileRow
         ) -> Outcome? {
             let start = row.bytes.count
             let firstLine = lines
             var isNeeded = false
             var from = mark + 1
-            place = from
-            while place < text.count {
-                let byte = text[place]
-                place += 1
+            offset = from
+            while offset < text.count {
+                let byte = text[offset]
+                offset += 1
                 if byte == separator { isNeeded = true }
                 if byte == 0x0A || byte == 0x0D {
                     isNeeded = true
-                    if byte == 0x0A || place < text.count && text[place] != 0x0A { lines += 1 }
+                    if byte == 0x0A || offset < text.count && text[offset] != 0x0A { lines += 1 }
                 }
                 guard byte == 0x22 else { continue }
-                guard place < text.count || isLast else { return .needsMore }
-                if place < text.count, text[place] == 0x22 {
+                guard offset < text.count || isLast else { return .needsMore }
+                if offset < text.count, text[offset] == 0x22 {
                     isNeeded = true
-                    row.bytes += text[from..<place]
-                    place += 1
-                    from = place
+                    row.bytes += text[from..<offset]
+                    offset += 1
+                    from = offset
                     continue
                 }
-                row.bytes += text[from..<(place - 1)]
-                if !isStrict { while place < text.count, text[place] == 0x20 { place += 1 } }
-                if place < text.count, text[place] != separator, text[place] != 0x0A, text[place] != 0x0D {
+                row.bytes += text[from..<(offset - 1)]
+                if !isStrict { while offset < text.count, text[offset] == 0x20 { offset += 1 } }
+                if offset < text.count, text[offset] != separator, text[offset] != 0x0A, text[offset] != 0x0D {
                     return .refused(
                         "text behind the closing quotation mark of cell \(row.cells.count + 1); a mark inside is written twice"
                     )
@@ -173,7 +173,7 @@ extension CSVRows {
                 row.cells.append(FileCell(kind: isNeeded ? .text : .quoted, start: start, end: row.bytes.count))
                 return nil
             }
-            guard isLast || place - mark > InputLimits.cellBytes else { return .needsMore }
+            guard isLast || offset - mark > InputLimits.cellBytes else { return .needsMore }
             lines = firstLine
             return .refused("the quotation mark that opens cell \(row.cells.count + 1) is never closed")
         }

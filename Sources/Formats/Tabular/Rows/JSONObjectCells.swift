@@ -5,7 +5,7 @@ import JSON
 package struct JSONObjectCells {
     /// The columns in the order in which they were met.
     package private(set) var names: [String] = []
-    private var places: [[UInt8]: Int] = [:]
+    private var indices: [[UInt8]: Int] = [:]
 
     /// Starts without columns.
     package init() {}
@@ -37,14 +37,14 @@ package struct JSONObjectCells {
         if !cursor.take(UInt8(ascii: "}")) {
             repeat {
                 cursor.skipSpace()
-                guard let place = name(&cursor, expected: next) else { return false }
-                next = place + 1
-                while row.cells.count <= place { row.cells.append(FileCell(kind: .missing, start: 0, end: 0)) }
+                guard let index = name(&cursor, expected: next) else { return false }
+                next = index + 1
+                while row.cells.count <= index { row.cells.append(FileCell(kind: .missing, start: 0, end: 0)) }
                 cursor.skipSpace()
-                guard row.cells[place].kind == .missing, cursor.take(UInt8(ascii: ":")) else { return false }
+                guard row.cells[index].kind == .missing, cursor.take(UInt8(ascii: ":")) else { return false }
                 cursor.skipSpace()
                 guard let cell = value(&cursor, &row.bytes) else { return false }
-                row.cells[place] = cell
+                row.cells[index] = cell
                 cursor.skipSpace()
             } while cursor.take(UInt8(ascii: ","))
             guard cursor.take(UInt8(ascii: "}")) else { return false }
@@ -62,9 +62,9 @@ package struct JSONObjectCells {
             guard let plain = Self.unescaped(text.inner) else { return nil }
             bytes = plain
         }
-        if let place = places[bytes] { return place }
+        if let index = indices[bytes] { return index }
         guard names.count < InputLimits.cells, let name = String(validating: bytes, as: UTF8.self) else { return nil }
-        places[bytes] = names.count
+        indices[bytes] = names.count
         names.append(name)
         return names.count - 1
     }

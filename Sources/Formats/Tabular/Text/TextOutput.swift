@@ -57,9 +57,9 @@ struct TextOutput {
         }
         count = max(count, width)
         var number = number
-        for place in stride(from: count - 1, through: 0, by: -1) {
+        for offset in stride(from: count - 1, through: 0, by: -1) {
             let (quotient, digit) = number.quotientAndRemainder(dividingBy: 10)
-            end[place] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: digit)
+            end[offset] = UInt8(ascii: "0") + UInt8(truncatingIfNeeded: digit)
             number = quotient
         }
         end += count

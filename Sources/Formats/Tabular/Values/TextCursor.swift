@@ -77,14 +77,14 @@ extension UnsafeRawBufferPointer {
     }
 
     /// Bytes of the white space that begins there; 0 if something else does.
-    @inlinable func spaceWidth(at place: Int, _ end: Int) -> Int {
-        let first = self[place]
+    @inlinable func spaceWidth(at offset: Int, _ end: Int) -> Int {
+        let first = self[offset]
         if first <= 0x20 { return 1 }
-        if first < 0x80 || place + 1 >= end { return 0 }
+        if first < 0x80 || offset + 1 >= end { return 0 }
         // No-break space.
-        if first == 0xC2 { return self[place + 1] == 0xA0 ? 2 : 0 }
-        guard place + 2 < end else { return 0 }
-        switch (first, self[place + 1], self[place + 2]) {
+        if first == 0xC2 { return self[offset + 1] == 0xA0 ? 2 : 0 }
+        guard offset + 2 < end else { return 0 }
+        switch (first, self[offset + 1], self[offset + 2]) {
         // U+2000 to U+200B, U+2028, U+2029, U+202F, U+2060, U+3000, U+FEFF.
         case (0xE2, 0x80, 0x80...0x8B), (0xE2, 0x80, 0xA8), (0xE2, 0x80, 0xA9), (0xE2, 0x80, 0xAF), (0xE2, 0x81, 0xA0),
             (0xE3, 0x80, 0x80), (0xEF, 0xBB, 0xBF):

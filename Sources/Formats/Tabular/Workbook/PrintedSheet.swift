@@ -47,17 +47,17 @@ package struct PrintedSheet: Sendable {
     func xml(_ texts: inout SharedTexts) -> [UInt8] {
         var xml = Array(head.utf8)
         var merges: [String] = []
-        var room = [UInt8](repeating: 0, count: (widths.count + 2) * SheetRow.cellBytes)
-        for (place, row) in rows.enumerated() {
-            let count = room.withUnsafeMutableBufferPointer { room -> Int in
-                guard let start = room.baseAddress else { return 0 }
-                var out = SheetRow(start, number: place + 1, height: height(of: row))
+        var buffer = [UInt8](repeating: 0, count: (widths.count + 2) * SheetRow.cellBytes)
+        for (index, row) in rows.enumerated() {
+            let count = buffer.withUnsafeMutableBufferPointer { buffer -> Int in
+                guard let start = buffer.baseAddress else { return 0 }
+                var out = SheetRow(start, number: index + 1, height: height(of: row))
                 write(row, to: &out, &texts)
                 return out.end() - start
             }
-            xml += room[..<count]
+            xml += buffer[..<count]
             if line(of: row) != nil, widths.count > 1 {
-                merges.append(#"<mergeCell ref="A\#(place + 1):\#(lastColumn)\#(place + 1)"/>"#)
+                merges.append(#"<mergeCell ref="A\#(index + 1):\#(lastColumn)\#(index + 1)"/>"#)
             }
         }
         let merged = merges.isEmpty ? "" : #"<mergeCells count="\#(merges.count)">\#(merges.joined())</mergeCells>"#
@@ -130,16 +130,16 @@ package struct PrintedSheet: Sendable {
     /// A high estimate of the lines of a text that is wrapped at spaces. A width counts digits, and a capital takes up
     /// to 1.5.
     private static func lines(of text: String, width: Int) -> Int {
-        let room = 2 * max(1, width)
+        let buffer = 2 * max(1, width)
         var lines = 0
         for paragraph in text.unicodeScalars.split(separator: "\n", omittingEmptySubsequences: false) {
             var used = 0
             lines += 1
             for word in paragraph.split(separator: " ") {
                 let length = word.reduce(0) { $0 + ($1.properties.isUppercase ? 3 : 2) }
-                if used > 0, used + 1 + length > room { (lines, used) = (lines + 1, 0) }
+                if used > 0, used + 1 + length > buffer { (lines, used) = (lines + 1, 0) }
                 used += (used > 0 ? 1 : 0) + length
-                while used > room { (lines, used) = (lines + 1, used - room) }
+                while used > buffer { (lines, used) = (lines + 1, used - buffer) }
             }
         }
         return lines

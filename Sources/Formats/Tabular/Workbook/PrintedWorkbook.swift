@@ -14,8 +14,8 @@ package enum PrintedWorkbook {
         let head = WorkbookParts.head(
             sheets: names, styles: PrintedStyle.stylesheet, definedNames: repeatedHeaders(of: sheets, names))
         for (name, xml) in head { try add(name, Array(xml.utf8), to: &container, &out) }
-        for (place, sheet) in sheets.enumerated() {
-            try add(WorkbookParts.sheet(at: place), sheet.xml(&texts), to: &container, &out)
+        for (index, sheet) in sheets.enumerated() {
+            try add(WorkbookParts.sheet(at: index), sheet.xml(&texts), to: &container, &out)
         }
         if texts.hasTooLong {
             throw .limit("a text has more than 32,767 characters, the most that a cell of Excel holds")
@@ -60,10 +60,10 @@ package enum PrintedWorkbook {
     }
 
     private static func repeatedHeaders(of sheets: [PrintedSheet], _ names: [String]) -> String {
-        let titles = sheets.indices.compactMap { place in
-            sheets[place].headerRow.map { row in
-                #"<definedName name="_xlnm.Print_Titles" localSheetId="\#(place)">"#
-                    + "'\(names[place])'!$\(row):$\(row)</definedName>"
+        let titles = sheets.indices.compactMap { index in
+            sheets[index].headerRow.map { row in
+                #"<definedName name="_xlnm.Print_Titles" localSheetId="\#(index)">"#
+                    + "'\(names[index])'!$\(row):$\(row)</definedName>"
             }
         }
         return titles.isEmpty ? "" : "<definedNames>\(titles.joined())</definedNames>"

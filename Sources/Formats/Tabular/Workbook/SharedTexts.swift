@@ -30,8 +30,8 @@ struct SharedTexts: ~Copyable {
         }
         // An escape takes seven bytes for one.
         xml.append(addingCapacity: 7 * text.count + 64) { (output: inout OutputSpan<UInt8>) in
-            output.withUnsafeMutableBufferPointer { room, count in
-                guard let start = room.baseAddress else { return }
+            output.withUnsafeMutableBufferPointer { buffer, count in
+                guard let start = buffer.baseAddress else { return }
                 var out = TextOutput(start)
                 // Without the attribute, blanks at the ends would go.
                 let hasBlanks = text.first.map { $0 <= 0x20 } ?? false || text.last.map { $0 <= 0x20 } ?? false
@@ -131,7 +131,7 @@ extension TextOutput {
     ///
     /// - Parameter text: well-formed UTF-8.
     mutating func write(xml text: UnsafeRawBufferPointer) {
-        for (place, byte) in text.enumerated() {
+        for (offset, byte) in text.enumerated() {
             switch byte {
             case UInt8(ascii: "&"): write("&amp;")
             case UInt8(ascii: "<"): write("&lt;")
@@ -139,10 +139,10 @@ extension TextOutput {
             case 0x09, 0x0A: write(byte)
             // A carriage return would be read as a line feed.
             case 0..<0x20: write(excel: 0, byte)
-            case UInt8(ascii: "_") where text.hasEscape(at: place): write(excel: 0, byte)
+            case UInt8(ascii: "_") where text.hasEscape(at: offset): write(excel: 0, byte)
             // U+FFFE and U+FFFF, of which two bytes are written already.
-            case 0xBE where place >= 2 && text[place - 1] == 0xBF && text[place - 2] == 0xEF,
-                0xBF where place >= 2 && text[place - 1] == 0xBF && text[place - 2] == 0xEF:
+            case 0xBE where offset >= 2 && text[offset - 1] == 0xBF && text[offset - 2] == 0xEF,
+                0xBF where offset >= 2 && text[offset - 1] == 0xBF && text[offset - 2] == 0xEF:
                 rewind(to: end - 2)
                 write(excel: 0xFF, byte | 0x40)
             default: write(byte)
@@ -163,11 +163,11 @@ extension TextOutput {
 
 extension UnsafeRawBufferPointer {
     /// Whether an escape of Excel's is there: `_x`, four hexadecimal digits, `_`.
-    fileprivate func hasEscape(at place: Int) -> Bool {
-        guard place + 7 <= count, self[place + 1] == UInt8(ascii: "x"), self[place + 6] == UInt8(ascii: "_") else {
+    fileprivate func hasEscape(at offset: Int) -> Bool {
+        guard offset + 7 <= count, self[offset + 1] == UInt8(ascii: "x"), self[offset + 6] == UInt8(ascii: "_") else {
             return false
         }
-        return self[(place + 2)..<(place + 6)].allSatisfy { digit in
+        return self[(offset + 2)..<(offset + 6)].allSatisfy { digit in
             (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(digit)
                 || (UInt8(ascii: "a")...UInt8(ascii: "f")).contains(digit | 0x20)
         }

@@ -23,7 +23,7 @@ enum WorkbookParts {
     static let exportHead = head(sheets: ["Dữ liệu", "Nguồn"], styles: styles)
 
     /// The part of the sheet at this index, from 0.
-    static func sheet(at place: Int) -> String { "xl/worksheets/sheet\(place + 1).xml" }
+    static func sheet(at index: Int) -> String { "xl/worksheets/sheet\(index + 1).xml" }
 
     /// What comes before the first sheet.
     ///
@@ -67,8 +67,8 @@ enum WorkbookParts {
     private static func workbookRelationships(sheets: Int) -> String {
         var parts = (0..<sheets).map { ("worksheet", "worksheets/sheet\($0 + 1).xml") }
         parts += [("styles", "styles.xml"), ("sharedStrings", "sharedStrings.xml")]
-        let list = parts.enumerated().map { place, part in
-            #"<Relationship Id="rId\#(place + 1)" Type="\#(office)/\#(part.0)" Target="\#(part.1)"/>"#
+        let list = parts.enumerated().map { index, part in
+            #"<Relationship Id="rId\#(index + 1)" Type="\#(office)/\#(part.0)" Target="\#(part.1)"/>"#
         }
         return #"<Relationships xmlns="\#(packages)/relationships">\#(list.joined())</Relationships>"#
     }
@@ -81,8 +81,8 @@ enum WorkbookParts {
         let formats = own.enumerated().map { #"<numFmt numFmtId="\#(164 + $0)" formatCode="\#($1)"/>"# }.joined()
         // 0 is General, 49 Text, 1 a whole number.
         let cells = [0, 49, 164, 165, 166, 49, 1] + (167...185)
-        let used = cells.enumerated().map { place, format in
-            let font = place == CellStyle.header.number ? 1 : 0
+        let used = cells.enumerated().map { index, format in
+            let font = index == CellStyle.header.number ? 1 : 0
             return
                 #"<xf numFmtId="\#(format)" fontId="\#(font)" fillId="0" borderId="0" xfId="0" applyNumberFormat="1"/>"#
         }.joined()

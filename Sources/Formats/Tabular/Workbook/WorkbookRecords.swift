@@ -66,9 +66,9 @@ final class WorkbookRecords {
             try record.withUnsafeBytes { bytes throws(RecordError) in
                 try row(rows + 1, cells: columns.fields.count + 1) { row, texts throws(RecordError) in
                     key.withUnsafeBytes { row.write(key: $0, &texts) }
-                    var place = view.start
+                    var position = view.start
                     for field in columns.fields {
-                        row.write(try CellContent(view.slot(of: field.id, from: &place), in: bytes), &texts)
+                        row.write(try CellContent(view.slot(of: field.id, from: &position), in: bytes), &texts)
                         if texts.hasTooLong, tooLong == nil { tooLong = field.name }
                     }
                 }
@@ -107,8 +107,8 @@ final class WorkbookRecords {
             ("Bộ dữ liệu · Dataset", source.name), ("Mã · Code", source.code), ("Nguồn · Source", source.owner),
         ]
         if let licence = source.licence { lines.append(("Giấy phép · Licence", licence)) }
-        for (place, line) in lines.enumerated() {
-            row(place + 1, cells: 2) { row, texts in
+        for (position, line) in lines.enumerated() {
+            row(position + 1, cells: 2) { row, texts in
                 row.write(text: texts.number(of: line.0), .header)
                 row.write(text: texts.number(of: line.1))
             }
@@ -126,8 +126,8 @@ final class WorkbookRecords {
         _ name: String, _ view: String, _ columns: [(width: Int, style: CellStyle)], into out: inout [UInt8]
     ) throws(RecordWriterError) {
         try container.begin(name, into: &out)
-        let formats = columns.enumerated().map { place, column in
-            let number = place + 1
+        let formats = columns.enumerated().map { position, column in
+            let number = position + 1
             return
                 #"<col min="\#(number)" max="\#(number)" width="\#(column.width)" style="\#(column.style.number)" customWidth="1"/>"#
         }
@@ -141,8 +141,8 @@ final class WorkbookRecords {
     ) throws(Failure) {
         try sheet.append(addingCapacity: (cells + 2) * SheetRow.cellBytes) {
             (output: inout OutputSpan<UInt8>) throws(Failure) in
-            try output.withUnsafeMutableBufferPointer { room, count throws(Failure) in
-                guard let start = room.baseAddress else { return }
+            try output.withUnsafeMutableBufferPointer { buffer, count throws(Failure) in
+                guard let start = buffer.baseAddress else { return }
                 var row = SheetRow(start, number: number)
                 try body(&row, &texts)
                 count = row.end() - start

@@ -25,7 +25,7 @@ extension CellFormat {
 /// Goes through a format's code.
 private struct FormatCode {
     private let code: [UInt8]
-    private var place = 0
+    private var offset = 0
     private var isAtEnd = false
     // What the current section has so far.
     private var hasDay = false
@@ -63,7 +63,7 @@ private struct FormatCode {
                 read(byte)
                 continue
             }
-            place += "eneral".utf8.count
+            offset += "eneral".utf8.count
             (isNumber, hasNumber) = (true, true)
             pattern.parts.append(.digit)
         }
@@ -97,12 +97,12 @@ private struct FormatCode {
     }
 
     private mutating func next() -> UInt8? {
-        guard place < code.count else {
+        guard offset < code.count else {
             isAtEnd = true
             return nil
         }
-        defer { place += 1 }
-        return code[place]
+        defer { offset += 1 }
+        return code[offset]
     }
 
     private mutating func read(_ byte: UInt8) {
@@ -111,11 +111,11 @@ private struct FormatCode {
         case UInt8(ascii: "\\"), UInt8(ascii: "!"):
             next().map { literal($0) }
             // The other bytes of the character.
-            while place < code.count, code[place] & 0xC0 == 0x80 { next().map { literal($0) } }
+            while offset < code.count, code[offset] & 0xC0 == 0x80 { next().map { literal($0) } }
         // A blank as wide as the next character, or that character repeated to fill the cell.
         case UInt8(ascii: "_"), UInt8(ascii: "*"): _ = next()
         case UInt8(ascii: "0"):
-            let before = place > 1 ? code[place - 2] : 0
+            let before = offset > 1 ? code[offset - 2] : 0
             if ![UInt8(ascii: "."), UInt8(ascii: ","), UInt8(ascii: "0")].contains(before) { isNumber = true }
             hasNumber = true
             digits += 1
@@ -165,7 +165,7 @@ private struct FormatCode {
         var isTime = true
         while let byte = next(), byte != UInt8(ascii: "]") {
             if letters == 0, "<=>".utf8.contains(byte) { hasCondition = true }
-            if letters == 1, code[place - 2] == UInt8(ascii: "$"), byte != UInt8(ascii: "-") { hasOtherSigns = true }
+            if letters == 1, code[offset - 2] == UInt8(ascii: "$"), byte != UInt8(ascii: "-") { hasOtherSigns = true }
             letters += 1
             let letter = byte | 0x20
             isTime =
@@ -176,6 +176,6 @@ private struct FormatCode {
 
     private func isGeneral(_ byte: UInt8) -> Bool {
         byte | 0x20 == UInt8(ascii: "g")
-            && code[place...].prefix(6).map { $0 | 0x20 }.elementsEqual("eneral".utf8)
+            && code[offset...].prefix(6).map { $0 | 0x20 }.elementsEqual("eneral".utf8)
     }
 }

@@ -15,13 +15,13 @@ struct NumberPattern: Equatable, Sendable {
         let first = parts.firstIndex { $0 == .digit || $0 == .optionalDigit }
         var rest = digits[...]
         var shown: [UInt8] = []
-        for (place, part) in parts.enumerated().reversed() {
+        for (index, part) in parts.enumerated().reversed() {
             switch part {
             case let .literal(byte): shown.append(byte)
             case .digit: shown.append(rest.popLast() ?? UInt8(ascii: "0"))
             case .optionalDigit: if let digit = rest.popLast() { shown.append(digit) }
             }
-            if place == first { shown += rest.reversed() }
+            if index == first { shown += rest.reversed() }
         }
         return shown.reversed()
     }

@@ -45,14 +45,14 @@ struct PagedBytes: ~Copyable {
             append(range, to: &bytes)
             return
         }
-        var place = range.lowerBound
-        while place < range.upperBound {
-            let (number, start) = place.quotientAndRemainder(dividingBy: Self.pageBytes)
+        var position = range.lowerBound
+        while position < range.upperBound {
+            let (number, start) = position.quotientAndRemainder(dividingBy: Self.pageBytes)
             let slot = number % numbers.count
             if numbers[slot] != number { try load(number, slot) }
-            let end = min(Self.pageBytes, start + range.upperBound - place)
+            let end = min(Self.pageBytes, start + range.upperBound - position)
             append((slot * Self.pageBytes + start)..<(slot * Self.pageBytes + end), to: &bytes)
-            place += end - start
+            position += end - start
         }
     }
 

@@ -40,16 +40,17 @@ extension String {
     fileprivate var unescapedURI: [UInt8] {
         let bytes = Array(utf8)
         var out: [UInt8] = []
-        var place = 0
-        while place < bytes.count {
-            if bytes[place] == UInt8(ascii: "%"), place + 2 < bytes.count, let high = bytes[place + 1].hexadecimalDigit,
-                let low = bytes[place + 2].hexadecimalDigit
+        var offset = 0
+        while offset < bytes.count {
+            if bytes[offset] == UInt8(ascii: "%"), offset + 2 < bytes.count,
+                let high = bytes[offset + 1].hexadecimalDigit,
+                let low = bytes[offset + 2].hexadecimalDigit
             {
                 out.append(high << 4 | low)
-                place += 3
+                offset += 3
             } else {
-                out.append(bytes[place])
-                place += 1
+                out.append(bytes[offset])
+                offset += 1
             }
         }
         return out

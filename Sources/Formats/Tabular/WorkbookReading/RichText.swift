@@ -9,8 +9,8 @@ struct RichText {
     private var start = 0
     private var keepsBlanks = false
 
-    /// - Parameter place: how many bytes the text has so far.
-    mutating func begin(_ name: XMLName, _ attributes: XMLAttributes, at place: Int) {
+    /// - Parameter offset: how many bytes the text has so far.
+    mutating func begin(_ name: XMLName, _ attributes: XMLAttributes, at offset: Int) {
         depth += 1
         guard ignored == 0, !isOpen else {
             ignored += 1
@@ -20,7 +20,7 @@ struct RichText {
         case "r": break
         case "t":
             isOpen = true
-            start = place
+            start = offset
             keepsBlanks = attributes["xml:space"] == "preserve"
         default: ignored = 1
         }
@@ -51,22 +51,22 @@ extension [UInt8] {
 
     /// Reads Excel's escapes from there on: `_x000B_` for what XML does not allow.
     mutating func unescape(from start: Int) {
-        guard var place = self[start...].firstIndex(of: UInt8(ascii: "_")) else { return }
-        var end = place
+        guard var offset = self[start...].firstIndex(of: UInt8(ascii: "_")) else { return }
+        var end = offset
         var high: UInt32?
-        while place < count {
-            let unit = escape(at: place)
+        while offset < count {
+            let unit = escape(at: offset)
             // Half a character, whose other half does not follow.
             if high != nil, unit.map({ !(0xDC00..<0xE000).contains($0) }) ?? true {
                 put(0xFFFD, at: &end)
                 high = nil
             }
             guard let unit else {
-                self[end] = self[place]
-                (end, place) = (end + 1, place + 1)
+                self[end] = self[offset]
+                (end, offset) = (end + 1, offset + 1)
                 continue
             }
-            place += 7
+            offset += 7
             switch unit {
             case 0xD800..<0xDC00: high = unit
             case 0xDC00..<0xE000:
@@ -80,12 +80,12 @@ extension [UInt8] {
     }
 
     /// The unit of UTF-16 that is escaped there.
-    private func escape(at place: Int) -> UInt32? {
-        guard self[place] == UInt8(ascii: "_"), place + 7 <= count, self[place + 1] == UInt8(ascii: "x"),
-            self[place + 6] == UInt8(ascii: "_")
+    private func escape(at offset: Int) -> UInt32? {
+        guard self[offset] == UInt8(ascii: "_"), offset + 7 <= count, self[offset + 1] == UInt8(ascii: "x"),
+            self[offset + 6] == UInt8(ascii: "_")
         else { return nil }
         var unit: UInt32 = 0
-        for digit in self[(place + 2)..<(place + 6)] {
+        for digit in self[(offset + 2)..<(offset + 6)] {
             guard let value = digit.hexadecimalDigit else { return nil }
             unit = unit << 4 | UInt32(value)
         }

@@ -123,8 +123,8 @@ struct SheetCell {
         let isFraction = count > 1 && bytes[start + 1] == UInt8(ascii: ".")
         guard count <= 15, count == 1 || isFraction || bytes[start] != UInt8(ascii: "0") else { return false }
         var hasPoint = false
-        for place in start..<bytes.count where bytes[place].decimalDigit == nil {
-            guard bytes[place] == UInt8(ascii: "."), !hasPoint, place > start else { return false }
+        for index in start..<bytes.count where bytes[index].decimalDigit == nil {
+            guard bytes[index] == UInt8(ascii: "."), !hasPoint, index > start else { return false }
             hasPoint = true
         }
         return !hasPoint || (UInt8(ascii: "1")...UInt8(ascii: "9")).contains(bytes[bytes.count - 1])

@@ -95,8 +95,8 @@ struct SheetNumber: Equatable {
         let (isLarge, isSmall) = (whole > 21, whole < -17)
         // The longest number has 21 digits before the point, or 18 zeros after it, and 15 digits.
         bytes.append(addingCapacity: width + 40) { (output: inout OutputSpan<UInt8>) in
-            output.withUnsafeMutableBufferPointer { room, count in
-                guard let start = room.baseAddress else { return }
+            output.withUnsafeMutableBufferPointer { buffer, count in
+                guard let start = buffer.baseAddress else { return }
                 var out = TextOutput(start)
                 if isNegative { out.write(UInt8(ascii: "-")) }
                 if isLarge || isSmall {

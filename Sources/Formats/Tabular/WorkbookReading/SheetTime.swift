@@ -23,8 +23,8 @@ enum SheetTime {
     /// - Parameter showsTime: also that of midnight.
     static func write(_ milliseconds: Int64, showsTime: Bool, to bytes: inout [UInt8]) {
         bytes.append(addingCapacity: 32) { (output: inout OutputSpan<UInt8>) in
-            output.withUnsafeMutableBufferPointer { room, count in
-                guard let start = room.baseAddress else { return }
+            output.withUnsafeMutableBufferPointer { buffer, count in
+                guard let start = buffer.baseAddress else { return }
                 var out = TextOutput(start)
                 out.write(timestamp: milliseconds)
                 // Without the zone.

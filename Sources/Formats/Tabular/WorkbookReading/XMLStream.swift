@@ -73,8 +73,8 @@ final class XMLStream {
     func finish() throws(FileRefusal) { while try advance() {} }
 
     private func readPiece() throws(FileRefusal) -> XML_Status {
-        guard let room = memory.counting({ XML_GetBuffer(parser, Int32(Self.pieceBytes)) }) else { throw failure }
-        let count = try part.read(into: UnsafeMutableRawBufferPointer(start: room, count: Self.pieceBytes))
+        guard let buffer = memory.counting({ XML_GetBuffer(parser, Int32(Self.pieceBytes)) }) else { throw failure }
+        let count = try part.read(into: UnsafeMutableRawBufferPointer(start: buffer, count: Self.pieceBytes))
         isLast = count == 0
         return memory.counting { XML_ParseBuffer(parser, Int32(count), isLast ? 1 : 0) }
     }
@@ -124,10 +124,10 @@ struct XMLName {
 
     @inline(__always) init(_ name: UnsafePointer<CChar>) {
         var start = name
-        var place = name
-        while place.pointee != 0 {
-            if place.pointee == 0x3A { start = place + 1 }
-            place += 1
+        var offset = name
+        while offset.pointee != 0 {
+            if offset.pointee == 0x3A { start = offset + 1 }
+            offset += 1
         }
         self.start = start
     }
@@ -143,10 +143,10 @@ struct XMLAttributes {
     init(_ list: UnsafeMutablePointer<Text?>?) { self.list = list }
 
     @inline(__always) func forEach(_ body: (_ name: Text, _ value: Text) -> Void) {
-        guard var place = list else { return }
-        while let name = place[0], let value = place[1] {
+        guard var offset = list else { return }
+        while let name = offset[0], let value = offset[1] {
             body(name, value)
-            place += 2
+            offset += 2
         }
     }
 
@@ -172,10 +172,10 @@ struct XMLAttributes {
 /// Whether the text is this one.
 @inline(__always) private func equal(_ text: UnsafePointer<CChar>, _ name: StaticString) -> Bool {
     let name = UnsafeRawPointer(name.utf8Start).assumingMemoryBound(to: CChar.self)
-    var place = 0
-    while text[place] == name[place] {
-        if name[place] == 0 { return true }
-        place += 1
+    var offset = 0
+    while text[offset] == name[offset] {
+        if name[offset] == 0 { return true }
+        offset += 1
     }
     return false
 }

@@ -22,14 +22,14 @@ struct ZIPContainer {
         let directory = try ZIPDirectory(file)
         let bytes = try file.bytes(at: directory.start, count: directory.bytes)
         var starts: [(start: Int, end: Int)] = []
-        var place = 0
+        var offset = 0
         for _ in 0..<directory.entries {
-            guard let (name, entry, next) = Self.entry(bytes, at: place), entry.compressedBytes <= directory.start,
+            guard let (name, entry, next) = Self.entry(bytes, at: offset), entry.compressedBytes <= directory.start,
                 entry.start <= directory.start - entry.compressedBytes
             else { throw .damaged("its list of parts is broken") }
             // A local header has 30 bytes and the name.
             starts.append((entry.start, entry.start + 30 + name.count + entry.compressedBytes))
-            place = next
+            offset = next
             if name.last == UInt8(ascii: "/") { continue }
             guard entries.updateValue(entry, forKey: PartName(name)) == nil else {
                 throw .damaged("two of its parts have one name")
@@ -45,8 +45,8 @@ struct ZIPContainer {
     private mutating func separate(_ starts: [(start: Int, end: Int)], end: Int) throws(FileRefusal) {
         let starts = starts.sorted { $0.start < $1.start }
         var limits: [Int: Int] = [:]
-        for (place, part) in starts.enumerated() {
-            let limit = place + 1 < starts.count ? starts[place + 1].start : end
+        for (offset, part) in starts.enumerated() {
+            let limit = offset + 1 < starts.count ? starts[offset + 1].start : end
             guard part.end <= limit else { throw .damaged("its parts overlap") }
             limits[part.start] = limit
         }
@@ -58,20 +58,20 @@ struct ZIPContainer {
     }
 
     /// The directory's entry there, and where the next one is.
-    private static func entry(_ bytes: [UInt8], at place: Int) -> (name: ArraySlice<UInt8>, Entry, next: Int)? {
-        guard place + 46 <= bytes.count, bytes.little(4, at: place) == 0x0201_4B50 else { return nil }
-        let nameEnd = place + 46 + bytes.little(2, at: place + 28)
-        let extraEnd = nameEnd + bytes.little(2, at: place + 30)
-        let next = extraEnd + bytes.little(2, at: place + 32)
+    private static func entry(_ bytes: [UInt8], at offset: Int) -> (name: ArraySlice<UInt8>, Entry, next: Int)? {
+        guard offset + 46 <= bytes.count, bytes.little(4, at: offset) == 0x0201_4B50 else { return nil }
+        let nameEnd = offset + 46 + bytes.little(2, at: offset + 28)
+        let extraEnd = nameEnd + bytes.little(2, at: offset + 30)
+        let next = extraEnd + bytes.little(2, at: offset + 32)
         guard next <= bytes.count else { return nil }
         var entry = Entry(
-            start: bytes.little(4, at: place + 42), limit: 0, compressedBytes: bytes.little(4, at: place + 20),
-            checksum: UInt32(truncatingIfNeeded: bytes.little(4, at: place + 16)),
-            method: UInt16(truncatingIfNeeded: bytes.little(2, at: place + 10)),
-            flags: UInt16(truncatingIfNeeded: bytes.little(2, at: place + 8)))
-        guard entry.readLarge(bytes[nameEnd..<extraEnd], inflatedIsLarge: bytes.little(4, at: place + 24) == .large)
+            start: bytes.little(4, at: offset + 42), limit: 0, compressedBytes: bytes.little(4, at: offset + 20),
+            checksum: UInt32(truncatingIfNeeded: bytes.little(4, at: offset + 16)),
+            method: UInt16(truncatingIfNeeded: bytes.little(2, at: offset + 10)),
+            flags: UInt16(truncatingIfNeeded: bytes.little(2, at: offset + 8)))
+        guard entry.readLarge(bytes[nameEnd..<extraEnd], inflatedIsLarge: bytes.little(4, at: offset + 24) == .large)
         else { return nil }
-        return (bytes[(place + 46)..<nameEnd], entry, next)
+        return (bytes[(offset + 46)..<nameEnd], entry, next)
     }
 }
 
@@ -80,18 +80,18 @@ extension ZIPContainer.Entry {
     fileprivate mutating func readLarge(_ extra: ArraySlice<UInt8>, inflatedIsLarge: Bool) -> Bool {
         guard inflatedIsLarge || compressedBytes == .large || start == .large else { return true }
         let bytes = Array(extra)
-        var place = 0
-        while place + 4 <= bytes.count {
-            let end = place + 4 + bytes.little(2, at: place + 2)
-            guard bytes.little(2, at: place) == 1, end <= bytes.count else {
-                place = end
+        var offset = 0
+        while offset + 4 <= bytes.count {
+            let end = offset + 4 + bytes.little(2, at: offset + 2)
+            guard bytes.little(2, at: offset) == 1, end <= bytes.count else {
+                offset = end
                 continue
             }
-            place += 4
+            offset += 4
             func number() -> Int? {
-                defer { place += 8 }
-                guard place + 8 <= end else { return nil }
-                let number = bytes.little(8, at: place)
+                defer { offset += 8 }
+                guard offset + 8 <= end else { return nil }
+                let number = bytes.little(8, at: offset)
                 return number < 0 ? nil : number
             }
             if inflatedIsLarge { _ = number() }

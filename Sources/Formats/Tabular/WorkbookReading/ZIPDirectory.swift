@@ -24,17 +24,17 @@ struct ZIPDirectory {
     }
 
     /// Finds the end record, which only a comment may follow.
-    private static func end(of file: InputFile) throws(FileRefusal) -> (place: Int, record: [UInt8]) {
+    private static func end(of file: InputFile) throws(FileRefusal) -> (offset: Int, record: [UInt8]) {
         let tailStart = max(0, file.size - 22 - 0xFFFF)
         let tail = try file.bytes(at: tailStart, count: file.size - tailStart)
-        var place = tail.count - 22
-        while place >= 0 {
-            if tail[place] == 0x50, tail.little(4, at: place) == 0x0605_4B50,
-                place + 22 + tail.little(2, at: place + 20) <= tail.count
+        var offset = tail.count - 22
+        while offset >= 0 {
+            if tail[offset] == 0x50, tail.little(4, at: offset) == 0x0605_4B50,
+                offset + 22 + tail.little(2, at: offset + 20) <= tail.count
             {
-                return (tailStart + place, Array(tail[place..<(place + 22)]))
+                return (tailStart + offset, Array(tail[offset..<(offset + 22)]))
             }
-            place -= 1
+            offset -= 1
         }
         throw FileRefusal("the workbook is cut off: its end is missing", remedy: .fetchAgain)
     }
@@ -43,9 +43,9 @@ struct ZIPDirectory {
     private mutating func readLarge(_ file: InputFile, before end: Int) throws(FileRefusal) {
         let locator = try file.bytes(at: max(0, end - 20), count: 20)
         guard locator.count == 20, locator.little(4, at: 0) == 0x0706_4B50 else { return }
-        let place = locator.little(8, at: 8)
-        guard place >= 0, place <= end - 56 else { throw .damaged("its end is broken") }
-        let record = try file.bytes(at: place, count: 56)
+        let offset = locator.little(8, at: 8)
+        guard offset >= 0, offset <= end - 56 else { throw .damaged("its end is broken") }
+        let record = try file.bytes(at: offset, count: 56)
         guard record.count == 56, record.little(4, at: 0) == 0x0606_4B50 else { throw .damaged("its end is broken") }
         (entries, bytes, start) = (record.little(8, at: 32), record.little(8, at: 40), record.little(8, at: 48))
         guard entries >= 0, bytes >= 0, start >= 0 else { throw .damaged("its end is broken") }
@@ -59,9 +59,9 @@ extension Int {
 
 extension [UInt8] {
     /// The little-endian number of `count` bytes at the offset. It is negative only if it has 8 bytes and does not fit.
-    func little(_ count: Int, at place: Int) -> Int {
+    func little(_ count: Int, at offset: Int) -> Int {
         var number = 0
-        for byte in self[place..<(place + count)].reversed() { number = number << 8 | Int(byte) }
+        for byte in self[offset..<(offset + count)].reversed() { number = number << 8 | Int(byte) }
         return number
     }
 }

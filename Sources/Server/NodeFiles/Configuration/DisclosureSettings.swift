@@ -37,7 +37,7 @@ extension NodeConfiguration {
             warnings.append("[disclosures] keep_days is \(disclosures.keepDays): the log will not cover a whole year")
         }
         do throws(DiskError) {
-            let free = try SystemDisk.shared.room(forLogIn: disclosures.folder)
+            let free = try SystemDisk.shared.freeBytes(forLogIn: disclosures.folder)
             if free < disclosureFreeBytesMin { warnings.append(sentence(for: .lowSpace)) }
         } catch { warnings.append(sentence(for: .unwritable(error))) }
         return warnings

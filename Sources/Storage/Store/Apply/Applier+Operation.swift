@@ -62,9 +62,9 @@ extension Applier {
         if let field = try codeNotListed(operation, in: bytes, target, at: entry.time, transaction) {
             return .violates(SchemaViolation(field: field, rule: .notInCodeList))
         }
-        let place = start..<records.count
+        let range = start..<records.count
         if isBounded {
-            let new = try Self.view(records.span.bytes.extracting(place), target.dataset)
+            let new = try Self.view(records.span.bytes.extracting(range), target.dataset)
             // First the new record alone: a writer that may write none like it is not told whether there is one.
             guard target.plan.allows(kind, from: nil, to: new) else { return .refused(.denied) }
             if old != nil {
@@ -75,10 +75,10 @@ extension Applier {
         }
         if target.takesNotes {
             guard target.takes(key: operation.key, of: old) else { return .longKey }
-            let new = records.span.bytes.extracting(place)
+            let new = records.span.bytes.extracting(range)
             try note(operation, in: bytes, from: old, to: new, target, at: entry.index)
         }
-        return .change(Change(dataset: target.dataset, key: operation.key, old: digest, new: place))
+        return .change(Change(dataset: target.dataset, key: operation.key, old: digest, new: range))
     }
 
     /// Notes what the operation changes in a dataset with changes or indexes.

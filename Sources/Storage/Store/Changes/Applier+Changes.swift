@@ -31,15 +31,15 @@ extension Applier {
     /// Stores the changes of a batch that is taken. Up to twice as many old rows go, so removal keeps up.
     @inline(never)
     func storeChanges(at time: LogTime, _ transaction: inout WriteTransaction) throws(StoreError) {
-        var figures = try figures(of: .changes, transaction)
+        var statistics = try statistics(of: .changes, transaction)
         let rows: Int
         do throws(LMDBError) {
-            rows = try pending.store(at: time, in: databases[.changes], &figures, &transaction)
+            rows = try pending.store(at: time, in: databases[.changes], &statistics, &transaction)
         } catch {
             // Only a damaged key can be above that of a new row.
             throw error.isImpossibleKey ? ChangeRow.damage : .environment(error)
         }
-        summed[SummedDatabase.changes.rawValue] = figures
+        summed[SummedDatabase.changes.rawValue] = statistics
         try removeChanges(oldAt: time, rowsMax: max(Self.expiryRowsByWrite, 2 * rows), &transaction)
     }
 
@@ -58,8 +58,8 @@ extension Applier {
         throws(StoreError)
     {
         if let oldestChange, oldestChange.isKept(at: time) { return }
-        var figures = try figures(of: .changes, transaction)
-        let positions = try oldChanges(at: time, rowsMax: rowsMax, &figures, transaction)
+        var statistics = try statistics(of: .changes, transaction)
+        let positions = try oldChanges(at: time, rowsMax: rowsMax, &statistics, transaction)
         guard !positions.isEmpty else { return }
         var key = ByteWriter(capacity: 10)
         for position in positions {
@@ -70,12 +70,12 @@ extension Applier {
             }
             guard wasThere else { throw ChangeRow.damage }
         }
-        summed[SummedDatabase.changes.rawValue] = figures
+        summed[SummedDatabase.changes.rawValue] = statistics
     }
 
     /// The first rows that are no longer kept. Takes them out of the statistics.
     private func oldChanges(
-        at time: LogTime, rowsMax: Int, _ figures: inout DatasetStatistics, _ transaction: borrowing WriteTransaction
+        at time: LogTime, rowsMax: Int, _ statistics: inout DatasetStatistics, _ transaction: borrowing WriteTransaction
     ) throws(StoreError) -> [ChangeRow.Position] {
         var positions: [ChangeRow.Position] = []
         oldestChange = time
@@ -89,7 +89,7 @@ extension Applier {
                     break
                 }
                 positions.append(row.position)
-                figures.remove(key: cursor.key, value: cursor.value)
+                statistics.remove(key: cursor.key, value: cursor.value)
                 more = try cursor.next()
             }
         } catch let error as LMDBError { throw .environment(error) } catch { throw ChangeRow.damage }

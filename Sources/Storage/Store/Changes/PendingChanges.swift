@@ -43,10 +43,10 @@ struct PendingChanges {
         let most = 5 + bitBytes + key.byteCount + (deciding.isEmpty ? 0 : old.byteCount + new.byteCount)
         bytes.append(addingCapacity: most) { output in
             output.withUnsafeMutableBufferPointer { buffer, count in
-                var out = Output(room: UnsafeMutableRawBufferPointer(buffer))
+                var out = Output(buffer: UnsafeMutableRawBufferPointer(buffer))
                 out.write(what)
                 out.write(UInt8(bitBytes))
-                for place in 0..<bitBytes { out.write(bits[place]) }
+                for position in 0..<bitBytes { out.write(bits[position]) }
                 out.write(UInt16(key.byteCount))
                 out.write(raw: key)
                 if !old.isEmpty { out.write(deciding, of: old) }
@@ -61,14 +61,14 @@ struct PendingChanges {
     ///
     /// - Returns: the number of rows.
     mutating func store(
-        at time: LogTime, in database: Database, _ figures: inout DatasetStatistics,
+        at time: LogTime, in database: Database, _ statistics: inout DatasetStatistics,
         _ transaction: inout WriteTransaction
     ) throws(LMDBError) -> Int {
         var (start, part) = (0, UInt16(0))
-        for place in ends.indices {
-            let (dataset, end) = ends[place]
-            if place + 1 < ends.count, ends[place + 1].dataset == dataset,
-                ChangeRow.headBytes + ends[place + 1].end - start <= ChangeRow.bytesMax
+        for position in ends.indices {
+            let (dataset, end) = ends[position]
+            if position + 1 < ends.count, ends[position + 1].dataset == dataset,
+                ChangeRow.headBytes + ends[position + 1].end - start <= ChangeRow.bytesMax
             {
                 continue
             }
@@ -77,7 +77,7 @@ struct PendingChanges {
             ChangeRow.write(bytes.span.bytes.extracting(start..<end), key: key.span.bytes, time, dataset, over: &value)
             let value = value.bytes
             try transaction.put(database, key, value, appending: true)
-            figures.add(key: key.span.bytes, value: value.span.bytes)
+            statistics.add(key: key.span.bytes, value: value.span.bytes)
             (start, part) = (end, part + 1)
         }
         return Int(part)
@@ -141,18 +141,18 @@ private struct Values {
 
 /// Writes into a buffer that is large enough.
 private struct Output {
-    let room: UnsafeMutableRawBufferPointer
+    let buffer: UnsafeMutableRawBufferPointer
     var count = 0
 
     @inline(__always)
     mutating func write<T: FixedWidthInteger & BitwiseCopyable>(_ number: T) {
-        room.storeBytes(of: number.bigEndian, toByteOffset: count, as: T.self)
+        buffer.storeBytes(of: number.bigEndian, toByteOffset: count, as: T.self)
         count &+= MemoryLayout<T>.size
     }
 
     @inline(__always)
     mutating func write(raw bytes: RawSpan) {
-        let rest = UnsafeMutableRawBufferPointer(rebasing: room[count...])
+        let rest = UnsafeMutableRawBufferPointer(rebasing: buffer[count...])
         bytes.withUnsafeBytes { rest.copyMemory(from: $0) }
         count &+= bytes.byteCount
     }
@@ -167,12 +167,12 @@ private struct Output {
         while rest > 0, !values.isAtEnd {
             if fields.contains(FieldID(rawValue: values.field)) {
                 write(values.entry)
-                room[start] += 1
+                buffer[start] += 1
                 rest -= 1
             }
             values.advance(in: record)
         }
-        (rest, values) = (Int(room[start]), Values(of: record))
+        (rest, values) = (Int(buffer[start]), Values(of: record))
         while rest > 0 {
             if fields.contains(FieldID(rawValue: values.field)) {
                 write(raw: record.extracting(values.content))

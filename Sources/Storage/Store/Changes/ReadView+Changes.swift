@@ -11,8 +11,8 @@ extension ReadView {
     ///   - cursor: moved past what was examined and not refused; to the end of the snapshot if the result is true.
     ///   - fields: those that count; nil for all.
     ///   - examinedMax: changes, and rows of other datasets, after which it returns.
-    /// - Returns: whether nothing is left. False whenever `body` has ended the call, even at the last change: otherwise it
-    ///   would tell whether hidden ones follow.
+    /// - Returns: whether nothing is left. False whenever `body` has ended the call, even at the last change: otherwise
+    ///   it would tell whether hidden ones follow.
     package func changes(
         after cursor: inout ChangeCursor, prefix: [UInt8], fields: FieldMask?, through plan: AccessPlan,
         examinedMax: Int,

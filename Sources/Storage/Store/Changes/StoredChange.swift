@@ -65,10 +65,10 @@ struct StoredChange {
 
     private func changedFields(in value: RawSpan) -> FieldMask {
         var fields = FieldMask()
-        for place in changed {
-            var bits: UInt8 = value.number(at: place)
+        for offset in changed {
+            var bits: UInt8 = value.number(at: offset)
             while bits != 0 {
-                fields.insert(FieldID(UInt16((place - changed.lowerBound) * 8 + bits.trailingZeroBitCount)))
+                fields.insert(FieldID(UInt16((offset - changed.lowerBound) * 8 + bits.trailingZeroBitCount)))
                 bits &= bits - 1
             }
         }

@@ -21,10 +21,10 @@ enum SummedDatabase: Int, CaseIterable {
     var metaKey: [UInt8] { Array(name.utf8) }
 
     /// The database with this number in a snapshot, if there is one.
-    init?(place: Int) { self.init(rawValue: place - Databases.recordsPlace - 1) }
+    init?(number: Int) { self.init(rawValue: number - Databases.recordsPlace - 1) }
 
     /// The count and the digest that `meta` states.
-    func figures(
+    func statistics(
         _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
     ) throws(StoreError) -> DatasetStatistics {
         let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in
@@ -38,7 +38,7 @@ enum SummedDatabase: Int, CaseIterable {
     func expect(
         _ found: DatasetStatistics, _ transaction: borrowing ReadTransaction, _ databases: Databases
     ) throws(StoreError) {
-        guard try figures(transaction, databases).hasRecords(of: found) else {
+        guard try statistics(transaction, databases).hasRecords(of: found) else {
             throw .corrupt(path: name, what: "the stored rows are not those that were written")
         }
     }

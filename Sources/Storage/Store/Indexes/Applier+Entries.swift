@@ -21,8 +21,8 @@ extension Applier {
             guard bytes[old] != bytes[new] else { continue }
             if !new.isEmpty { arriving.append((move, new)) }
             guard !old.isEmpty, move.key.count <= Limits.indexedKeyBytes else { continue }
-            let place = try place(ofIndex: move.index, transaction)
-            if statuses[place].status.covers(keys.extracting(move.key)) { leaving[bytes[old], default: 0] += 1 }
+            let position = try position(ofIndex: move.index, transaction)
+            if statuses[position].status.covers(keys.extracting(move.key)) { leaving[bytes[old], default: 0] += 1 }
         }
         for (move, unique) in arriving {
             guard taken.insert(bytes[unique]).inserted else { return move }
@@ -38,15 +38,15 @@ extension Applier {
     func storeEntries(keys: RawSpan, _ transaction: inout WriteTransaction) throws(StoreError) {
         let bytes = entries.bytes
         for move in entries.moves {
-            let place = try place(ofIndex: move.index, transaction)
-            guard statuses[place].status.covers(keys.extracting(move.key)) else { continue }
+            let position = try position(ofIndex: move.index, transaction)
+            guard statuses[position].status.covers(keys.extracting(move.key)) else { continue }
             guard move.key.count <= Limits.indexedKeyBytes else {
                 // No such record is created while the index is there.
-                if move.new == nil { statuses[place].status.longKeys &-= 1 }
+                if move.new == nil { statuses[position].status.longKeys &-= 1 }
                 continue
             }
-            if let old = move.old { try remove(old, in: bytes.span.bytes, fromIndexAt: place, &transaction) }
-            if let new = move.new { try insert(new, in: bytes.span.bytes, intoIndexAt: place, &transaction) }
+            if let old = move.old { try remove(old, in: bytes.span.bytes, fromIndexAt: position, &transaction) }
+            if let new = move.new { try insert(new, in: bytes.span.bytes, intoIndexAt: position, &transaction) }
             stagedEntries += (move.old == nil ? 0 : 1) + (move.new == nil ? 0 : 1)
         }
     }
@@ -54,24 +54,26 @@ extension Applier {
     // MARK: One entry
 
     func insert(
-        _ entry: PendingEntries.Entry, in bytes: RawSpan, intoIndexAt place: Int, _ transaction: inout WriteTransaction
+        _ entry: PendingEntries.Entry, in bytes: RawSpan, intoIndexAt position: Int,
+        _ transaction: inout WriteTransaction
     ) throws(StoreError) {
-        if try isShared(bytes.extracting(entry.unique), transaction) { statuses[place].status.duplicates += 1 }
+        if try isShared(bytes.extracting(entry.unique), transaction) { statuses[position].status.duplicates += 1 }
         let key = bytes.extracting(entry.key)
         let value = IndexEntries.value(of: key)
         do throws(LMDBError) { try transaction.put(databases[.indexes], key, value.span.bytes) } catch {
             throw .environment(error)
         }
         let one = DatasetStatistics(records: 1, digest: RecordsDigest(key: key, record: value.span.bytes))
-        var all = try figures(of: .indexes, transaction)
+        var all = try statistics(of: .indexes, transaction)
         all.add(one)
         summed[SummedDatabase.indexes.rawValue] = all
-        statuses[place].status.figures.add(one)
+        statuses[position].status.statistics.add(one)
     }
 
     /// Throws damage if the entry is not there.
     func remove(
-        _ entry: PendingEntries.Entry, in bytes: RawSpan, fromIndexAt place: Int, _ transaction: inout WriteTransaction
+        _ entry: PendingEntries.Entry, in bytes: RawSpan, fromIndexAt position: Int,
+        _ transaction: inout WriteTransaction
     ) throws(StoreError) {
         let key = bytes.extracting(entry.key)
         let wasThere: Bool
@@ -79,14 +81,14 @@ extension Applier {
             throw .environment(error)
         }
         guard wasThere else { throw IndexKey.damage }
-        if statuses[place].status.duplicates > 0, try isShared(bytes.extracting(entry.unique), transaction) {
-            statuses[place].status.duplicates -= 1
+        if statuses[position].status.duplicates > 0, try isShared(bytes.extracting(entry.unique), transaction) {
+            statuses[position].status.duplicates -= 1
         }
-        let one = IndexEntries.figures(of: key)
-        var all = try figures(of: .indexes, transaction)
+        let one = IndexEntries.statistics(of: key)
+        var all = try statistics(of: .indexes, transaction)
         all.remove(one)
         summed[SummedDatabase.indexes.rawValue] = all
-        statuses[place].status.figures.remove(one)
+        statuses[position].status.statistics.remove(one)
     }
 
     /// Whether a stored entry has this unique beginning.
@@ -106,9 +108,9 @@ extension Applier {
     }
 
     /// Like `find`, for an index of the catalogue, which must have a status.
-    func place(ofIndex index: UInt32, _ transaction: borrowing WriteTransaction) throws(StoreError) -> Int {
-        guard let place = try find(index: index, transaction) else { throw IndexKey.damage }
-        return place
+    func position(ofIndex index: UInt32, _ transaction: borrowing WriteTransaction) throws(StoreError) -> Int {
+        guard let position = try find(index: index, transaction) else { throw IndexKey.damage }
+        return position
     }
 
     /// Writes the indexes' statuses at the end of a transaction.

@@ -13,13 +13,13 @@ extension Applier {
 
     /// `Command.indexStep`. Does nothing for an index that is built or gone.
     func step(index: UInt32, _ transaction: inout WriteTransaction) throws(StoreError) {
-        guard let place = try find(index: index, transaction) else { return }
-        switch statuses[place].status.phase {
+        guard let position = try find(index: index, transaction) else { return }
+        switch statuses[position].status.phase {
         case .built: break
-        case .dropped: try clear(at: place, &transaction)
+        case .dropped: try clear(at: position, &transaction)
         case .building:
             guard let (dataset, definition) = catalogue.index(index) else { throw IndexKey.damage }
-            _ = try build(definition, of: dataset, at: place, recordsMax: Limits.indexStepRecords, &transaction)
+            _ = try build(definition, of: dataset, at: position, recordsMax: Limits.indexStepRecords, &transaction)
         }
     }
 
@@ -27,11 +27,11 @@ extension Applier {
     func noteIndexes(since old: Catalogue, _ transaction: inout WriteTransaction) throws(StoreError) {
         for dataset in old.datasets {
             for index in dataset.indexes where catalogue.dataset(dataset.id)?.indexes.contains(index) != true {
-                let place = try place(ofIndex: index.id, transaction)
+                let position = try position(ofIndex: index.id, transaction)
                 var dropped = IndexStatus(phase: .dropped)
-                dropped.figures = statuses[place].status.figures
-                statuses[place].status = dropped
-                if dropped.entries == 0 { try clear(at: place, &transaction) }
+                dropped.statistics = statuses[position].status.statistics
+                statuses[position].status = dropped
+                if dropped.entries == 0 { try clear(at: position, &transaction) }
             }
         }
         var rest = Self.declaredRecords
@@ -47,17 +47,18 @@ extension Applier {
 
     /// - Returns: the number of records that the cursor has passed.
     private func build(
-        _ index: IndexDefinition, of dataset: Dataset, at place: Int, recordsMax: Int,
+        _ index: IndexDefinition, of dataset: Dataset, at position: Int, recordsMax: Int,
         _ transaction: inout WriteTransaction
     ) throws(StoreError) -> Int {
-        var status = statuses[place].status
+        var status = statuses[position].status
         let before = status.longKeys
         let found = try collect(IndexKey(index, dataset.schema), dataset.id, &status, recordsMax, transaction)
-        statuses[place].status = status
+        statuses[position].status = status
         let bytes = entries.bytes
-        for entry in found { try insert(entry, in: bytes.span.bytes, intoIndexAt: place, &transaction) }
+        for entry in found { try insert(entry, in: bytes.span.bytes, intoIndexAt: position, &transaction) }
         // A damaged key may have misled the search for the cursor, or ended the dataset early.
-        if status.isBuilt, try statuses[place].status.entries + status.longKeys != records(of: dataset.id, transaction)
+        if status.isBuilt,
+            try statuses[position].status.entries + status.longKeys != records(of: dataset.id, transaction)
         {
             let what = "the status of index \(index.id) does not fit the records of dataset \(dataset.id)"
             throw .corrupt(path: "indexes", what: what)
@@ -100,8 +101,8 @@ extension Applier {
     }
 
     /// Removes the first entries of a dropped index, and with the last one its status.
-    private func clear(at place: Int, _ transaction: inout WriteTransaction) throws(StoreError) {
-        let index = statuses[place].index
+    private func clear(at position: Int, _ transaction: inout WriteTransaction) throws(StoreError) {
+        let index = statuses[position].index
         let low = IndexKey.prefix(of: index), high = IndexKey.end(ofPrefix: low)
         var (keys, found) = ([UInt8](), [PendingEntries.Entry]())
         let isLast = try IndexEntries.walk(from: low.span.bytes, to: high.span.bytes, transaction, databases) { key in
@@ -111,9 +112,9 @@ extension Applier {
             return true
         }
         let bytes = keys
-        for entry in found { try remove(entry, in: bytes.span.bytes, fromIndexAt: place, &transaction) }
+        for entry in found { try remove(entry, in: bytes.span.bytes, fromIndexAt: position, &transaction) }
         guard isLast else { return }
-        guard statuses.remove(at: place).status.figures == DatasetStatistics() else { throw IndexKey.damage }
+        guard statuses.remove(at: position).status.statistics == DatasetStatistics() else { throw IndexKey.damage }
         try delete(&transaction, databases.meta, IndexStatus.key(index))
     }
 }

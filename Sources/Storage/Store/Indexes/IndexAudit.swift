@@ -18,9 +18,9 @@ struct IndexAudit {
     /// The indexes, by number.
     private var indexes: [Index] = []
     /// Where the last entry's index is in `indexes`.
-    private var place = 0
+    private var position = 0
     /// The last record's dataset, and where its indexes are in `indexes`.
-    private var dataset: DatasetID?, places: [Int] = []
+    private var dataset: DatasetID?, positions: [Int] = []
     /// The unique beginning of the last entry, or the entry of the last record.
     private var bytes: [UInt8] = []
 
@@ -45,14 +45,14 @@ struct IndexAudit {
     mutating func add(entry key: RawSpan, _ value: RawSpan) throws(StoreError) {
         guard key.byteCount >= IndexKey.prefixBytes else { throw IndexKey.damage }
         let number: UInt32 = key.number(at: 0)
-        while place < indexes.count, indexes[place].number < number { place += 1 }
-        guard place < indexes.count, indexes[place].number == number else { throw IndexKey.damage }
+        while position < indexes.count, indexes[position].number < number { position += 1 }
+        guard position < indexes.count, indexes[position].number == number else { throw IndexKey.damage }
         do throws(StoreError) { try IndexEntries.verify(key, value) } catch {
             throw .corrupt(path: "indexes", what: "an entry of index \(number) does not fit its checksum")
         }
-        indexes[place].found.figures.add(key: key, value: value)
-        guard let unique = try indexes[place].layout?.uniqueBytes(of: key), unique > 0 else { return }
-        if unique == bytes.count, key.starts(with: bytes) { indexes[place].found.duplicates += 1 }
+        indexes[position].found.statistics.add(key: key, value: value)
+        guard let unique = try indexes[position].layout?.uniqueBytes(of: key), unique > 0 else { return }
+        if unique == bytes.count, key.starts(with: bytes) { indexes[position].found.duplicates += 1 }
         bytes.removeAll(keepingCapacity: true)
         key.withUnsafeBytes { bytes.append(contentsOf: $0.prefix(unique)) }
     }
@@ -60,7 +60,7 @@ struct IndexAudit {
     /// Checks the sums after the last entry.
     func expectEntries() throws(StoreError) {
         for index in indexes
-        where index.found.figures != index.kept.figures || index.found.duplicates != index.kept.duplicates {
+        where index.found.statistics != index.kept.statistics || index.found.duplicates != index.kept.duplicates {
             throw .corrupt(path: "indexes", what: "the status of index \(index.number) does not fit its stored entries")
         }
     }
@@ -70,18 +70,18 @@ struct IndexAudit {
     /// Takes a sound record. Costs a comparison for one of a dataset without indexes.
     mutating func add(_ record: borrowing RecordView, key: RawSpan, of dataset: DatasetID) {
         if dataset != self.dataset {
-            places = indexes.indices.filter { indexes[$0].dataset == dataset }
+            positions = indexes.indices.filter { indexes[$0].dataset == dataset }
             self.dataset = dataset
         }
-        for place in places where indexes[place].kept.covers(key) {
+        for position in positions where indexes[position].kept.covers(key) {
             guard key.byteCount <= Limits.indexedKeyBytes else {
-                indexes[place].found.longKeys += 1
+                indexes[position].found.longKeys += 1
                 continue
             }
             bytes.removeAll(keepingCapacity: true)
-            _ = indexes[place].layout?.appendEntry(of: record, key: key, to: &bytes)
+            _ = indexes[position].layout?.appendEntry(of: record, key: key, to: &bytes)
             let entry = bytes
-            indexes[place].found.figures.add(IndexEntries.figures(of: entry.span.bytes))
+            indexes[position].found.statistics.add(IndexEntries.statistics(of: entry.span.bytes))
         }
     }
 
@@ -91,7 +91,7 @@ struct IndexAudit {
     func expectRecords(besides unsound: [DatasetID]) throws(StoreError) {
         for index in indexes {
             guard let dataset = index.dataset, !unsound.contains(dataset) else { continue }
-            guard index.found.figures == index.kept.figures, index.found.longKeys == index.kept.longKeys else {
+            guard index.found.statistics == index.kept.statistics, index.found.longKeys == index.kept.longKeys else {
                 let what = "the status of index \(index.number) does not fit the records of dataset \(dataset)"
                 throw .corrupt(path: "indexes", what: what)
             }

@@ -8,7 +8,7 @@ enum IndexEntries {
     static func value(of key: RawSpan) -> Checksum { Checksum(repeating: CRC32C.of(key).bigEndian) }
 
     /// The count and the digest of one entry.
-    static func figures(of key: RawSpan) -> DatasetStatistics {
+    static func statistics(of key: RawSpan) -> DatasetStatistics {
         let value = value(of: key)
         return DatasetStatistics(records: 1, digest: RecordsDigest(key: key, record: value.span.bytes))
     }

@@ -20,8 +20,8 @@ package struct IndexKey: Sendable {
         package fileprivate(set) var key = 0..<0
 
         /// The bytes of the column at this position, as `IndexKey.append` makes them.
-        package func column(_ place: Int) -> Range<Int> {
-            (place == 0 ? IndexKey.prefixBytes : ends[place - 1])..<ends[place]
+        package func column(_ position: Int) -> Range<Int> {
+            (position == 0 ? IndexKey.prefixBytes : ends[position - 1])..<ends[position]
         }
     }
 
@@ -104,7 +104,7 @@ package struct IndexKey: Sendable {
             let cut = start + Limits.indexTextBytes
             let hash = out.count > cut ? SHA256.digest(of: Array(out[start...])).bytes : nil
             if hash != nil { out.removeLast(out.count - cut) }
-            for place in start..<out.count { out[place] &+= 1 }
+            for position in start..<out.count { out[position] &+= 1 }
             out.append(hash == nil ? 0 : 1)
             if let hash { out += hash.prefix(hashBytes) }
         case .bytes, .list: unreachable("no index has a column of kind \(kind.name)")
@@ -118,9 +118,9 @@ package struct IndexKey: Sendable {
         let start = out.count
         withUnsafeBytes(of: index.id.bigEndian) { out.append(contentsOf: $0) }
         var (unique, hasValues) = (0, true)
-        for place in index.columns.indices {
-            if !Self.append(index.columns[place], of: record, to: &out) { hasValues = false }
-            if place + 1 == index.uniqueColumns, hasValues { unique = out.count - start }
+        for position in index.columns.indices {
+            if !Self.append(index.columns[position], of: record, to: &out) { hasValues = false }
+            if position + 1 == index.uniqueColumns, hasValues { unique = out.count - start }
         }
         key.withUnsafeBytes { out.append(contentsOf: $0) }
         return unique
@@ -130,25 +130,25 @@ package struct IndexKey: Sendable {
 
     /// Splits the key of one of the index's entries. Throws damage if it is none.
     package func parts(of key: RawSpan) throws(StoreError) -> Parts {
-        var (parts, place) = (Parts(), Self.prefixBytes)
-        func byte(_ place: Int) throws(StoreError) -> UInt8 {
-            guard place < key.byteCount else { throw Self.damage }
-            return key.number(at: place)
+        var (parts, position) = (Parts(), Self.prefixBytes)
+        func byte(_ position: Int) throws(StoreError) -> UInt8 {
+            guard position < key.byteCount else { throw Self.damage }
+            return key.number(at: position)
         }
         for column in widths.indices {
-            let hasValue = try byte(place) != 0
-            place += 1
+            let hasValue = try byte(position) != 0
+            position += 1
             if hasValue, let width = widths[column] {
-                place += width
+                position += width
             } else if hasValue {
-                let cut = place + Limits.indexTextBytes
-                while place < cut, try byte(place) != 0 { place += 1 }
-                place += try byte(place) == 0 ? 1 : 1 + Self.hashBytes
+                let cut = position + Limits.indexTextBytes
+                while position < cut, try byte(position) != 0 { position += 1 }
+                position += try byte(position) == 0 ? 1 : 1 + Self.hashBytes
             }
-            parts.ends[column] = place
+            parts.ends[column] = position
         }
-        guard place < key.byteCount else { throw Self.damage }
-        parts.key = place..<key.byteCount
+        guard position < key.byteCount else { throw Self.damage }
+        parts.key = position..<key.byteCount
         return parts
     }
 
@@ -156,7 +156,7 @@ package struct IndexKey: Sendable {
     func uniqueBytes(of key: RawSpan) throws(StoreError) -> Int {
         guard index.uniqueColumns > 0 else { return 0 }
         let parts = try parts(of: key)
-        for place in 0..<index.uniqueColumns where parts.column(place).count == 1 { return 0 }
+        for position in 0..<index.uniqueColumns where parts.column(position).count == 1 { return 0 }
         return parts.column(index.uniqueColumns - 1).upperBound
     }
 

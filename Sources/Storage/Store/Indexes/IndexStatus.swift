@@ -8,7 +8,7 @@ package struct IndexStatus: Equatable, Sendable {
     enum Phase: UInt8 { case building, built, dropped }
 
     /// The count and the digest of the entries.
-    var figures = DatasetStatistics()
+    var statistics = DatasetStatistics()
     /// Entries that would have to go for the unique columns to be unique. Only a build adds any.
     package internal(set) var duplicates: UInt64 = 0
     /// Records up to the cursor that have no entry, since their keys are longer than `Limits.indexedKeyBytes`.
@@ -17,7 +17,7 @@ package struct IndexStatus: Equatable, Sendable {
     /// The last key that the build has passed. Empty before the first, and in the other phases.
     var cursor: [UInt8] = []
 
-    package var entries: UInt64 { figures.records }
+    package var entries: UInt64 { statistics.records }
     /// The build has passed the last record.
     package var isBuilt: Bool { phase == .built }
     /// Every record has its entry, so the index may answer queries.
@@ -34,7 +34,7 @@ package struct IndexStatus: Equatable, Sendable {
 
     func encoded() -> [UInt8] {
         var out = ByteWriter(capacity: 41 + cursor.count)
-        out.write(raw: figures.encoded())
+        out.write(raw: statistics.encoded())
         out.write(duplicates)
         out.write(longKeys)
         out.write(phase.rawValue)
@@ -50,7 +50,7 @@ package struct IndexStatus: Equatable, Sendable {
         }
         let (high, low): (UInt64, UInt64) = (bytes.number(at: 8), bytes.number(at: 16))
         let digest = RecordsDigest(sum: UInt128(high) << 64 | UInt128(low))
-        figures = DatasetStatistics(records: bytes.number(at: 0), digest: digest)
+        statistics = DatasetStatistics(records: bytes.number(at: 0), digest: digest)
         duplicates = bytes.number(at: 24)
         longKeys = bytes.number(at: 32)
         self.phase = phase

@@ -5,12 +5,12 @@ import Records
 /// The refusals of a write by a dataset's indexes.
 extension Rejection {
     /// The refusal of a new key that is too long for an index entry.
-    static func longKey(_ operation: EncodedOperation, at place: Int) -> Rejection {
+    static func longKey(_ operation: EncodedOperation, at position: Int) -> Rejection {
         let (size, most) = (operation.key.count, Limits.indexedKeyBytes)
         let text = """
             the key has \(size) bytes, but a new key in a dataset with indexes has at most \(most): choose a shorter key
             """
-        return Rejection(.invalid, operation: place, text: text)
+        return Rejection(.invalid, operation: position, text: text)
     }
 
     /// The refusal of an operation whose unique values are taken.
@@ -19,11 +19,11 @@ extension Rejection {
     /// ones that were tried. So for a session, `path` is the dataset's number and `text` the operation's SHA-256.
     ///
     /// - Parameter bytes: the command that `write` was read from.
-    static func duplicate(_ write: EncodedWrite, at place: Int, field: FieldID?, in bytes: RawSpan) -> Rejection {
-        guard write.header.session != .none else { return Rejection(.duplicate, operation: place, field: field) }
-        let operation = write.operations[place]
+    static func duplicate(_ write: EncodedWrite, at position: Int, field: FieldID?, in bytes: RawSpan) -> Rejection {
+        guard write.header.session != .none else { return Rejection(.duplicate, operation: position, field: field) }
+        let operation = write.operations[position]
         return Rejection(
-            .duplicate, operation: place, field: field, path: String(operation.dataset.rawValue),
+            .duplicate, operation: position, field: field, path: String(operation.dataset.rawValue),
             text: digest(of: operation, in: bytes))
     }
 

@@ -17,11 +17,13 @@ package struct EntryCount {
     private let tests: [(column: Int, ranges: [EntryRange])]
     private let groupColumn: Int?
 
-    fileprivate init(_ path: IndexPath, _ filter: [ValueSet], _ search: QueryPlan, _ tally: Tally, at position: LogIndex) {
+    fileprivate init(
+        _ path: IndexPath, _ filter: [ValueSet], _ search: QueryPlan, _ tally: Tally, at position: LogIndex
+    ) {
         (self.search, self.tally, self.position) = (search, tally, position)
         self.search.effort.index = path.index.id
         walk = EntryWalk(EntryRange.all(of: path), IndexKey(path.index, search.schema))
-        groupColumn = search.question.group.flatMap { path.index.columns.firstIndex(of: Column($0)) }
+        groupColumn = search.query.group.flatMap { path.index.columns.firstIndex(of: Column($0)) }
         tests = filter.enumerated().filter { !$1.isAll }.map { column, set in
             let ranges = (0..<set.count).map { EntryRange(set[$0], after: []) }
             return (column, ranges.sorted { $0.low.lexicographicallyPrecedes($1.low) })
@@ -53,7 +55,7 @@ package struct EntryCount {
         // A run: entries that agree up to the last deciding column, and so pass or fail together and share a group.
         var (head, run, passes) = ([UInt8](), UInt64(0), false)
         // Runs of one group mostly follow each other.
-        var (last, group, hasRoom) = ([UInt8](), Int?.none, true)
+        var (last, group, hasSpace) = ([UInt8](), Int?.none, true)
         let recordsMax = search.effort.records + max(1, examinedMax / QueryPlan.recordCost)
         func beginRun(_ entry: RawSpan) throws(StoreError) -> Bool {
             if passes { tally.add(run, to: group) }
@@ -69,11 +71,11 @@ package struct EntryCount {
                     last.removeAll(keepingCapacity: true)
                     column.withUnsafeBytes { last.append(contentsOf: $0) }
                     group = try Self.group(of: entry, parts, column: column, &tally, &search, view)
-                    hasRoom = group != nil
+                    hasSpace = group != nil
                 }
             }
-            passes = hasRoom
-            return hasRoom && search.effort.records < recordsMax
+            passes = hasSpace
+            return hasSpace && search.effort.records < recordsMax
         }
         let entries = try walk.advance(by: examinedMax * 4, in: view) { entry throws(StoreError) in
             guard run > 0, entry.starts(with: head) else { return try beginRun(entry) }
@@ -83,7 +85,7 @@ package struct EntryCount {
         if passes { tally.add(run, to: group) }
         search.effort.entries += entries
         (self.walk, self.search, self.tally) = (walk, search, tally)
-        return !hasRoom ? .tooManyGroups : walk.isAtEnd ? .complete : .more
+        return !hasSpace ? .tooManyGroups : walk.isAtEnd ? .complete : .more
     }
 
     /// The position of an entry's group. The entry has the value, but for a long text, which only its record has whole.
@@ -92,15 +94,15 @@ package struct EntryCount {
         _ view: borrowing ReadView
     ) throws(StoreError) -> Int? {
         if let field = tally.field, let value = IndexKey.value(ofColumn: column, field) {
-            return tally.place(of: value)
+            return tally.position(of: value)
         }
-        var (place, isFound) = (Int?.none, false)
+        var (slot, isFound) = (Int?.none, false)
         _ = try view.visit(entry.extracting(parts.key), &search) { _, record in
-            (place, isFound) = (tally.place(of: record), true)
+            (slot, isFound) = (tally.position(of: record), true)
             return true
         }
         guard isFound else { throw IndexKey.damage }
-        return place
+        return slot
     }
 
     private static func has(_ ranges: [EntryRange], _ column: RawSpan) -> Bool {
@@ -127,7 +129,7 @@ extension ReadView {
         Self.check(search.plan, state.policyIndex)
         // Among those with most bounds: the sooner the group's column comes, the longer are the runs.
         func rank(_ path: IndexPath) -> (Int, Int) {
-            (-path.boundColumns, search.question.group.flatMap { path.index.columns.firstIndex(of: Column($0)) } ?? 0)
+            (-path.boundColumns, search.query.group.flatMap { path.index.columns.firstIndex(of: Column($0)) } ?? 0)
         }
         let deciding = search.paths.filter { $0.entryFilter != nil }
         guard let path = deciding.min(by: { rank($0) < rank($1) }), let filter = path.entryFilter else { return nil }

@@ -39,8 +39,8 @@ struct EntryRange {
         for ranges in path.ranges {
             var prefix = IndexKey.prefix(of: path.index.id)
             for value in ranges.leading { IndexKey.append(value, to: &prefix) }
-            for place in 0..<ranges.next.count {
-                all.append(EntryRange(ranges.next[place], after: prefix, isOrdered: isOrdered))
+            for slot in 0..<ranges.next.count {
+                all.append(EntryRange(ranges.next[slot], after: prefix, isOrdered: isOrdered))
             }
         }
         return all
@@ -91,18 +91,18 @@ struct KeyRange {
 
 /// A binary heap of indices into a list of ranges. The caller says which of two comes first.
 struct RangeHeap {
-    private var places: [Int]
+    private var indices: [Int]
 
-    init(_ places: [Int], by precedes: (Int, Int) -> Bool) {
-        self.places = places
-        for slot in (0..<places.count / 2).reversed() { sink(slot, precedes) }
+    init(_ indices: [Int], by precedes: (Int, Int) -> Bool) {
+        self.indices = indices
+        for slot in (0..<indices.count / 2).reversed() { sink(slot, precedes) }
     }
 
-    var first: Int? { places.first }
+    var first: Int? { indices.first }
 
     mutating func removeFirst(by precedes: (Int, Int) -> Bool) {
-        places.swapAt(0, places.count - 1)
-        places.removeLast()
+        indices.swapAt(0, indices.count - 1)
+        indices.removeLast()
         sink(0, precedes)
     }
 
@@ -111,11 +111,11 @@ struct RangeHeap {
 
     private mutating func sink(_ slot: Int, _ precedes: (Int, Int) -> Bool) {
         var slot = slot
-        while 2 * slot + 1 < places.count {
+        while 2 * slot + 1 < indices.count {
             var child = 2 * slot + 1
-            if child + 1 < places.count, precedes(places[child + 1], places[child]) { child += 1 }
-            guard precedes(places[child], places[slot]) else { return }
-            places.swapAt(slot, child)
+            if child + 1 < indices.count, precedes(indices[child + 1], indices[child]) { child += 1 }
+            guard precedes(indices[child], indices[slot]) else { return }
+            indices.swapAt(slot, child)
             slot = child
         }
     }

@@ -20,7 +20,7 @@ package struct QueryPlan {
         var cost: Int { entries / 4 + records * QueryPlan.recordCost }
     }
 
-    package let question: Query
+    package let query: Query
     let plan: AccessPlan
     let schema: Schema
     /// The permitted and usable paths, those with more bound columns first.
@@ -37,7 +37,7 @@ package struct QueryPlan {
     package static let recordCost = 8
 
     /// The query has an order, and no index for it.
-    package var lacksIndex: Bool { question.order != nil && paths.isEmpty }
+    package var lacksIndex: Bool { query.order != nil && paths.isEmpty }
 
     /// The paths that can find records sooner than the dataset's order does. One in key order makes those needless
     /// that are bound by no other columns.
@@ -54,12 +54,12 @@ package struct QueryPlan {
 
 extension ReadView {
     /// Plans a query. Reads the catalogue, and the status of each permitted index.
-    package func search(_ question: Query, through plan: AccessPlan) throws(StoreError) -> QueryPlan {
+    package func search(_ query: Query, through plan: AccessPlan) throws(StoreError) -> QueryPlan {
         Self.check(plan, state.policyIndex)
         guard let dataset = catalogue.dataset(plan.dataset), !dataset.indexes.isEmpty,
-            plan.actions.contains(question.action)
-        else { return QueryPlan(question: question, plan: plan, schema: plan.schema, paths: []) }
-        let planner = IndexPlanner(question, through: plan, schema: dataset.schema)
+            plan.actions.contains(query.action)
+        else { return QueryPlan(query: query, plan: plan, schema: plan.schema, paths: []) }
+        let planner = IndexPlanner(query, through: plan, schema: dataset.schema)
         var paths: [IndexPath] = []
         for index in dataset.indexes {
             guard case let .success(path) = planner.path(through: index), try status(of: index).isUsable else {
@@ -69,6 +69,6 @@ extension ReadView {
             paths.insert(path, at: paths.firstIndex { $0.boundColumns < bound } ?? paths.count)
             if planner.needsNoOther(than: path) { break }
         }
-        return QueryPlan(question: question, plan: plan, schema: dataset.schema, paths: paths)
+        return QueryPlan(query: query, plan: plan, schema: dataset.schema, paths: paths)
     }
 }

@@ -31,19 +31,18 @@ extension ReadView {
         guard let found, let what, found.actions.contains(counts ? .count : .scan) else {
             return document(refused: "the principal has no right to ask this")
         }
-        let question: Query
+        let query: Query
         do throws(Query.Failure) {
-            question = try Query(counts ? .count : .scan, filter: filter, order: order, group: group, through: found)
-            {
+            query = try Query(counts ? .count : .scan, filter: filter, order: order, group: group, through: found) {
                 plan($0)?.actions.isEmpty == false
             }
         } catch { return document(refused: error.message) }
-        let planner = IndexPlanner(question, through: found, schema: what.schema)
+        let planner = IndexPlanner(query, through: found, schema: what.schema)
         var (rows, isServed, isCovered) = ([Document](), false, false)
         for index in what.indexes {
             let (result, isUsable) = (planner.path(through: index), try status(of: index).isUsable)
             let path = try? result.get()
-            isCovered = isCovered || path?.covers(question) == true
+            isCovered = isCovered || path?.covers(query) == true
             isServed = isServed || path != nil && isUsable
             rows.append([
                 "fields": .array(index.columns.map { .string($0.text(what.schema.field($0.field)?.name ?? "")) }),

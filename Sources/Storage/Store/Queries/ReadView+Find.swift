@@ -20,10 +20,10 @@ extension ReadView {
     ) throws(StoreError) -> ScanEnd {
         Self.check(search.plan, state.policyIndex)
         invariant(!search.lacksIndex, "an order without an index")
-        let question = search.question
-        if let order = question.order {
+        let query = search.query
+        if let order = query.order {
             var ranges = EntryRange.all(of: search.paths[0], isOrdered: true)
-            for place in ranges.indices { ranges[place].resume(start, backwards: order.isDescending) }
+            for slot in ranges.indices { ranges[slot].resume(start, backwards: order.isDescending) }
             let keys = KeyRange(from: keys.from, to: keys.to, prefix: keys.prefix)
             return try merge(ranges, of: search.paths[0], keys, &search, examinedMax: examinedMax, body)
         }
@@ -36,35 +36,35 @@ extension ReadView {
             }
             if let ordered {
                 var ranges = EntryRange.all(of: ordered)
-                for place in ranges.indices { ranges[place].narrow(to: keys) }
+                for slot in ranges.indices { ranges[slot].narrow(to: keys) }
                 return try merge(ranges, of: ordered, keys, &search, examinedMax: examinedMax, body)
             }
         }
         guard search.readsDataset else { return ScanEnd(lastKey: nil, isComplete: false) }
         return try scan(
-            from: start, to: keys.to, prefix: keys.prefix, through: search.plan, for: question.action,
+            from: start, to: keys.to, prefix: keys.prefix, through: search.plan, for: query.action,
             examinedMax: examinedMax
-        ) { key, record in record.answers(question) ? body(key, record) : true }
+        ) { key, record in record.answers(query) ? body(key, record) : true }
     }
 
     /// Reads the record of an entry, through the mask and the whole filter. False if `body` says so.
     func visit(
-        _ key: RawSpan, at place: RecordLocation = .unknown, _ search: inout QueryPlan, _ body: Found
+        _ key: RawSpan, at slot: RecordLocation = .unknown, _ search: inout QueryPlan, _ body: Found
     ) throws(StoreError) -> Bool {
         search.effort.records += 1
-        return try Self.visit(reader.transaction, databases, key, place, search.plan, search.question, body)
+        return try Self.visit(reader.transaction, databases, key, slot, search.plan, search.query, body)
     }
 
     private static func visit(
-        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ place: RecordLocation,
-        _ plan: AccessPlan, _ question: Query, _ body: Found
+        _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ slot: RecordLocation,
+        _ plan: AccessPlan, _ query: Query, _ body: Found
     ) throws(StoreError) -> Bool {
         do {
-            if let bytes = try transaction.get(databases.records, plan.dataset.rawValue, key, at: place.found) {
+            if let bytes = try transaction.get(databases.records, plan.dataset.rawValue, key, at: slot.found) {
                 let view = try RecordView(bytes)
                 try view.verify(key: key)
-                guard let record = MaskedRecord(view, key: key, through: plan, for: question.action),
-                    record.answers(question)
+                guard let record = MaskedRecord(view, key: key, through: plan, for: query.action),
+                    record.answers(query)
                 else { return true }
                 return body(key, record)
             }
@@ -80,8 +80,8 @@ extension ReadView {
         _ body: Found
     ) throws(StoreError) -> ScanEnd {
         search.effort.index = path.index.id
-        let backwards = search.question.order?.isDescending ?? false
-        let layout = search.question.order == nil ? nil : IndexKey(path.index, search.schema)
+        let backwards = search.query.order?.isDescending ?? false
+        let layout = search.query.order == nil ? nil : IndexKey(path.index, search.schema)
         let costMax = search.effort.cost + ranges.count / 4 + examinedMax
         var last: [UInt8]?
         var batch = EntryBatch()
@@ -126,29 +126,29 @@ extension ReadView {
         // faster, but its time would tell which records share a range, and a row condition's field may be hidden.
         var ranges = ranges
         var heads = [[UInt8]](repeating: [], count: ranges.count)
-        func advance(_ place: Int) throws(StoreError) -> Bool {
-            guard !ranges[place].isEmpty else { return false }
-            let isUsedUp = try walkEntries(from: ranges[place].low, to: ranges[place].high, backwards: backwards) {
+        func advance(_ slot: Int) throws(StoreError) -> Bool {
+            guard !ranges[slot].isEmpty else { return false }
+            let isUsedUp = try walkEntries(from: ranges[slot].low, to: ranges[slot].high, backwards: backwards) {
                 entry in
-                heads[place].removeAll(keepingCapacity: true)
-                entry.withUnsafeBytes { heads[place].append(contentsOf: $0) }
+                heads[slot].removeAll(keepingCapacity: true)
+                entry.withUnsafeBytes { heads[slot].append(contentsOf: $0) }
                 return false
             }
-            if backwards { ranges[place].high = heads[place] } else { ranges[place].low = heads[place] + [0] }
+            if backwards { ranges[slot].high = heads[slot] } else { ranges[slot].low = heads[slot] + [0] }
             return !isUsedUp
         }
         func precedes(_ a: Int, _ b: Int) -> Bool {
             let (first, second) = (heads[a][ranges[a].sharedBytes...], heads[b][ranges[b].sharedBytes...])
             return first.lexicographicallyPrecedes(second) != backwards
         }
-        var places: [Int] = []
-        for place in ranges.indices where try advance(place) { places.append(place) }
+        var slots: [Int] = []
+        for slot in ranges.indices where try advance(slot) { slots.append(slot) }
         search.effort.entries += ranges.count
-        var heap = RangeHeap(places, by: precedes)
-        while let place = heap.first {
-            let head = heads[place]
-            guard try take(head.span.bytes, sharedBytes: ranges[place].sharedBytes) else { break }
-            if try advance(place) { heap.firstChanged(by: precedes) } else { heap.removeFirst(by: precedes) }
+        var heap = RangeHeap(slots, by: precedes)
+        while let slot = heap.first {
+            let head = heads[slot]
+            guard try take(head.span.bytes, sharedBytes: ranges[slot].sharedBytes) else { break }
+            if try advance(slot) { heap.firstChanged(by: precedes) } else { heap.removeFirst(by: precedes) }
         }
         return try end()
     }

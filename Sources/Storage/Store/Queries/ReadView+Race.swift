@@ -58,7 +58,7 @@ struct EntryWalk {
 struct FoundKeys {
     fileprivate let index: UInt32
     fileprivate var bytes: [UInt8] = []
-    fileprivate var places: [Range<Int>] = []
+    fileprivate var positions: [Range<Int>] = []
 }
 
 /// Ranges that are not in key order are of use only if they are short. No statistic says which are, since it would be
@@ -71,23 +71,23 @@ extension ReadView {
         var (walked, turn) = (0, 32)
         while walked < search.raceEntries {
             turn = min(turn, search.raceEntries - walked)
-            for (place, path) in paths.enumerated() {
-                if place == walks.count {
+            for (position, path) in paths.enumerated() {
+                if position == walks.count {
                     var ranges = EntryRange.all(of: path)
-                    if path.isInKeyOrder { for place in ranges.indices { ranges[place].narrow(to: keys) } }
+                    if path.isInKeyOrder { for position in ranges.indices { ranges[position].narrow(to: keys) } }
                     walks.append(EntryWalk(ranges, IndexKey(path.index, search.schema)))
                     found.append(FoundKeys(index: path.index.id))
                 }
-                let layout = walks[place].layout
-                search.effort.entries += try walks[place].advance(by: turn, in: self) { entry throws(StoreError) in
+                let layout = walks[position].layout
+                search.effort.entries += try walks[position].advance(by: turn, in: self) { entry throws(StoreError) in
                     let key = entry.extracting(try layout.parts(of: entry).key)
                     guard keys.contains(key) else { return true }
-                    let start = found[place].bytes.count
-                    key.withUnsafeBytes { found[place].bytes.append(contentsOf: $0) }
-                    found[place].places.append(start..<start + key.byteCount)
+                    let start = found[position].bytes.count
+                    key.withUnsafeBytes { found[position].bytes.append(contentsOf: $0) }
+                    found[position].positions.append(start..<start + key.byteCount)
                     return true
                 }
-                if walks[place].isAtEnd { return found[place] }
+                if walks[position].isAtEnd { return found[position] }
             }
             (walked, turn) = (walked + turn, turn * 2)
         }
@@ -100,15 +100,16 @@ extension ReadView {
         -> ScanEnd
     {
         search.effort.index = found.index
-        let (bytes, places) = (found.bytes, found.places)
+        let (bytes, positions) = (found.bytes, found.positions)
         func precedes(_ a: Int, _ b: Int) -> Bool {
-            bytes.span.bytes.extracting(places[a]).order(bytes.span.bytes.extracting(places[b])) < 0
+            bytes.span.bytes.extracting(positions[a]).order(bytes.span.bytes.extracting(positions[b])) < 0
         }
-        var heap = RangeHeap(Array(places.indices), by: precedes)
+        var heap = RangeHeap(Array(positions.indices), by: precedes)
         let costMax = search.effort.cost + examinedMax
-        while let place = heap.first {
-            guard try visit(bytes.span.bytes.extracting(places[place]), &search, body), search.effort.cost < costMax
-            else { return ScanEnd(lastKey: Array(bytes[places[place]]), isComplete: false) }
+        while let position = heap.first {
+            guard try visit(bytes.span.bytes.extracting(positions[position]), &search, body),
+                search.effort.cost < costMax
+            else { return ScanEnd(lastKey: Array(bytes[positions[position]]), isComplete: false) }
             heap.removeFirst(by: precedes)
         }
         return ScanEnd(lastKey: nil, isComplete: true)

@@ -42,7 +42,7 @@ package struct Tally {
             records += 1
             return true
         }
-        guard let group = place(of: record) else { return false }
+        guard let group = position(of: record) else { return false }
         add(1, to: group)
         return true
     }
@@ -53,21 +53,21 @@ package struct Tally {
     }
 
     /// The position of the record's group, which is made if it is new. Nil if there is no space; the first always fits.
-    mutating func place(of record: borrowing MaskedRecord) -> Int? {
+    mutating func position(of record: borrowing MaskedRecord) -> Int? {
         guard let id = field?.id else { return nil }
-        return record.withContent(of: id) { place(ofContent: $0) }
+        return record.withContent(of: id) { position(ofContent: $0) }
     }
 
     /// The position of a value's group, likewise.
-    mutating func place(of value: Value) -> Int? {
+    mutating func position(of value: Value) -> Int? {
         switch value {
-        case let .bool(flag): withUnsafeBytes(of: UInt8(flag ? 1 : 0)) { place(ofContent: $0) }
-        case var .string(text): text.withUTF8 { place(ofContent: UnsafeRawBufferPointer($0)) }
-        default: place(ofContent: nil)
+        case let .bool(flag): withUnsafeBytes(of: UInt8(flag ? 1 : 0)) { position(ofContent: $0) }
+        case var .string(text): text.withUTF8 { position(ofContent: UnsafeRawBufferPointer($0)) }
+        default: position(ofContent: nil)
         }
     }
 
-    private mutating func place(ofContent content: UnsafeRawBufferPointer?) -> Int? {
+    private mutating func position(ofContent content: UnsafeRawBufferPointer?) -> Int? {
         var (low, high) = (0, found.count)
         while low < high {
             let middle = (low + high) / 2
@@ -84,7 +84,9 @@ package struct Tally {
 
     private static func order(_ a: [UInt8]?, _ b: UnsafeRawBufferPointer?) -> Int {
         guard let a, let b else { return (a == nil ? 0 : 1) - (b == nil ? 0 : 1) }
-        for place in 0..<min(a.count, b.count) where a[place] != b[place] { return Int(a[place]) - Int(b[place]) }
+        for position in 0..<min(a.count, b.count) where a[position] != b[position] {
+            return Int(a[position]) - Int(b[position])
+        }
         return a.count - b.count
     }
 }

@@ -3,7 +3,7 @@ import LMDB
 
 /// The rows of the database `usage`.
 ///
-///     0 | log u64                             the place of the log's last mark
+///     0 | log u64                             the position of the log's last mark
 ///     1 | log u64 | file u32 | bytes u64      a `StoredMark`
 ///     2 | year i32 | month u8 | XXH3 16       owner, dataset, principal string16 | four counts u64
 ///     3 | day i32 | XXH3 16 | log u64         agreement string16 | records u64

@@ -23,24 +23,24 @@ extension Policy {
     ///
     /// - Parameter code: the one that a store has given to a proposal. The oracle demands only that it is new.
     mutating func perform(
-        _ act: StewardCommand, by actor: PrincipalID, hasToken: Bool, at time: Int64, code: String?
+        _ command: StewardCommand, by actor: PrincipalID, hasToken: Bool, at time: Int64, code: String?
     ) -> Rejection.Reason? {
         let (ofOwner, ofPartner) = (StewardsWorkload.ownersSteward, StewardsWorkload.partnersSteward)
         if hasToken, !takesTokens || actor != ofOwner { return .unauthenticated }
         if actor == ModelState.partner { return isActive == true ? .denied : .unauthenticated }
         let isSteward = actor != ModelState.administrator
-        let entitled = act.verb == .propose || act.verb == .withdraw ? ofPartner : ofOwner
+        let entitled = command.verb == .propose || command.verb == .withdraw ? ofPartner : ofOwner
         if isSteward, actor != entitled || actor == ofOwner && !hasSteward { return .denied }
 
-        let document = act.document
-        if act.verb == .propose { return propose(document, at: time, code: code) }
-        if act.verb == .pauseDataset { return Self.announce(document, &datasetPause, at: time) ? nil : .catalogue }
-        guard let place = agreements.firstIndex(where: { $0.code == document["code"]?.string }) else {
+        let document = command.document
+        if command.verb == .propose { return propose(document, at: time, code: code) }
+        if command.verb == .pauseDataset { return Self.announce(document, &datasetPause, at: time) ? nil : .catalogue }
+        guard let index = agreements.firstIndex(where: { $0.code == document["code"]?.string }) else {
             return .catalogue
         }
-        var new = agreements[place]
-        guard new.undergo(act, bySteward: isSteward, at: time) else { return .catalogue }
-        agreements[place] = new
+        var new = agreements[index]
+        guard new.undergo(command, bySteward: isSteward, at: time) else { return .catalogue }
+        agreements[index] = new
         return nil
     }
 
@@ -75,12 +75,12 @@ extension Policy.Agreement {
     func isOver(at time: Int64) -> Bool { state == .revoked || until ?? .max <= time }
 
     /// Applies a steward's command. Returns false if it is refused.
-    fileprivate mutating func undergo(_ act: StewardCommand, bySteward: Bool, at time: Int64) -> Bool {
+    fileprivate mutating func undergo(_ command: StewardCommand, bySteward: Bool, at time: Int64) -> Bool {
         let wasApproved = state == .approved || state == .suspended
-        switch act.verb {
+        switch command.verb {
         case .approve:
             guard state != .revoked, state != .suspended || proposal?.isSuspendedBySteward == true,
-                narrow(act.document, at: time), state != .proposed || !isOver(at: time)
+                narrow(command.document, at: time), state != .proposed || !isOver(at: time)
             else { return false }
             state = .approved
             proposal?.isOpposedByOwner = false
@@ -90,15 +90,15 @@ extension Policy.Agreement {
             if bySteward { proposal?.isOpposedByOwner = true }
             state = .suspended
         case .refuse, .withdraw:
-            guard state == .proposed else { return proposal?.answer == act.verb }
+            guard state == .proposed else { return proposal?.answer == command.verb }
             state = .revoked
-            proposal?.answer = act.verb
+            proposal?.answer = command.verb
         case .revoke:
             if state == .proposed { proposal?.answer = .refuse }
             state = .revoked
         case .pauseAgreement:
             let old = pause
-            guard Policy.announce(act.document, &pause, at: time) else { return false }
+            guard Policy.announce(command.document, &pause, at: time) else { return false }
             guard let pause, pause != old else { return true }
             return wasApproved && pause.lowerBound < until ?? .max
         case .propose, .pauseDataset, .review, .confirm: return false
