@@ -134,28 +134,4 @@ import Testing
             #expect(EntryFrame.decode(out.bytes.span.bytes, at: 0, EntryFrame.Seed(incarnation, generation: UInt64(generation))) == nil)
         }
     }
-
-    @Test(.enabled(if: getenv("KHO_MEASURE") != nil)) func measureGroupCommit() throws {
-        let world = LogFixture()
-        world.options = LogOptions()
-        let (log, _) = try world.open()
-        try log.append([], hardState: HardState(term: Term(1)))
-        for (batch, rounds) in [(1, 4_000), (64, 6_000)] {
-            var index = Int(log.last.index.rawValue)
-            let start = MonotonicTime.now()
-            for _ in 0..<rounds {
-                var entries: [LogEntry] = []
-                for _ in 0..<batch {
-                    index += 1
-                    entries.append(LogFixture.entry(index, bytes: 416))
-                }
-                try log.append(entries)
-                try log.sync()
-            }
-            let seconds = MonotonicTime.now().milliseconds(since: start) / 1_000
-            print("log: \(batch) entries of 416 bytes a sync: \(Int(Double(batch * rounds) / seconds)) entries/s, \(Int(seconds * 1e6 / Double(rounds))) µs a sync")
-        }
-        let entries = log.last.index.rawValue
-        print("log: \(entries) entries in \(log.segmentCount) segments")
-    }
 }

@@ -102,19 +102,4 @@ import Testing
             try first.append([], hardState: HardState(term: Term(1)))
         }
     }
-
-    @Test(.enabled(if: getenv("KHO_MEASURE") != nil)) func measureTheSimulatedDisk() throws {
-        let disk = SimulatedDisk(seed: 1)
-        let options = LogOptions(segmentBytes: 16 << 10, reserveBytes: 0, lowSpaceBytes: 0)
-        let (log, _) = try SegmentLog.open(directory: "/log", identity: LogFixture.identity, options: options, disk: disk)
-        try log.append([], hardState: HardState(term: Term(1)))
-        let start = MonotonicTime.now()
-        for index in 1...200_000 {
-            try log.append([LogFixture.entry(index, bytes: 64)])
-            try log.sync()
-            if index % 100 == 0 { try log.compact(through: LogIndex(UInt64(index))) }
-        }
-        let seconds = MonotonicTime.now().milliseconds(since: start) / 1_000
-        print("simulated disk: \(Int(200_000 / seconds)) appends with sync a second, \(disk.calls) calls")
-    }
 }
