@@ -271,9 +271,9 @@ let testTargets: [Target] = [
     tests(
         "Tests/ProcessTests",
         uses: [
-            "kho", "Demo", "Standalone", "ClusterAdmin", "Authority", "Console", "DemoData", "Imports", "Inference",
-            "Localization", "Tabular", "AdminClient", "AdminWire", "KhoClient", "Wire", "Transport", "Records", "JSON",
-            "Core", "Faults", "Harness", "TestTLS", "TestSupport", "TestSeed",
+            "kho", "Demo", "Standalone", "Inquiries", "ClusterAdmin", "Authority", "Console", "DemoData", "Imports",
+            "Inference", "Localization", "Tabular", "AdminClient", "AdminWire", "KhoClient", "Wire", "Transport",
+            "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport", "TestSeed",
         ]),
     tests(
         "Tests/ManualTests",

@@ -5,6 +5,7 @@ import JSON
 import KhoClient
 import Testing
 
+@testable import Inquiries
 @testable import kho
 
 /// The answers to a person's request, on a cluster of their own.
