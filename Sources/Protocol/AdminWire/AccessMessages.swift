@@ -1,11 +1,11 @@
 /// The request of `access.explain`.
 package struct ExplainRequest: AdminRequestBody {
-    /// As `agency/system`.
+    /// The principal, as `agency/system`.
     package var principal = ""
     package var dataset = ""
-    /// Nil explains the dataset as a whole.
+    /// The key of one record; nil explains the dataset as a whole.
     package var key: String?
-    /// Nil explains what is visible.
+    /// The action to explain; nil explains what is visible.
     package var action: String?
 
     package init() {}
@@ -77,7 +77,7 @@ package struct TokenCheckRequest: AdminRequestBody {
     package var token = ""
     /// The issuer's code.
     package var issuer = ""
-    /// As `agency/system`. Nil: one that the issuer lists.
+    /// The gateway, as `agency/system`; nil stands for one that the issuer lists.
     package var gateway: String?
 
     package init() {}

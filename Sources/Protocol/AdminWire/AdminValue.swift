@@ -9,7 +9,7 @@ package protocol AdminValue: Equatable, Sendable {
 
 /// Where a document differs from the form of its type, and how.
 package struct MalformedDocument: Error, Equatable, CustomStringConvertible {
-    /// As `members[2].name`; empty for the document itself.
+    /// The path, as `members[2].name`; empty for the document itself.
     package var path = ""
     package var detail: String
 
@@ -73,9 +73,9 @@ extension Array: AdminValue where Element: AdminValue {
     package init(document: Document) throws(MalformedDocument) {
         guard let elements = document.array else { throw MalformedDocument("expected a list") }
         self.init()
-        for (place, element) in elements.enumerated() {
+        for (index, element) in elements.enumerated() {
             do throws(MalformedDocument) { append(try Element(document: element)) } catch {
-                throw error.below("[\(place)]")
+                throw error.below("[\(index)]")
             }
         }
     }

@@ -2,7 +2,7 @@ import Core
 
 /// The request of `annex`.
 package struct AnnexRequest: AdminRequestBody {
-    /// Only this agency's datasets.
+    /// Limits the answer to this agency's datasets.
     package var agency: String?
     /// `Annex.next` of the previous page.
     package var after: String?
@@ -20,13 +20,13 @@ package struct AnnexRequest: AdminRequestBody {
 package struct Annex: AdminObject {
     /// The log time of the state, in milliseconds since 1970.
     package var time: Int64 = 0
-    /// Nil in the published form.
+    /// The log index of the state; nil in the published form.
     package var index: Int64?
-    /// By code.
+    /// The datasets, ordered by code.
     package var datasets: [Entry] = []
     /// The codes of the datasets that are not listed. Nil in the published form, and after the first page.
     package var unlisted: [String]?
-    /// Nil on the last page.
+    /// Where the next page begins; nil on the last page.
     package var next: String?
 
     package init() {}
@@ -39,7 +39,7 @@ package struct Annex: AdminObject {
         coder.optional("next", &next)
     }
 
-    /// All pages as one. `page` answers the request with this `after`.
+    /// Returns all pages as one. `page` answers the request with this `after`.
     package static func whole<Failure>(
         _ page: (_ after: String?) async throws(Failure) -> Annex
     ) async throws(Failure) -> Annex {
@@ -61,10 +61,10 @@ package struct Annex: AdminObject {
         package var code = ""
         package var name = ""
         package var nameEnglish: String?
-        /// Both are nil for an agency that is not named in public.
+        /// The agency's code and name: both are nil for an agency that is not named in public.
         package var owner: String?
         package var ownerName: String?
-        /// That of its keys, which no field exceeds.
+        /// The reach of the dataset's keys, which no field exceeds.
         package var reach = Reach.sharedOnRequest
         package var description: String?
         package var descriptionEnglish: String?
@@ -95,7 +95,7 @@ package struct Annex: AdminObject {
 
     package struct Field: AdminObject {
         package var name = ""
-        /// The name, if it has no title.
+        /// The field's title, or its name if it has none.
         package var title = ""
         package var reach = Reach.sharedOnRequest
 

@@ -1,8 +1,8 @@
 /// The request of `node.audit`. Times are milliseconds since 1970.
 package struct AuditRequest: AdminRequestBody {
-    /// Acts before this time are left out.
+    /// Commands before this time are left out.
     package var since: Int64?
-    /// Acts at this time or later are left out.
+    /// Commands at this time or later are left out.
     package var until: Int64?
     /// `AuditPage.next` of the previous page.
     package var from: AuditPosition?
@@ -35,11 +35,11 @@ package struct AuditPosition: AdminObject {
 
 /// The answer of `node.audit`.
 package struct AuditPage: AdminObject {
-    /// In the order in which the node wrote them. May be empty although more pages follow.
+    /// The commands, in the order in which the node wrote them. May be empty although more pages follow.
     package var acts: [AuditAct] = []
-    /// Where acts may be missing, as sentences: files that cannot be read, lines that were lost.
+    /// Where commands may be missing, as sentences: files that cannot be read, lines that were lost.
     package var gaps: [String] = []
-    /// Nil on the last page.
+    /// Where the next page begins; nil on the last page.
     package var next: AuditPosition?
 
     package init() {}
@@ -53,10 +53,10 @@ package struct AuditPage: AdminObject {
 
 /// An `administration` or `stewardship` line of an audit file (docs/reference/disk-format.md).
 package struct AuditAct: AdminObject {
-    /// ISO 8601 in UTC with milliseconds, so the texts sort as the times do.
+    /// The time, as ISO 8601 in UTC with milliseconds, so the texts sort as the times do.
     package var time = ""
     package var node = ""
-    /// `role/agency/system`.
+    /// The caller, as `role/agency/system`.
     package var principal = ""
     package var method = ""
     package var target = ""
@@ -67,17 +67,17 @@ package struct AuditAct: AdminObject {
     package var level: Int64?
     /// `done`, or an error such as `KHO-2003`.
     package var outcome = ""
-    /// Of its entry in the log.
+    /// The index of the command's log entry.
     package var index: Int64?
     package var remote = ""
     /// The id of the cluster whose log that is. Release 0.3.0 does not write it.
     package var clusterID: String?
     /// The letter that an administrator names in a steward method.
     package var reference: String?
-    /// Of a steward's act: who passed it on, and the person who acted.
+    /// The gateway that forwarded a steward's command, and the person who gave it.
     package var gateway: String?
     package var endUser: String?
-    /// Of a steward's request that changed nothing: how often it was repeated since its last line.
+    /// How often a steward's request that changed nothing was repeated since its last line.
     package var count: Int64?
 
     package init() {}

@@ -18,7 +18,7 @@ package struct BackupStart: AdminObject {
     package var appliedIndex: Int64 = 0
     /// Entries of the state that the backup will hold.
     package var entries: Int64 = 0
-    /// Nil from releases up to 0.3.0, which also lack `node.backup.end`.
+    /// The data's origin; nil from releases up to 0.3.0, which also lack `node.backup.end`.
     package var origin: Origin?
 
     package init() {}
@@ -35,11 +35,11 @@ package struct BackupStart: AdminObject {
         coder.group(&origin, marker: "clusterID")
     }
 
-    /// Of which cluster and moment the data is.
+    /// The cluster and the moment that the data is from.
     package struct Origin: AdminObject {
         package var cluster = ""
         package var clusterID = ""
-        /// Of the last entry, in milliseconds since 1970.
+        /// The time of the last entry, in milliseconds since 1970.
         package var time: Int64 = 0
         /// False if the node has its own removal in its log.
         package var isMember = false
@@ -65,7 +65,7 @@ package struct BackupStart: AdminObject {
 /// The request of `node.backup.piece`.
 package struct BackupPieceRequest: AdminRequestBody {
     package var backup: Int64 = 0
-    /// Counted from 0. The last piece that was sent may be asked for again.
+    /// The piece's number, counted from 0. The last piece that was sent may be asked for again.
     package var piece: Int64 = 0
 
     package init() {}
@@ -84,7 +84,7 @@ package struct BackupPiece: AdminObject {
     package var piece: Int64 = 0
     /// Entries of the state in this piece and those before it.
     package var entries: Int64 = 0
-    /// Sent with the last piece.
+    /// The file's size and checksum, sent with the last piece.
     package var whole: Whole?
 
     package init() {}
@@ -147,7 +147,7 @@ package struct BackupEnd: AdminObject {
 package struct BackupStatus: AdminObject {
     /// Whether its configuration names a backup key.
     package var hasKey = false
-    /// Of the data in its newest stored backup, by its own clock; nil if it knows of none.
+    /// The age of the data in its newest stored backup, by its own clock; nil if it knows of none.
     package var ageSeconds: Int64?
 
     package init() {}

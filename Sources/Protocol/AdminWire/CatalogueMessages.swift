@@ -18,9 +18,9 @@ package struct ListRequest: AdminRequestBody {
 /// The request of `catalogue.show`.
 package struct ShowRequest: AdminRequestBody {
     package var kind = ""
-    /// `agency/system` for a principal.
+    /// The object's code; `agency/system` for a principal.
     package var code = ""
-    /// As in `ListRequest`.
+    /// Whether the object comes with its stamps and pauses, as in `ListRequest`.
     package var meta = false
 
     package init() {}
@@ -38,7 +38,7 @@ package struct ShowRequest: AdminRequestBody {
 /// A change of one object: the request of `catalogue.apply`, and an element of `ChangeRequest`.
 package struct ApplyRequest: AdminRequestBody {
     package var kind = ""
-    /// Nil is `apply`.
+    /// What to do with the object; nil means `apply`.
     package var verb: String?
     /// The object as a file has it; for other verbs than `apply`, its code.
     package var object = Document.null
@@ -60,7 +60,7 @@ package struct ApplyAnswer: AdminObject {
     package var object = ChangedObject()
     /// Release 0.1.0 does not send them.
     package var lines: [ChangeLine]?
-    /// Nil if no entry was written.
+    /// The index of the log entry; nil if no entry was written.
     package var index: Int64?
 
     package init() {}
@@ -95,10 +95,10 @@ package struct ChangeRequest: AdminRequestBody {
 
 /// The answer of `catalogue.change`.
 package struct ChangeAnswer: AdminObject {
-    /// One for each change, in the order of the request.
+    /// One object for each change, in the order of the request.
     package var objects: [ChangedObject] = []
     package var lines: [ChangeLine] = []
-    /// Nil if no entry was written.
+    /// The index of the log entry; nil if no entry was written.
     package var index: Int64?
     /// The cluster's level.
     package var level: Int64 = 0
@@ -144,7 +144,8 @@ package struct ChangedObject: AdminObject {
 package struct ChangeLine: AdminObject {
     package var kind = ""
     package var code = ""
-    /// Begins with `+`, `-` or `~`; with `=` for what stays although the request says otherwise.
+    /// The text of the difference, which begins with `+`, `-` or `~`; with `=` for what stays although the request says
+    /// otherwise.
     package var change = ""
     /// A consequence such as `LOSES DATA`; empty if there is none.
     package var effect = ""

@@ -3,11 +3,11 @@
 /// Times are RFC 3339 in UTC. Release 0.3.0 sends `role`, `principal` and `end` alone, and so does `node.status`.
 package struct ClientCertificate: AdminObject {
     package var role = ""
-    /// As `agency/system`.
+    /// The principal, as `agency/system`.
     package var principal = ""
-    /// When the newest one expires.
+    /// When the newest certificate expires.
     package var end = ""
-    /// When the newest one begins.
+    /// When the newest certificate begins.
     package var start: String?
     /// When the principal connected last.
     package var lastSeen: String?

@@ -1,6 +1,6 @@
 /// The request of `cluster.form`.
 package struct FormRequest: AdminRequestBody {
-    /// 32 hexadecimal digits.
+    /// The cluster's id, as 32 hexadecimal digits.
     package var clusterID = ""
     /// The number of the node that is asked.
     package var node: Int64 = 0
@@ -22,7 +22,7 @@ package struct FormRequest: AdminRequestBody {
     package struct Member: AdminObject {
         package var node: Int64 = 0
         package var name = ""
-        /// Nil counts as true.
+        /// Whether the member votes; nil counts as true.
         package var isVoter: Bool?
         package var peer = ""
         package var admin = ""
@@ -52,7 +52,7 @@ package struct FormRequest: AdminRequestBody {
 /// The answer of `cluster.genesis`.
 package struct GenesisAnswer: AdminObject {
     package var cluster = ""
-    /// As `agency/system`.
+    /// The first administrator, as `agency/system`.
     package var administrator = ""
     package var index: Int64 = 0
 
@@ -79,7 +79,7 @@ package struct ConfigureRequest: AdminRequestBody {
 /// The answer of `cluster.configure`.
 package struct ConfigureAnswer: AdminObject {
     package var readMode = ""
-    /// Nil if nothing changed.
+    /// The index of the log entry; nil if nothing changed.
     package var index: Int64?
 
     package init() {}
@@ -95,7 +95,7 @@ package struct ConfigureAnswer: AdminObject {
 
 /// The request of `cluster.upgrade`.
 package struct UpgradeRequest: AdminRequestBody {
-    /// Nil: the newest that the leader knows.
+    /// The new level; nil means the newest that the leader knows.
     package var level: Int64?
     /// Members that need not confirm that they know the level.
     package var without: [String]?

@@ -3,7 +3,8 @@ import Core
 /// Which piece of a search or a verification is asked for.
 package struct JobPosition: AdminObject {
     package var job: Int64 = 0
-    /// From 1; the request that begins the job is answered with piece 0. The last one given may be asked for again.
+    /// The piece's number, from 1; the request that begins the job is answered with piece 0. The last one given may be
+    /// asked for again.
     package var piece: Int64 = 0
 
     package init() {}
@@ -20,10 +21,10 @@ package struct LogSearchRequest: AdminRequestBody {
     package var person: String?
     package var dataset: String?
     package var key: String?
-    /// `agency` or `agency/system`.
+    /// The consumer, as `agency` or `agency/system`.
     package var consumer: String?
     package var agreement: String?
-    /// Hexadecimal.
+    /// The id to search for, in hexadecimal.
     package var id: String?
     /// The first and the last day in Vietnam, as `2026-12-01`.
     package var since: String?
@@ -32,7 +33,7 @@ package struct LogSearchRequest: AdminRequestBody {
 
     package init() {}
 
-    /// One line in the audit file for a search.
+    /// Only the first request of a search is audited.
     package var isReadOnly: Bool { from != nil }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
@@ -50,7 +51,7 @@ package struct LogSearchRequest: AdminRequestBody {
 
 /// The request of `disclosure.verify`.
 package struct LogVerifyRequest: AdminRequestBody {
-    /// Nil begins a verification.
+    /// The piece to continue with; nil begins a verification.
     package var from: JobPosition?
 
     package init() {}
@@ -61,13 +62,14 @@ package struct LogVerifyRequest: AdminRequestBody {
 
 /// The answer of `disclosure.search` and `disclosure.verify`.
 package struct LogPiece: AdminObject {
-    /// Lines that were found, or logs that were verified (docs/sharing/disclosures.md). May be empty although more follow.
+    /// Lines that were found, or logs that were verified (docs/sharing/disclosures.md). May be empty although more
+    /// follow.
     package var rows: [Document] = []
     /// What could not be read, as sentences.
     package var gaps: [String] = []
-    /// In the first piece: the logs of which the node has files, and all that have marks in the period.
+    /// The logs of which the node has files, and all that have marks in the period. Only the first piece has them.
     package var logs: [Log] = []
-    /// Nil in the last piece.
+    /// The position of the next piece; nil in the last piece.
     package var next: JobPosition?
 
     package init() {}
@@ -80,7 +82,7 @@ package struct LogPiece: AdminObject {
     }
 
     package struct Log: AdminObject {
-        /// Hexadecimal.
+        /// The log's number, in hexadecimal.
         package var log = ""
         /// The node that wrote it.
         package var node = ""
@@ -103,7 +105,7 @@ package struct LogPiece: AdminObject {
 /// The request of `disclosure.usage`.
 package struct UsageRequest: AdminRequestBody {
     package var year: Int64 = 0
-    /// 1 to 12; nil for the whole year.
+    /// The month, from 1 to 12; nil for the whole year.
     package var month: Int64?
 
     package init() {}
@@ -119,7 +121,7 @@ package struct UsageRequest: AdminRequestBody {
 package struct UsageSum: AdminObject {
     package var owner = ""
     package var dataset = ""
-    /// `role/agency/system`, or `anonymous`.
+    /// The reader, as `role/agency/system`, or `anonymous`.
     package var principal = ""
     package var requests: Int64 = 0
     package var records: Int64 = 0
@@ -143,7 +145,7 @@ package struct UsageSum: AdminObject {
 package struct MarksRequest: AdminRequestBody {
     /// Marks that the cluster took before this time are left out.
     package var since: Int64?
-    /// Those of this time or later are left out.
+    /// Marks of this time or later are left out.
     package var until: Int64?
     /// `MarksPage.next` of the previous page.
     package var from: String?
@@ -160,11 +162,11 @@ package struct MarksRequest: AdminRequestBody {
 
 /// The answer of `disclosure.marks`.
 package struct MarksPage: AdminObject {
-    /// By log and place. May be empty although more pages follow.
+    /// The marks, ordered by log and position. May be empty although more pages follow.
     package var marks: [Mark] = []
     /// The first day of which the answering node keeps files, in days since 1970.
     package var keptFrom: Int64 = 0
-    /// Nil on the last page.
+    /// Where the next page begins; nil on the last page.
     package var next: String?
 
     package init() {}
@@ -176,10 +178,10 @@ package struct MarksPage: AdminObject {
     }
 
     package struct Mark: AdminObject {
-        /// The plain name.
+        /// The name of the uncompressed file.
         package var file = ""
         package var bytes: Int64 = 0
-        /// Hexadecimal, of so many first bytes of the file.
+        /// The SHA-256 of the file's first `bytes` bytes, in hexadecimal.
         package var sha256 = ""
         package var sumsHash = ""
         package var node = ""

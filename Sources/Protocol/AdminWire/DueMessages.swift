@@ -2,7 +2,7 @@ import Core
 
 /// The request of `due`.
 package struct DueRequest: AdminRequestBody {
-    /// Only the duties for this agency's datasets.
+    /// Limits the answer to the duties for this agency's datasets.
     package var agency: String?
     /// Days before its end from which a term is listed; `Limits.termWarningDays` if nil.
     package var within: Int64?
@@ -23,7 +23,7 @@ package struct DueList: AdminObject {
     package var index: Int64 = 0
     /// False if the catalogue has no rules, and so no deadlines.
     package var hasRules = false
-    /// By agency, then by day.
+    /// The duties, ordered by agency, then by day.
     package var duties: [Duty] = []
 
     package init() {}
@@ -59,12 +59,12 @@ package struct Duty: AdminObject {
     package var dataset = ""
     package var datasetName = ""
     package var agreement: String?
-    /// The agreement's, as `agency` or `agency/system`.
+    /// The agreement's consumer, as `agency` or `agency/system`.
     package var consumer: String?
     /// The last day in time, as `2026-11-30`; nil if the duty is due at once.
     package var day: String?
     package var isOverdue = false
-    /// Of a renewal: the time of the dataset's last change is not kept, so only a confirmation counts.
+    /// Whether a renewal's dataset does not keep the time of its last change, so that only a confirmation counts.
     package var isChangeUnknown = false
 
     package init() {}

@@ -1,6 +1,6 @@
 /// The request of `index.list`.
 package struct IndexListRequest: AdminRequestBody {
-    /// Nil lists the indexes of all datasets.
+    /// The dataset's code; nil lists the indexes of all datasets.
     package var dataset: String?
 
     package init() {}
@@ -19,11 +19,11 @@ package struct IndexStatistics: AdminObject {
 
     package var dataset = ""
     package var number: Int64 = 0
-    /// As the dataset's document has them: `commune`, `fold(owner)`.
+    /// The columns, as the dataset's document has them: `commune`, `fold(owner)`.
     package var fields: [String] = []
     package var unique: [String] = []
     package var state = State.building
-    /// Of the dataset.
+    /// The number of records in the dataset.
     package var records: Int64 = 0
     package var entries: Int64 = 0
     package var duplicates: Int64 = 0
@@ -52,10 +52,10 @@ package struct IndexStatistics: AdminObject {
 package struct IndexSummary: AdminObject {
     package var total: Int64 = 0
     package var building: Int64 = 0
-    /// The first of those with duplicates or long keys.
+    /// The first of the indexes with duplicates or long keys.
     package var troubled: [IndexStatistics] = []
 
-    /// So that a status stays small.
+    /// The most entries of `troubled`, so that a status stays small.
     private static let troubledMax = 20
 
     package init() {}

@@ -1,6 +1,6 @@
 /// The request of `index.explain`: a SCAN or a COUNT as a principal would send it.
 package struct IndexQuestion: AdminRequestBody {
-    /// As `agency/system`, or `anonymous` for the public.
+    /// The principal, as `agency/system`, or `anonymous` for the public.
     package var principal = ""
     package var dataset = ""
     package var filter: String?
@@ -39,11 +39,11 @@ package struct IndexExplanation: AdminObject {
         coder.required("needs", &needs)
     }
 
-    /// Whether one index may serve the question, and why.
+    /// Whether one index may serve the query, and why.
     package struct Index: AdminObject {
         package var fields: [String] = []
         package var isPermitted = false
-        /// Of the index, that the question would read.
+        /// The ranges of the index that the query would read.
         package var ranges: Int64?
         package var because = ""
 
@@ -61,10 +61,10 @@ package struct IndexExplanation: AdminObject {
 /// A row of `index.advise`: requests to one node that no index has served, and that differ in their literals only.
 package struct CostlyQuestion: AdminObject {
     package var dataset = ""
-    /// Fields and operators of the question and of the caller's row conditions, without literals.
+    /// Fields and operators of the query and of the caller's row conditions, without literals.
     package var question = ""
     package var requests: Int64 = 0
-    /// That the node spent on them.
+    /// The time that the node spent on these requests.
     package var microseconds: Int64 = 0
     /// The columns of an index that would be permitted; empty if there is none.
     package var needs: [String] = []

@@ -5,7 +5,7 @@ package struct ClusterMember: AdminObject {
     package var isVoter = false
     package var peer = ""
     package var admin = ""
-    /// Empty for a storage node.
+    /// The client port's address; empty for a storage node.
     package var client = ""
     /// Identifies its data directory: 16 hexadecimal digits.
     package var incarnation = ""
@@ -39,7 +39,7 @@ package struct AddMemberRequest: AdminRequestBody {
     package var admin = ""
     package var client: String?
     package var incarnation = ""
-    /// `kho` 0.1.0 does not send it.
+    /// The newest level that the node knows. `kho` 0.1.0 does not send it.
     package var knownLevel: Int64?
 
     package init() {}
@@ -66,7 +66,7 @@ package struct AddMemberAnswer: AdminObject {
     package var node: Int64 = 0
     package var name = ""
     package var members: [ClusterMember] = []
-    /// Nil if nothing changed.
+    /// The index of the log entry; nil if nothing changed.
     package var index: Int64?
 
     package init() {}
@@ -114,7 +114,7 @@ package struct ReplaceMemberRequest: AdminRequestBody {
 /// The members after a change.
 package struct MembersAnswer: AdminObject {
     package var members: [ClusterMember] = []
-    /// Nil if nothing changed.
+    /// The index of the log entry; nil if nothing changed.
     package var index: Int64?
 
     package init() {}
@@ -130,7 +130,7 @@ package struct MembersAnswer: AdminObject {
 
 /// The request of `member.transfer`.
 package struct TransferRequest: AdminRequestBody {
-    /// Nil: the leader chooses.
+    /// The new leader's name; nil lets the leader choose.
     package var name: String?
 
     package init() {}

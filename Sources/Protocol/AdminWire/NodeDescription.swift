@@ -12,7 +12,7 @@ package struct NodeDescription: AdminObject {
     package var incarnation = ""
     package var peer = ""
     package var admin = ""
-    /// Empty for a storage node.
+    /// The client port's address; empty for a storage node.
     package var client = ""
     /// The newest level that its release knows.
     package var knownLevel: Int64?
@@ -26,15 +26,15 @@ package struct NodeDescription: AdminObject {
     package var authorityStart: Int64?
     /// The authorities that it trusts, in the order of its file. Release 0.3.0 does not send this and the next two.
     package var trusted: [Authority]?
-    /// The fingerprint of the one that issued its certificate.
+    /// The fingerprint of the authority that issued its certificate.
     package var issuedBy: String?
-    /// Its clock.
+    /// The time on the node's clock.
     package var time: Int64?
     /// Why it does not use its new certificate files.
     package var certificateFault: String?
     /// The cluster's level as this node has applied it; nil before it joins a cluster.
     package var level: Int64?
-    /// Nil before it joins a cluster.
+    /// The node's cluster and number; nil before it joins a cluster.
     package var place: Place?
 
     package init() {}
@@ -84,7 +84,7 @@ package struct NodeDescription: AdminObject {
             coder.required("end", &end)
         }
 
-        /// As tables and metrics show the fingerprint.
+        /// The fingerprint as tables and metrics show it.
         package var shortFingerprint: String { Self.short(fingerprint) }
 
         /// The first eight digits of a fingerprint.

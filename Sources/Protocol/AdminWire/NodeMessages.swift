@@ -59,7 +59,7 @@ package struct RestartRequest: AdminRequestBody {
 /// The answer of `node.restart`.
 package struct RestartAnswer: AdminObject {
     package var name = ""
-    /// As in `NodeDescription`: the next process has a higher number.
+    /// The number of starts on the data directory. The next process has a higher one.
     package var starts: Int64 = 0
 
     package init() {}

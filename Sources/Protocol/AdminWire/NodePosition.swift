@@ -1,12 +1,12 @@
 /// The answer of `node.position`: what another node must know before it begins a new cluster.
 package struct NodePosition: AdminObject {
     package var name = ""
-    /// Nil if the node belongs to no cluster.
+    /// The cluster's id; nil if the node belongs to no cluster.
     package var clusterID: String?
     /// Whether a leader with a majority has just confirmed the node's state.
     package var hasLeader = false
     package var isDamaged = false
-    /// Of the last entry of its log.
+    /// The term and index of the last entry of its log.
     package var lastTerm: Int64 = 0
     package var lastIndex: Int64 = 0
 

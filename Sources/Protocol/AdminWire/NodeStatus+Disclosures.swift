@@ -6,7 +6,7 @@ extension NodeStatus {
         package var trouble: String?
         /// Whether files were found changed or removed in the last 24 hours.
         package var wasBroken = false
-        /// Of the folder's disk; nil if the system does not tell.
+        /// The free and total bytes of the folder's disk; nil if the system does not tell.
         package var diskFreeBytes: Int64?
         package var diskBytes: Int64?
         /// For how long lines have had no mark in the cluster; nil if all have one.

@@ -1,5 +1,5 @@
 extension NodeStatus {
-    /// How full the state and its disk are. The disk's figures are nil if the system does not tell them.
+    /// How full the state and its disk are. The disk's sizes are nil if the system does not tell them.
     package struct Space: AdminObject {
         package var stateBytes: Int64 = 0
         package var stateLimitBytes: Int64 = 0
@@ -54,7 +54,7 @@ extension NodeStatus {
 
     /// Tokens of one issuer that one rule has refused lately.
     package struct RefusedTokens: AdminObject {
-        /// Nil if they name no registered issuer.
+        /// The issuer's code; nil if they name no registered issuer.
         package var issuer: String?
         package var rule: Int64 = 0
         /// The rule's name.

@@ -1,7 +1,7 @@
 /// The answer of `node.status`. A node that belongs to no cluster sends its `identity` alone.
 package struct NodeStatus: AdminObject {
     package var identity = NodeDescription()
-    /// Nil if the node belongs to no cluster, or has lost its state.
+    /// The replica's status; nil if the node belongs to no cluster, or has lost its state.
     package var replica: Replica?
     package var lostState: LostState?
 
@@ -59,12 +59,12 @@ extension NodeStatus {
         package var appliedIndex: Int64 = 0
         package var policyIndex: Int64 = 0
         package var checkpointIndex: Int64 = 0
-        /// Of the last applied entry, in milliseconds since 1970.
+        /// The time of the last applied entry, in milliseconds since 1970.
         package var logTime: Int64 = 0
         package var logBytes: Int64 = 0
         package var dataBytes: Int64 = 0
         package var space: Space?
-        /// Nil for a storage node, as are `reads` and `largeWritesHeld`.
+        /// The counts of requests; nil for a storage node, as are `reads` and `largeWritesHeld`.
         package var requests: Requests?
         package var syncMicroseconds99: Int64?
         package var stalenessMilliseconds: Int64?
@@ -79,23 +79,23 @@ extension NodeStatus {
         package var reads: Reads?
         package var largeWritesHeld: Int64?
         package var refusedTokens: [RefusedTokens]?
-        /// Those that expire within 30 days, or did so in the last 30.
+        /// Clients' certificates that expire within 30 days, or did so in the last 30.
         package var endingCertificates: [ClientCertificate]?
         package var endingKeys: [EndingKey]?
         package var snapshotsInstalled: Int64 = 0
-        /// Releases up to 0.3.0 do not say.
+        /// The status of backups. Releases up to 0.3.0 do not send it.
         package var backups: BackupStatus?
-        /// Releases up to 0.3.0 do not say.
+        /// The status of the disclosure log. Releases up to 0.3.0 do not send it.
         package var disclosures: Disclosures?
-        /// Nil from a release that knows no indexes.
+        /// The summary of all indexes; nil from a release that knows no indexes.
         package var indexes: IndexSummary?
         package var damage: String?
-        /// Of clients.
+        /// The number of client connections.
         package var connections: Int64 = 0
         package var peers = Peers()
         package var alarms: [String] = []
         package var members: [ClusterMember] = []
-        /// Empty unless it leads.
+        /// The other members; empty unless this node leads.
         package var followers: [Follower] = []
         /// The numbers of the members that it refuses for good, because their data directories were copied or put back.
         /// Nil if there is none, and from older releases.

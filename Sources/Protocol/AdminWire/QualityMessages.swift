@@ -1,7 +1,7 @@
 /// The request of `dataset.quality`.
 package struct QualityRequest: AdminRequestBody {
     package var dataset = ""
-    /// Goes on with this job; nil begins one.
+    /// The number of the job to continue; nil begins one.
     package var job: Int64?
 
     package init() {}
@@ -16,9 +16,9 @@ package struct QualityRequest: AdminRequestBody {
 /// The answer of `dataset.quality`.
 package struct QualityStep: AdminObject {
     package var job: Int64 = 0
-    /// Records so far.
+    /// The number of records examined so far.
     package var examined: Int64 = 0
-    /// Once the job has ended.
+    /// The result, once the job has ended.
     package var quality: DatasetQuality?
 
     package init() {}
@@ -33,14 +33,14 @@ package struct QualityStep: AdminObject {
 /// Counts over a dataset's records, without any key or value. Times are milliseconds since 1970.
 package struct DatasetQuality: AdminObject {
     package var dataset = "", name = "", owner = "", ownerName = ""
-    /// Of the state in which the count ended.
+    /// The time of the state in which the count ended.
     package var time: Int64 = 0, index: Int64 = 0
     package var records: Int64 = 0
-    /// Without `about` it is the last write of a record that is still there.
+    /// When the dataset last changed. Without `about` it is the last write of a record that is still there.
     package var changedAt: Int64?
     /// Members of `about` that have no value.
     package var lacks: [String] = []
-    /// Ascending.
+    /// The records by year of their last write, ascending.
     package var years: [Year] = []
     package var fields: [Field] = []
 
@@ -79,7 +79,7 @@ package struct DatasetQuality: AdminObject {
         package var isRequired = false
         /// Records without a value.
         package var empty: Int64 = 0
-        /// Of a field with a code list: its code, and the records whose value is not in it.
+        /// The code of the field's code list, if any, and the number of records whose value is not in it.
         package var codeList: String?
         package var notInList: Int64?
 

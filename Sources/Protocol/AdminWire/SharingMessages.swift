@@ -2,9 +2,9 @@ import Core
 
 /// The request of `usage` and of `sharing`.
 package struct MonthRequest: AdminRequestBody {
-    /// As `2026-11`. `usage` also takes a year.
+    /// The month, as `2026-11`. `usage` also takes a year.
     package var month = ""
-    /// Only this agency's datasets.
+    /// Limits the answer to this agency's datasets.
     package var agency: String?
 
     package init() {}
@@ -19,7 +19,7 @@ package struct MonthRequest: AdminRequestBody {
 /// The answer of `usage`.
 package struct UsageList: AdminObject {
     package var month = ""
-    /// By owner, dataset and principal.
+    /// The sums, ordered by owner, dataset and principal.
     package var usage: [UsageSum] = []
 
     package init() {}
@@ -43,17 +43,17 @@ extension UsageSum {
 package struct SharingStatistics: AdminObject {
     /// The log time of the state, in milliseconds since 1970.
     package var time: Int64 = 0
-    /// Nil in the published form.
+    /// The log index of the state; nil in the published form.
     package var index: Int64?
     package var month = ""
     /// Whether the log time has passed the month's end.
     package var isClosed = false
     /// The SHA-256 that `kho disclosure marks` prints for the month.
     package var marks = ""
-    /// Both by code; then the agencies that are not named, then the public.
+    /// Owners and consumers, each ordered by code; then the agencies that are not named, then the public.
     package var owners: [Party] = []
     package var consumers: [Party] = []
-    /// Most downloads first.
+    /// The open datasets, most downloads first.
     package var openDatasets: [OpenDataset] = []
     /// The twelve months that end with this one.
     package var months: [Month] = []
@@ -75,7 +75,7 @@ package struct SharingStatistics: AdminObject {
     /// How much was read.
     package struct Reads: AdminObject {
         package var requests: Int64 = 0
-        /// Nil in the published form, but for an open dataset.
+        /// The number of records; nil in the published form, but for an open dataset.
         package var records: Int64?
         package var downloads: Int64 = 0
 
@@ -90,20 +90,21 @@ package struct SharingStatistics: AdminObject {
 
     /// An agency as owner or as consumer.
     package struct Party: AdminObject {
-        /// Both are nil for the public, and for the one row of all agencies that are not named.
+        /// The agency's code and name: both are nil for the public, and for the one row of all agencies that are not
+        /// named.
         package var agency: String?
         package var name: String?
         package var isPublic = false
-        /// Today's: those that it owns, or those that it has an agreement for.
+        /// The datasets that the agency owns today, or that it has an agreement for.
         package var datasets: Int64 = 0
-        /// In force today.
+        /// The agreements in force today.
         package var agreements: Int64 = 0
         package var reads = Reads()
-        /// Made in the month. The next three are parts of these, whenever they were answered.
+        /// The proposals made in the month. The next three are parts of these, whenever they were answered.
         package var proposals: Int64 = 0
         package var approved: Int64 = 0
         package var refused: Int64 = 0
-        /// Answered after the deadline, or still open after it.
+        /// The proposals answered after the deadline, or still open after it.
         package var late: Int64 = 0
 
         package init() {}

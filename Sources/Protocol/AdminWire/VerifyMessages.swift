@@ -1,7 +1,7 @@
 /// The answer of `cluster.figures`.
 package struct NodeDigests: AdminObject {
     package var now = Digests()
-    /// At earlier indexes, which are the same on all nodes.
+    /// The digests at earlier indexes, which are the same on all nodes.
     package var marks: [Digests]?
 
     package init() {}
@@ -66,14 +66,14 @@ package struct RescanRequest: AdminRequestBody {
 package struct RescanStatus: AdminObject {
     package enum State: String, CaseIterable, AdminValue { case idle, running, failed, ended }
 
-    /// Of the newest rescan since the node started, from 1; 0 if there was none.
+    /// The number of the newest rescan since the node started, from 1; 0 if there was none.
     package var number: Int64 = 0
     package var state = State.idle
-    /// While it is running.
+    /// The progress, while the rescan is running.
     package var progress: Progress?
     /// Why it has failed.
     package var reason: String?
-    /// Once it has ended.
+    /// The result, once the job has ended.
     package var result: Result?
 
     package init() {}

@@ -10,7 +10,7 @@ import Synchronization
 package final class ConnectionLimit: Sendable {
     private let most: Int
     private let open = Atomic(0)
-    /// Beyond the bound, and not closed yet.
+    /// Connections that are beyond the bound, and not closed yet.
     private let refused = Atomic(0)
 
     package init(_ most: Int) { self.most = most }
@@ -23,7 +23,7 @@ package final class ConnectionLimit: Sendable {
         listener.eventLoop.makeCompletedFuture { try listener.pipeline.syncOperations.addHandler(AcceptGate(self)) }
     }
 
-    /// Whether the connection has a place, which is free again when its socket is closed.
+    /// Returns whether the connection is within the limit. It counts until its socket is closed.
     fileprivate func takes(_ connection: any Channel) -> Bool {
         guard open.add(1, ordering: .relaxed).newValue <= most else {
             open.subtract(1, ordering: .relaxed)
@@ -39,7 +39,7 @@ package final class ConnectionLimit: Sendable {
     fileprivate var hasManyRefused: Bool { refused.load(ordering: .relaxed) >= 16 }
 }
 
-/// Stands first in the pipeline of a listening channel.
+/// The first handler in the pipeline of a listening channel.
 private final class AcceptGate: ChannelInboundHandler {
     typealias InboundIn = any Channel
     typealias InboundOut = any Channel
@@ -64,8 +64,7 @@ private final class AcceptGate: ChannelInboundHandler {
         context.fireErrorCaught(error)
     }
 
-    /// Accepts nothing for a moment. By `autoRead`, since the channel goes on looking at its socket after an error even
-    /// if nobody calls `read`.
+    /// Pauses accepting. It uses `autoRead`, since after an error the channel polls its socket even without a `read`.
     private func rest(_ listener: any Channel) {
         guard !isResting else { return }
         isResting = true

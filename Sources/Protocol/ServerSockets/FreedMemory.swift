@@ -7,11 +7,12 @@ import Synchronization
 /// A thread that allocates meanwhile may have to wait. So it is done off the event loops, only if there is enough to
 /// return, and once for all that was freed within some seconds. Shared by all event loops, as the heap is.
 package enum FreedMemory {
-    /// Bytes from which on it is worth while.
+    /// The fewest freed bytes that are worth returning.
     private static let bytesMin = 1 << 20
     /// Seconds from then until they are returned.
     private static let delaySeconds = 5
-    /// Seconds from one time to the next at least, unless `bytesUrgent` were freed: busy clients free a little all the time.
+    /// The fewest seconds between two returns, unless `bytesUrgent` were freed: busy clients free a little all the
+    /// time.
     private static let pauseSeconds = 45
     private static let bytesUrgent = 16 << 20
 
@@ -19,7 +20,7 @@ package enum FreedMemory {
     private static let freed = Atomic(0)
     private static let pauseEnd = Mutex(ContinuousClock.now)
 
-    /// A connection has freed up to so many bytes, or is about to. Does not block.
+    /// Notes that a connection has freed up to so many bytes, or is about to. Does not block.
     package static func add(bytes: Int) {
         let (before, after) = freed.add(bytes, ordering: .relaxed)
         guard before < bytesMin, after >= bytesMin else { return }

@@ -11,7 +11,7 @@ import Synchronization
 enum UntouchedPages {
     /// Whole pages for NIOSSL's larger buffer, which takes two TLS records.
     private static let slotBytes = max(32 << 10, Int(getpagesize()))
-    /// Two for each connection, and some for the other ports of the process.
+    /// Two slots for each connection, and some for the other ports of the process.
     private static let slots = 2 * (Limits.connections + 1_000)
 
     /// Addresses of the mapping; none if the system refused it.

@@ -22,9 +22,9 @@ package final class LoopBuffers {
         outgoing.bytes.deallocate()
     }
 
-    /// Empty room for what is decrypted. Whoever takes it ends the last use of it.
+    /// The emptied buffer for decrypted bytes. Taking it ends its previous use.
     var emptyPlain: kho_tls_buffer { plain }
-    /// The same for what is sent.
+    /// The emptied buffer for outgoing bytes. Taking it ends its previous use.
     var emptyOutgoing: kho_tls_buffer { outgoing }
 
     private static func allocate(_ bytes: Int) -> kho_tls_buffer {

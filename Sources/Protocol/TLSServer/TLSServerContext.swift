@@ -1,13 +1,13 @@
 import CTLSServer
 import Transport
 
-/// Who a server is in TLS, and whom it believes: TLS 1.3 only, and a certificate of the authority from every client.
+/// A server's TLS identity and trust: TLS 1.3 only, and a certificate of the authority from every client.
 ///
 /// `@unchecked Sendable` because it is not changed after `init`, and BoringSSL shares a context between threads.
 package final class TLSServerContext: @unchecked Sendable {
     let pointer: OpaquePointer
 
-    /// Expensive; make it once.
+    /// Creates the context. This is expensive, so do it once.
     ///
     /// - Parameter name: the ALPN name. A handshake completes without it too (`TLSSocket.hasProtocol`).
     package init(_ identity: TLSIdentity, protocol name: String) throws(TransportError) {

@@ -46,7 +46,7 @@ package final class TLSSocket: ChannelInboundHandler {
     /// Bytes that have used the keys, in both directions.
     @exclusivity(unchecked) package private(set) var encryptedBytes = 0
 
-    /// Called on the channel's event loop.
+    /// Creates the handler. Call it on the channel's event loop.
     package init(_ channel: any Channel, context: TLSServerContext, buffers: LoopBuffers) throws {
         let pipeline = channel.pipeline.syncOperations
         guard let descriptor = try pipeline.withUnsafeTransportIfAvailable(of: NIOBSDSocket.Handle.self, { $0 }),
@@ -155,10 +155,10 @@ package final class TLSSocket: ChannelInboundHandler {
     /// Bytes that the system has not taken yet.
     package var backlogBytes: Int { hasBacklog ? queuedBytes ?? 0 : 0 }
 
-    /// Nil once the channel is closed.
+    /// The bytes queued in the channel; nil once the channel is closed.
     private var queuedBytes: Int? { try? channel.syncOptions?.getOption(.bufferedWritableBytes) }
 
-    /// The backlog from which on the connection is not writable, until a quarter of it is left.
+    /// Sets the backlog at which the connection becomes unwritable, until a quarter of it is left.
     package func limitBacklog(toBytes bytes: Int) {
         try? channel.syncOptions?.setOption(.writeBufferWaterMark, value: .init(low: bytes / 4, high: bytes))
     }

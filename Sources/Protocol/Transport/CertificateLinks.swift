@@ -6,7 +6,7 @@ import NIOSSL
 struct CertificateLinks: Sendable {
     private let issuer, subject, publicKey: [UInt8]
     private let keyID, issuerKeyID: [UInt8]?
-    /// Seconds since 1970.
+    /// When the certificate expires, in seconds since 1970.
     let notAfter: Int64
 
     /// A certificate that cannot be taken apart has no issuer, and is the same as itself alone.

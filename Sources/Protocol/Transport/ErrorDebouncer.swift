@@ -1,18 +1,17 @@
 import Core
 
-/// When a fault of certificate files is told: not before it has lasted, since nobody copies three files at once. A pure
-/// value.
+/// Reports an error of certificate files only after it has lasted 30 s, since three files are never copied at once.
 package struct ErrorDebouncer: Sendable {
     private static let milliseconds = 30_000.0
 
     private var since: MonotonicTime?
-    /// The fault that was told and is still there.
+    /// The error that was reported and persists.
     package private(set) var told: String?
 
-    /// Without a fault.
+    /// Starts without an error.
     package init() {}
 
-    /// Notes what was found now, nil for nothing. Returns what is to be told: a fault that has lasted, once.
+    /// Notes the current error, or nil for none. Returns an error that has lasted, once.
     package mutating func found(_ fault: String?, now: MonotonicTime) -> String? {
         guard let fault else {
             self = ErrorDebouncer()

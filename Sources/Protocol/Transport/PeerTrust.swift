@@ -16,7 +16,7 @@ package struct PeerTrust: Sendable {
         "the authority of this certificate is no longer trusted; use a certificate of the new authority"
 
     private let source: any TrustSource
-    /// One of them has issued the other side's certificate.
+    /// One of these authorities has issued the other side's certificate.
     private var authorities: [CertificateLinks]
 
     init(source: any TrustSource, authorities: [CertificateLinks]) {
@@ -24,9 +24,9 @@ package struct PeerTrust: Sendable {
         self.authorities = authorities
     }
 
-    /// False once the authority of the other side's certificate was removed or has expired. The certificate is looked
-    /// at only after one of the authorities has gone. If it comes from an intermediate authority, its root is not
-    /// known, and it depends on all that were trusted at the handshake.
+    /// False once the authority of the other side's certificate was removed or has expired. The certificate is read
+    /// only after one of the authorities has gone. If it comes from an intermediate authority, its root is not known,
+    /// and it depends on all that were trusted at the handshake.
     ///
     /// - Parameters:
     ///   - certificate: the other side's, as DER.

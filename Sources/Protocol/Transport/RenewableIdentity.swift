@@ -26,7 +26,7 @@ package final class RenewableIdentity: Sendable {
         }
     }
 
-    /// Has connections that begin from now on use the new identity. Where a context cannot be made, all stay as they are.
+    /// Makes new connections use this identity. If any context cannot be made, all stay as they are.
     package func renew(_ identity: TLSIdentity) throws(TransportError) {
         try state.withLock { state throws(TransportError) in
             var replacements: [() -> Void] = []

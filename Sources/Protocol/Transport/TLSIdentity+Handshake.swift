@@ -5,8 +5,9 @@ import NIOSSL
 import NIOTLS
 
 extension TLSIdentity {
-    /// Checks that the authority has issued the certificate, for servers and for clients, as a node needs it: by a handshake with
-    /// itself, which makes the checks that other nodes will make. Blocks for some milliseconds; not for event loops.
+    /// Checks that the authority has issued the certificate, for servers and for clients, as a node needs it: by a
+    /// handshake with itself, which makes the checks that other nodes will make. Blocks for some milliseconds; not for
+    /// event loops.
     package func checkAuthority() throws(TransportError) {
         let (server, client) = (try serverContext(protocols: []), try clientContext(protocols: []))
         var sockets: [Int32] = [-1, -1]
@@ -30,7 +31,7 @@ extension TLSIdentity {
         }
     }
 
-    /// Succeeds when this end has believed the other one.
+    /// Succeeds when this end has verified the other one.
     private static func shakeHands(
         on socket: Int32, _ group: any EventLoopGroup, _ tls: @escaping @Sendable () throws -> any ChannelHandler
     ) -> EventLoopFuture<Void> {

@@ -3,8 +3,8 @@ import NIOCore
 import NIOSSL
 
 extension TLSPeer {
-    /// Says of a handshake that has failed that a certificate had expired: the other end's, or the own one, as the other end says. Nil if
-    /// it has failed for another reason.
+    /// Describes a handshake that failed because either side's certificate has expired. Returns nil for any other
+    /// failure.
     ///
     /// - Parameter own: what this side has now, for the date.
     package static func expiry(
@@ -15,7 +15,7 @@ extension TLSPeer {
         if text.contains("ALERT_CERTIFICATE_EXPIRED") {
             return "the other side says that this side's certificate has expired" + (own.map { " (\($0.end))" } ?? "")
         }
-        // Known by now, though not believed.
+        // The certificate is known by now, though not trusted.
         guard text.contains("CERTIFICATE_VERIFY_FAILED"), let certificate = try? pipeline.nioSSL_peerCertificate(),
             Int64(certificate.notValidAfter) <= now / 1_000
         else { return nil }

@@ -4,6 +4,6 @@ package enum Feature {
     package static let watch: UInt64 = 1
     /// The order of SCAN, and the groups of COUNT and COUNTED.
     package static let orderAndGroups: UInt64 = 2
-    /// All that this build knows.
+    /// All features that this build knows.
     package static let all = watch | orderAndGroups
 }

@@ -1,12 +1,12 @@
 import Core
 import Records
 
-/// A bounded step of counting: `preamble | selection | token bytes16`. With `Feature.orderAndGroups`, `group string16` may
-/// follow.
+/// A bounded step of counting: `preamble | selection | token bytes16`. With `Feature.orderAndGroups`, `group string16`
+/// may follow.
 package struct Count: WireMessage {
     package var preamble: RequestPreamble
     package var selection: Selection
-    /// Where to go on, from the answer before; empty: from the beginning.
+    /// The token of the previous answer; empty starts at the beginning.
     package var token: [UInt8]
     /// The name of the field by whose values records are counted; empty for none.
     package var group: String
@@ -38,8 +38,9 @@ package struct Count: WireMessage {
     }
 }
 
-/// The answer to COUNT: `info | records u64 | token bytes16`. The number is that of this step; an empty token says that the
-/// count is complete. If the step has found groups, they follow: `count u32, (kind u8, length i32, content, records u64) …`.
+/// The answer to COUNT: `info | records u64 | token bytes16`. The number is that of this step; an empty token says that
+/// the count is complete. If the step has found groups, they follow: `count u32, (kind u8, length i32, content, records
+/// u64) …`.
 package struct Counted: WireMessage {
     /// The records of this step that have one value.
     package struct Group: Equatable, Sendable {
@@ -53,7 +54,7 @@ package struct Counted: WireMessage {
     package var info: ReplyInfo
     package var records: UInt64
     package var token: [UInt8]
-    /// Ascending by value, null first.
+    /// The groups, ascending by value, null first.
     package var groups: [Group]
 
     package init(info: ReplyInfo, records: UInt64, token: [UInt8] = [], groups: [Group] = []) {

@@ -3,17 +3,17 @@ import Core
 /// Asks what has changed since a position:
 /// `preamble | prefix bytes16 | from now bool | wait u16 | rows u16 | position bytes16`.
 package struct Watch: WireMessage {
-    /// Its consistency is ignored: the answer is linearizable.
+    /// The preamble's consistency is ignored: the answer is linearizable.
     package var preamble: RequestPreamble
-    /// Keys that begin so; empty for all.
+    /// The prefix of the watched keys; empty for all.
     package var prefix: [UInt8]
-    /// Without a good position: false for every record first, true for later changes only.
+    /// Where to start without a valid position: false for every record first, true for later changes only.
     package var fromNow: Bool
     /// How long the node keeps the request while there is nothing to tell; at most `Limits.watchWaitMilliseconds`.
     package var waitMilliseconds: UInt16
-    /// Rows of the answer at most; 0 for 512. The node sends no more than `Limits.scanBatchRecords`.
+    /// The most rows of the answer; 0 for 512. The node sends no more than `Limits.scanBatchRecords`.
     package var rows: UInt16
-    /// Of the last answer that was taken in; empty for none.
+    /// The position of the last answer that the client has processed; empty for none.
     package var position: [UInt8]
 
     package init(
@@ -52,20 +52,21 @@ package struct Watch: WireMessage {
 package struct Changes: WireMessage {
     package struct Row: Equatable, Sendable {
         package var key: [UInt8]
-        /// In the layout of `RecordLayout`. Nil: the caller does not see the record, or no longer.
+        /// The record, in the layout of `RecordLayout`. Nil: the caller does not see the record, or no longer.
         package var record: [UInt8]?
 
         package init(key: [UInt8], record: [UInt8]?) { (self.key, self.record) = (key, record) }
     }
 
     package var info: ReplyInfo
-    /// The position was none or no longer good: what was told before does not count.
+    /// Whether the position was missing or no longer valid, so that earlier answers do not count.
     package var begins: Bool
-    /// A key may come more than once; the last counts.
+    /// The changes, in which a key may come more than once; the last counts.
     package var rows: [Row]
     /// With these rows the copy is what the caller may see at the applied index of `info`.
     package var isWhole: Bool
-    /// For the next request. Sealed, and of use to this principal for this dataset, prefix and fields only.
+    /// The position for the next request. Sealed, and of use to this principal for this dataset, prefix and fields
+    /// only.
     package var position: [UInt8]
 
     package init(info: ReplyInfo, begins: Bool, rows: [Row], isWhole: Bool, position: [UInt8]) {

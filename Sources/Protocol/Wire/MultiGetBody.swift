@@ -1,7 +1,7 @@
 import Core
 
-/// A MULTIGET as a node keeps it until its turn: checked as a whole, the keys one behind the other as they came. Each key as
-/// an array of its own would take some ten times the bytes.
+/// A MULTIGET as a node keeps it until its turn: checked as a whole, the keys one after the other as they came. Each
+/// key as an array of its own would take some ten times the bytes.
 package struct MultiGetBody: Sendable {
     /// Its preamble, without the texts.
     package let head: RequestHead
@@ -26,16 +26,16 @@ package struct MultiGetBody: Sendable {
     /// Goes from key to key.
     package struct Keys: IteratorProtocol {
         fileprivate let bytes: [UInt8]
-        private var place = 0
+        private var offset = 0
 
         fileprivate init(bytes: [UInt8]) { self.bytes = bytes }
 
-        /// The next key's place; nil behind the last.
+        /// Returns the next key's range in `bytes`, or nil after the last.
         package mutating func next() -> Range<Int>? {
-            guard place < bytes.count else { return nil }
-            let start = place + 2
-            place = start + Int(bytes[place]) << 8 + Int(bytes[place + 1])
-            return start..<place
+            guard offset < bytes.count else { return nil }
+            let start = offset + 2
+            offset = start + Int(bytes[offset]) << 8 + Int(bytes[offset + 1])
+            return start..<offset
         }
     }
 }

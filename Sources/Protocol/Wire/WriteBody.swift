@@ -8,11 +8,11 @@ package struct WriteBody: ~Escapable {
     package let handle: UInt32
     package let session: SessionID
     package let sequence: UInt64
-    /// One at the least; they lie in `bytes`.
+    /// The operations, at least one. They point into `bytes`.
     package let operations: [EncodedOperation]
     /// Their count u16, and the operations.
     package let bytes: RawSpan
-    /// 0 if the body has none.
+    /// The index at which the writer's description was made; 0 if the body has none.
     package let describedAt: LogIndex
 
     /// Throws where `Write` does. Allocates the array of operations.
@@ -23,18 +23,18 @@ package struct WriteBody: ~Escapable {
         handle = try RequestPreamble(from: &head).handle
         session = SessionID(try head.readUInt64())
         sequence = try head.readUInt64()
-        let place = head.position
-        var reader = ByteReader(body.extracting(place..<body.byteCount))
+        let offset = head.position
+        var reader = ByteReader(body.extracting(offset..<body.byteCount))
         guard (1...Limits.batchOperations).contains(Int(try head.readUInt16())) else {
-            throw .invalid(at: place, "a batch has 1 to 4,096 operations")
+            throw .invalid(at: offset, "a batch has 1 to 4,096 operations")
         }
         let operations = try EncodedOperation.readAll(from: &reader)
         guard opcode == .batch || operations.count == 1 && Write.opcode(for: operations[0].kind) == opcode else {
-            throw .invalid(at: place, "the operation is not the opcode's one")
+            throw .invalid(at: offset, "the operation is not the opcode's one")
         }
-        let end = place + reader.position
+        let end = offset + reader.position
         describedAt = LogIndex(reader.remaining >= 8 ? try reader.readUInt64() : 0)
         self.operations = operations
-        bytes = body.extracting(place..<end)
+        bytes = body.extracting(offset..<end)
     }
 }

@@ -132,18 +132,18 @@ struct AdminService: Sendable {
 
     /// Replicates a command.
     ///
-    /// - Parameter places: where in the request the changes stand that the command holds; nil if the request is not a list.
-    func propose(_ command: Command, _ stack: any AdministeredStack, places: [Int]? = nil) async throws(Failure) -> Applied {
+    /// - Parameter positions: where in the request the changes stand that the command holds; nil if the request is not a list.
+    func propose(_ command: Command, _ stack: any AdministeredStack, positions: [Int]? = nil) async throws(Failure) -> Applied {
         let replica = stack.replica
         let result = await withCheckedContinuation { continuation in
             replica.propose(command.encoded()) { continuation.resume(returning: $0) }
         }
-        guard let places, case let .applied(.rejected(rejection)?, _) = result, places.indices.contains(rejection.operation) else {
+        guard let positions, case let .applied(.rejected(rejection)?, _) = result, positions.indices.contains(rejection.operation) else {
             return try applied(result)
         }
         do throws(Failure) { return try applied(result) } catch {
             var error = error
-            error.error.path = "changes[\(places[rejection.operation])]" + (rejection.path.isEmpty ? "" : "." + rejection.path)
+            error.error.path = "changes[\(positions[rejection.operation])]" + (rejection.path.isEmpty ? "" : "." + rejection.path)
             throw error
         }
     }

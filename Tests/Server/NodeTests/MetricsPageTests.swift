@@ -12,7 +12,7 @@ import Testing
 @testable import Replica
 @testable import Store
 
-/// What Prometheus is told, of figures that no node has together.
+/// What Prometheus is told, of metrics that no node has together.
 @Suite struct MetricsPageTests {
     /// A node that leads a cluster of as many members as there may be, has clients and lacks nothing.
     static func page(_ change: (inout ReplicaStatus) -> Void = { _ in }) throws -> MetricsPage {
@@ -55,14 +55,14 @@ import Testing
         let file = try TOMLFile(parsing: NodeConfigurationTests.query + NodeConfigurationTests.tls, name: "khod.toml")
         return MetricsPage(
             configuration: try NodeConfiguration(file), clusterName: "a \"b\\c\nd",
-            figures: NodeMetrics(status: status, alarms: alarms.map { ($0, $0 == "DEAF") }, deaf: [], connections: 3),
+            metrics: NodeMetrics(status: status, alarms: alarms.map { ($0, $0 == "DEAF") }, deaf: [], connections: 3),
             level: .first, leaderChanges: 2, requests: requests,
             certificateEnds: [("certificate", 2_000_000_000), ("ca", 2_100_000_000)], newestBackup: 1_900_000_000,
             process: .now(), freeBytes: 1 << 40,
             expiries: Expiries(
                 authorities: (1...9).map { .init(fingerprint: "0000000\($0)ff", start: 0, end: $0 * 1_000) },
                 clients: [("consumer", 11), ("gateway", 12), ("administrator", 13)], issuers: 14),
-            disclosures: DisclosureMetrics(figures: log, markSeconds: 17), waitingWatches: 18, changeBytes: 19,
+            disclosures: DisclosureMetrics(metrics: log, markSeconds: 17), waitingWatches: 18, changeBytes: 19,
             indexes: IndexMetrics(indexes: [index, index]))
     }
 
@@ -120,12 +120,12 @@ import Testing
 
     @Test func aNodeSaysWhyItIsNotReady() throws {
         func reasons(_ change: (inout ReplicaStatus) -> Void) throws -> [String] {
-            Readiness.reasons(try Self.page(change).figures)
+            Readiness.reasons(try Self.page(change).metrics)
         }
         #expect(try reasons { _ in } == [])
         #expect(Readiness.reasons(nil) == ["belongs to no cluster yet"])
         #expect(try reasons { $0.isDraining = true } == ["draining"])
-        var keeping = try Self.page { $0.isDraining = true }.figures
+        var keeping = try Self.page { $0.isDraining = true }.metrics
         keeping?.takesClients = true
         #expect(Readiness.reasons(keeping) == [])
         #expect(try reasons { $0.raft.id = NodeID(99) } == ["not a member"])

@@ -9,7 +9,7 @@ import Wire
 /// Writes and lists the audit lines of requests. A line takes members by their names, whatever the method: a request
 /// that is malformed, or of an unknown method, gets a line too.
 extension AdminService {
-    /// A page of the acts that this node has answered. Works without a quorum.
+    /// A page of the commands that this node has answered. Works without a quorum.
     func acts(_ request: AuditRequest, _ caller: AdminCaller) async throws(Failure) -> AuditPage {
         let stack = try stack()
         await barrierIfPossible(stack)
@@ -90,7 +90,7 @@ extension AdminService {
         let lines = all.filter { !$0.isKept }
         guard !lines.isEmpty else { return nil }
         let texts = lines.prefix(changesMax).map { line -> String in
-            // Other details may be what people wrote, which has no place in the file.
+            // Other details may be what people wrote, which does not belong in the file.
             let detail = line.effect == CatalogueDifference.Effect.losesData.rawValue ? line.detail : ""
             return [line.kind, line.code, line.change, line.effect, detail].filter { !$0.isEmpty }.joined(
                 separator: " ")

@@ -34,7 +34,8 @@ extension AdminService {
         }
     }
 
-    /// Those of clients that end within 30 days, and did not more than 30 days ago: release 0.3.0 of `kho` reads them.
+    /// The clients' certificates that expire within 30 days, or did so in the last 30. Release 0.3.0 of `kho` reads
+    /// them.
     static func endingCertificates(_ stack: any AdministeredStack, now: Int64 = WallClock.now()) -> [ClientCertificate]
     {
         (stack.query?.certificateEnds.all() ?? [])

@@ -5,16 +5,16 @@ import Core
 import Store
 import Threads
 
-/// Changes of the catalogue. A node first makes them on a copy: so it can say what they do, and what they ask of the records
-/// that are there, before anything is decided.
+/// Changes of the catalogue. A node first makes them on a copy: so it can say what they do, and what they ask of the
+/// records that are there, before anything is decided.
 extension AdminService {
     /// What a request asks for, and what it would do as the catalogue is now.
     private struct Plan {
-        /// The log as of which it was looked at.
+        /// The log index of the state that the plan was made from.
         var index = LogIndex(0)
         var level = Level.first
         var actor = PrincipalID(0)
-        /// One for each change that was asked for, in order.
+        /// One step for each change that was asked for, in order.
         var steps: [Step] = []
 
         struct Step {
@@ -36,8 +36,8 @@ extension AdminService {
             throw Failure(.invalidRequest, path: "changes", "expected 1 to \(Limits.catalogueChanges) changes")
         }
         var changes: [CatalogueChange] = []
-        for (place, one) in request.changes.enumerated() {
-            changes.append(try catalogueChange(one, path: "changes[\(place)]."))
+        for (position, one) in request.changes.enumerated() {
+            changes.append(try catalogueChange(one, path: "changes[\(position)]."))
         }
         return try await carryOut(changes, isDryRun: request.isDryRun, caller)
     }
@@ -74,7 +74,7 @@ extension AdminService {
         var index: Int64?
         if !isDryRun {
             index = try await propose(plan, stack)
-            try await lookAgain(&plan, stack)
+            try await recheck(&plan, stack)
         }
         return answer(plan, index, stack, isDryRun: isDryRun)
     }
@@ -88,7 +88,7 @@ extension AdminService {
         var plan = Plan(
             index: state.position.index, level: catalogue.level, actor: try administrator(caller, catalogue).id)
         var changed = catalogue
-        for (place, change) in changes.enumerated() {
+        for (position, change) in changes.enumerated() {
             let before = changed
             do throws(CatalogueError) {
                 try changed.expectSubject(of: change)
@@ -103,30 +103,30 @@ extension AdminService {
                     .init(
                         change: change, whole: whole, result: result, difference: difference, dataset: old?.id,
                         buildsUniqueIndex: added?.contains { $0.uniqueColumns > 0 } == true))
-            } catch { throw Self.refused(place, error.path, error.message) }
-            try expectEmpty(plan.steps[place], at: place, stack)
+            } catch { throw Self.refused(position, error.path, error.message) }
+            try expectEmpty(plan.steps[position], at: position, stack)
         }
         guard !changed.isRevoked(caller.name, issuedAt: caller.issuedAt) else {
             throw Failure(
                 .refused, "this would revoke the certificate that you use; take its successor for this command")
         }
-        for place in plan.steps.indices {
-            plan.steps[place].difference.nameStoppedWriters(from: catalogue, to: changed, at: state.time)
+        for position in plan.steps.indices {
+            plan.steps[position].difference.nameStoppedWriters(from: catalogue, to: changed, at: state.time)
         }
         return plan
     }
 
     /// A dataset is deleted when it has no records. The state machine checks that too, but no dry run gets there.
-    private func expectEmpty(_ step: Plan.Step, at place: Int, _ stack: any AdministeredStack) throws(Failure) {
+    private func expectEmpty(_ step: Plan.Step, at position: Int, _ stack: any AdministeredStack) throws(Failure) {
         guard step.result.effect == .deleted, let dataset = step.dataset else { return }
         let count = try view(stack) { view throws(StoreError) in try view.figures(of: dataset).records }
         guard count > 0 else { return }
         let text = "it has \(count) records, which its owner deletes first"
-        throw Self.refused(place, "code", "\(text); kho delete \(step.result.code) --all --dry-run")
+        throw Self.refused(position, "code", "\(text); kho delete \(step.result.code) --all --dry-run")
     }
 
-    /// A revocation cannot be taken back, so it must neither bar certificates that are still to be issued, nor a node that has
-    /// no later one.
+    /// A revocation cannot be taken back, so it must neither bar certificates that are still to be issued, nor a node
+    /// that has no later one.
     private func expectHarmless(
         _ result: CatalogueResult, _ catalogue: Catalogue, _ stack: any AdministeredStack
     ) throws(CatalogueError) {
@@ -148,44 +148,44 @@ extension AdminService {
             message: "\(name) still uses an older certificate, and would be cut off; copy the new one there")
     }
 
-    private static func refused(_ place: Int, _ path: String, _ text: String) -> Failure {
-        Failure(.refused, path: "changes[\(place)]" + (path.isEmpty ? "" : "." + path), text)
+    private static func refused(_ position: Int, _ path: String, _ text: String) -> Failure {
+        Failure(.refused, path: "changes[\(position)]" + (path.isEmpty ? "" : "." + path), text)
     }
 
     // MARK: Records
 
-    /// Asks the records what the changes do to them. Throws if they break a new rule: no export of such a dataset could be
-    /// imported again.
+    /// Asks the records what the changes do to them. Throws if they break a new rule: no export of such a dataset could
+    /// be imported again.
     private func ask(_ plan: inout Plan, _ stack: any AdministeredStack) async throws(Failure) {
-        for place in plan.steps.indices {
-            guard let asked = try await answers(to: plan.steps[place], writtenAfter: LogIndex(0), stack) else {
+        for position in plan.steps.indices {
+            guard let asked = try await answers(to: plan.steps[position], writtenAfter: LogIndex(0), stack) else {
                 continue
             }
-            let difference = plan.steps[place].difference
+            let difference = plan.steps[position].difference
             for (question, count) in zip(asked.questions, asked.counts) where count > 0 {
                 switch question {
                 case let .hasValue(field):
                     guard let number = difference.removed.firstIndex(of: field) else { continue }
                     let lines = difference.lines.indices.filter { difference.lines[$0].effect == .losesData }
-                    plan.steps[place].difference.lines[lines[number]].detail =
+                    plan.steps[position].difference.lines[lines[number]].detail =
                         "\(Self.records(count)) \(count == 1 ? "has" : "have") a value"
                 case .hasNone, .isNotListed:
-                    throw Self.refused(place, "fields", Self.broken(question, count, plan.steps[place]))
+                    throw Self.refused(position, "fields", Self.broken(question, count, plan.steps[position]))
                 }
             }
         }
     }
 
-    /// Names what was written against a new rule while it was being decided.
-    private func lookAgain(_ plan: inout Plan, _ stack: any AdministeredStack) async throws(Failure) {
-        for place in plan.steps.indices where !plan.steps[place].difference.newRules.isEmpty {
-            guard let asked = try await answers(to: plan.steps[place], writtenAfter: plan.index, stack) else {
+    /// Reports records that broke a new rule while the change was being committed.
+    private func recheck(_ plan: inout Plan, _ stack: any AdministeredStack) async throws(Failure) {
+        for position in plan.steps.indices where !plan.steps[position].difference.newRules.isEmpty {
+            guard let asked = try await answers(to: plan.steps[position], writtenAfter: plan.index, stack) else {
                 continue
             }
             for (question, count) in zip(asked.questions, asked.counts) where count > 0 {
                 if case .hasValue = question { continue }
-                let reason = Self.broken(question, count, plan.steps[place]) + "; written during the change"
-                plan.steps[place].result.notes.append(CatalogueNote(kept: "records", reason: reason))
+                let reason = Self.broken(question, count, plan.steps[position]) + "; written during the change"
+                plan.steps[position].result.notes.append(CatalogueNote(kept: "records", reason: reason))
             }
         }
     }
@@ -233,14 +233,14 @@ extension AdminService {
         guard !differing.isEmpty else { return nil }
         if plan.level >= .completedDocuments {
             let changes = differing.map { plan.steps[$0].change }
-            return try await propose(.catalogueChanges(changes, actor: plan.actor), stack, places: differing).index
+            return try await propose(.catalogueChanges(changes, actor: plan.actor), stack, positions: differing).index
         }
         // At the first level each change is an entry of its own, with a whole document.
         var index: Int64?
-        for place in differing {
-            guard let whole = plan.steps[place].whole else { continue }
+        for position in differing {
+            guard let whole = plan.steps[position].whole else { continue }
             let command = Command.catalogue(.init(actor: plan.actor, change: whole))
-            index = try await propose(command, stack, places: [place]).index
+            index = try await propose(command, stack, positions: [position]).index
         }
         return index
     }
@@ -251,7 +251,7 @@ extension AdminService {
         for step in plan.steps {
             var warnings = step.result.notes.map(\.text)
             if step.change.kind == .agreement, !isDryRun, [.apply, .approve].contains(step.change.verb) {
-                // It is applied: what goes wrong with looking must not say otherwise.
+                // The change is applied, so a failure of this check must not fail the request.
                 warnings +=
                     (try? view(stack) { view throws(StoreError) in view.warnings(about: step.result.code) }) ?? []
             }

@@ -32,8 +32,8 @@ extension AdminService {
             let found = try await inventory(of: LogQuery().days, stack)
             let verification = LogVerification.of(
                 found.folder.without(found.copied), keptFrom: found.keptFrom, isCopy: false, expiredLogs: found.expired
-            ) { log, place in
-                (try? storedMarks(of: log, after: place, stack))?.map { KeptMark($0) }
+            ) { log, position in
+                (try? storedMarks(of: log, after: position, stack))?.map { KeptMark($0) }
             }
             return DisclosureJob.Course(verification, logs: found.logs)
         }
@@ -78,7 +78,7 @@ extension AdminService {
         return page
     }
 
-    /// Does now what the node does every ten minutes.
+    /// Writes the counts and marks the log now, as the node does every ten minutes.
     func markNow(_ request: NoBody, _ caller: AdminCaller) async throws(Failure) -> MarkAnswer {
         MarkAnswer(
             isMarked: try await loggingStack(for: caller, needsQuorum: false).markDisclosuresNow(within: .seconds(5)))
@@ -130,9 +130,9 @@ extension AdminService {
         return stack
     }
 
-    private func piece(_ place: JobPosition, _ caller: AdminCaller) async throws(Failure) -> LogPiece {
+    private func piece(_ position: JobPosition, _ caller: AdminCaller) async throws(Failure) -> LogPiece {
         try authorise(caller, try stack())
-        return try await disclosureJob.piece(place, for: caller.description)
+        return try await disclosureJob.piece(position, for: caller.description)
     }
 
     /// Files that were marked on earlier days may have been removed.
@@ -142,9 +142,9 @@ extension AdminService {
     }
 
     private func storedMarks(
-        of log: UInt64, after place: DisclosureMark.Position, _ stack: any AdministeredStack
+        of log: UInt64, after position: DisclosureMark.Position, _ stack: any AdministeredStack
     ) throws(Failure) -> [StoredMark] {
-        try view(stack) { view throws(StoreError) in try view.marks(ofLog: log, after: place, max: 1_000) }
+        try view(stack) { view throws(StoreError) in try view.marks(ofLog: log, after: position, max: 1_000) }
     }
 
     /// The files that the node has, and those that must exist somewhere by the marks of these days.
@@ -167,7 +167,7 @@ extension AdminService {
         try await Blocking.run { Result { () throws(Failure) in try takeInventory(of: days, stack) } }.get()
     }
 
-    /// Marks first: the file of a mark exists before it.
+    /// Reads the marks before the folder, since the file of a mark exists before the mark.
     private func takeInventory(of days: ClosedRange<LocalDay>, _ stack: any AdministeredStack) throws(Failure)
         -> Inventory
     {
@@ -218,6 +218,6 @@ extension AdminService {
 }
 
 extension AdminCaller {
-    /// As the disclosure log names it.
+    /// The caller as the disclosure log names it.
     fileprivate var principal: String { "\(name.role)/\(agency)/\(system)" }
 }

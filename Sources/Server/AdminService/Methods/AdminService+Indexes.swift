@@ -5,7 +5,7 @@ import Core
 import QueryService
 import Store
 
-/// What administrators are told of indexes: definitions, numbers and shapes of questions, but no key and no value.
+/// What administrators are told of indexes: definitions, numbers and shapes of queries, but no key and no value.
 extension AdminService {
     /// The indexes in this node's state. Works without a quorum.
     func listIndexes(_ request: IndexListRequest, _ caller: AdminCaller) async throws(Failure) -> [IndexStatistics] {
@@ -20,11 +20,11 @@ extension AdminService {
             listed = all.filter { $0.dataset.utf8.elementsEqual(dataset.code.utf8) }
         }
         guard let uses = await stack.query?.indexUses() else { return listed }
-        for place in listed.indices { listed[place].uses = Int64(clamping: uses[UInt32(listed[place].number)] ?? 0) }
+        for row in listed.indices { listed[row].uses = Int64(clamping: uses[UInt32(listed[row].number)] ?? 0) }
         return listed
     }
 
-    /// Which indexes a principal's question may use, and why not the others.
+    /// Which indexes a principal's query may use, and why not the others.
     func explainQuestion(_ request: IndexQuestion, _ caller: AdminCaller) async throws(Failure) -> IndexExplanation {
         let stack = try stack()
         try await barrier(stack)
@@ -42,7 +42,7 @@ extension AdminService {
         return try Self.answer(from: document)
     }
 
-    /// The questions that this node has answered without an index, but for those that have got theirs since.
+    /// The queries that this node has answered without an index, but for those that have got theirs since.
     func costlyQuestions(_: NoBody, _ caller: AdminCaller) async throws(Failure) -> [CostlyQuestion] {
         let stack = try stack()
         await barrierIfPossible(stack)

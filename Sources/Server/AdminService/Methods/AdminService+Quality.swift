@@ -54,7 +54,8 @@ extension AdminService {
         return quality
     }
 
-    /// Only what the owner can state at this level, and a licence only for open data.
+    /// Lists the missing members of `about`: only what the owner can state at this level, and a licence only for open
+    /// data.
     private static func lacks(of dataset: Dataset, at level: Level) -> [String] {
         guard level.knowsAbout else { return [] }
         let about = dataset.about ?? AboutDataset()

@@ -5,9 +5,9 @@ import NodeFiles
 import Threads
 
 extension AdminService {
-    /// Ends this node in order, so that its service manager starts it again. Refused where nobody would, or where
-    /// the start would fail. Answers once the state here is as new as the question, so that a dry run also tells whether
-    /// the node can answer clients.
+    /// Stops this node in order, so that its service manager starts it again. Refused without a service manager, or if
+    /// the start would fail. It answers after a read barrier, so a dry run also tells whether the node can answer
+    /// clients.
     func restart(_ request: RestartRequest, _ caller: AdminCaller) async throws(Failure) -> RestartAnswer {
         let stack = try stack()
         try await barrier(stack)
@@ -23,7 +23,7 @@ extension AdminService {
             throw Failure(.refused, path: RestartRequest.startCheckPath, "it would not start again: \(obstacle)")
         }
         try restartReservation.admit(request, at: .now())
-        // Requests under way, this one among them, are answered before the end.
+        // Requests in flight, this one among them, are answered before the end.
         if !request.isDryRun { kill(getpid(), SIGTERM) }
         return RestartAnswer(name: runtime.identity.name, starts: Int64(clamping: runtime.identity.starts))
     }

@@ -4,17 +4,17 @@ import Synchronization
 
 /// Who is about to restart this node. It keeps two commands from stopping two voters at the same time.
 ///
-/// A command reserves its voter, then looks at all the others, then orders the restart. Of two commands, the one that
+/// A command reserves its voter, then polls all the others, then orders the restart. Of two commands, the one that
 /// reserves later sees the other's voter reserved, down or restarted, whatever the number of voters. A reservation
-/// expires, so that a command that dies blocks nobody; the order is refused then, because its look no longer counts.
+/// expires, so that a command that dies blocks nobody; the order is refused then, because its poll is out of date.
 final class RestartReservation: Sendable {
-    /// Milliseconds that a reservation holds: several times what a look at the cluster takes at most.
+    /// Milliseconds that a reservation holds: several times what a poll of the cluster takes at most.
     static let milliseconds: UInt64 = 15_000
 
     private enum State {
         case free
         case reserved(Int64, until: MonotonicTime)
-        /// Until the process ends, however long that takes.
+        /// An order holds until the process ends, however long that takes.
         case ordered
 
         func at(_ now: MonotonicTime) -> State {

@@ -17,7 +17,7 @@ final class QueryAudit: Sendable {
     private let clock: @Sendable () -> MonotonicTime
     private let state = Mutex(State())
 
-    /// - Parameter loop: has an eye on what is due.
+    /// - Parameter loop: runs the timer that writes the counts.
     init(
         _ audit: AuditFile, loop: any EventLoop,
         clock: @escaping @Sendable () -> MonotonicTime = { MonotonicTime.now() }
@@ -27,11 +27,11 @@ final class QueryAudit: Sendable {
         self.clock = clock
     }
 
-    /// From any thread; does not wait.
+    /// Writes or counts an event. Any thread may call it; it does not wait.
     func take(_ event: QueryEvent) { if count(event) { write(event, count: nil) } }
 
-    /// Returns when the event is counted, or its line is on the disk. False if that is not sure. A change of the catalogue
-    /// always gets a line of its own.
+    /// Returns when the event is counted, or its line is on the disk. False if that is not sure. A change of the
+    /// catalogue always gets a line of its own.
     func takeDurably(_ event: QueryEvent) async -> Bool {
         guard event.isChange || count(event) else { return true }
         let (name, members) = event.line
@@ -85,7 +85,7 @@ extension QueryEvent {
 
     fileprivate var isChange: Bool { if case .stewardship(let line) = self { line.index != nil } else { false } }
 
-    /// With the members of an `administration` line, so that `AuditAct` reads both.
+    /// The line's members. They are those of an `administration` line, so that `AuditAct` reads both.
     private static func members(of line: StewardLine) -> [(String, Document)] {
         var members: [(String, Document)] = [("principal", .string(line.principal))]
         members += member("gateway", line.gateway) + member("endUser", line.endUser)

@@ -5,12 +5,13 @@ import Tokens
 /// Tokens that were refused lately, counted by issuer and rule. A pure value: the time is a parameter.
 struct RefusedTokens {
     struct Row: Equatable {
-        /// Whose they claimed to be; nil: nobody's who is registered.
+        /// The issuer that the tokens name; nil if it is not registered.
         var issuer: String?
         var rule: TokenRule
         var count: Int
 
-        /// Whether it is an alarm: no registered key has signed them, so the issuer uses another one or its own has ended.
+        /// Whether it is an alarm: no registered key has signed them, so the issuer uses another one or its own has
+        /// ended.
         var isAlarm: Bool { rule == .signature }
     }
 
@@ -19,7 +20,7 @@ struct RefusedTokens {
         let rule: TokenRule
     }
 
-    /// After so long without another one they are forgotten, so that one false token is no lasting alarm.
+    /// How long a count outlives its last refusal, so that one false token is no lasting alarm.
     static let milliseconds = 600_000.0
     /// There are few issuers, and six rules.
     private var counts: [Key: (count: Int, last: MonotonicTime)] = [:]
@@ -35,7 +36,7 @@ struct RefusedTokens {
         counts = counts.filter { now.milliseconds(since: $0.value.last) < Self.milliseconds }
     }
 
-    /// By issuer and rule.
+    /// Returns the counts, ordered by issuer and rule.
     mutating func rows(now: MonotonicTime) -> [Row] {
         forget(now)
         return counts.map { Row(issuer: $0.issuer, rule: $0.rule, count: $1.count) }

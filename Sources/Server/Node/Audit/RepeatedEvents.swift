@@ -2,14 +2,14 @@ import Core
 import QueryService
 import Wire
 
-/// Which events of the query service become a line of the audit file at once, and which are only counted: the same refusal
-/// of the same caller, over and over. A pure value: the time is a parameter.
+/// Which events of the query service become a line of the audit file at once, and which are only counted: the same
+/// refusal of the same caller, over and over. A pure value: the time is a parameter.
 ///
 /// The first is a line. Those that follow are counted, and become one line a minute, as long as there are any.
 struct RepeatedEvents {
     /// A line that says how often an event was repeated.
     struct Line: Equatable {
-        /// As it came last.
+        /// The latest occurrence of the event.
         var event: QueryEvent
         var count: Int
     }
@@ -24,7 +24,7 @@ struct RepeatedEvents {
     /// Different events of one caller that are told apart at a time. A caller may ask for any number of datasets.
     static let runsMax = 100
 
-    /// By caller, and then by the event's essence. The key nil is for what goes beyond `runsMax`.
+    /// The counts by caller, and then by the event's essence. The key nil is for what goes beyond `runsMax`.
     private var runs: [String: [QueryEvent?: Run]] = [:]
 
     /// Nothing is counted that may become a line later.
@@ -45,8 +45,8 @@ struct RepeatedEvents {
         return false
     }
 
-    /// The lines that are due: of what was repeated for a minute, or, at the end, of everything. What was not repeated in its
-    /// minute is forgotten, so the next one is a line again.
+    /// The lines that are due: of what was repeated for a minute, or, at the end, of everything. What was not repeated
+    /// in its minute is forgotten, so the next one is a line again.
     mutating func due(now: MonotonicTime, isEnd: Bool = false) -> [Line] {
         var lines: [Line] = []
         for (caller, ofCaller) in runs {
@@ -73,7 +73,7 @@ extension QueryEvent {
         }
     }
 
-    /// Without where it came from, and without purpose and case, which may be others each time.
+    /// The event without its origin, purpose and case, which may differ each time.
     fileprivate var essence: QueryEvent {
         switch self {
         case let .denied(principal, gateway, operation, dataset, context, _):

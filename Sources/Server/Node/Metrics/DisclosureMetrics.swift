@@ -4,7 +4,7 @@ import Store
 
 /// What Prometheus reads about a node's disclosure log.
 struct DisclosureMetrics {
-    var figures: DisclosureLog.Metrics
+    var metrics: DisclosureLog.Metrics
     /// When the cluster took the log's last mark, in seconds since 1970.
     var markSeconds: Int64?
 
@@ -13,16 +13,16 @@ struct DisclosureMetrics {
             try? stack.store.withReadView { view throws(StoreError) in try view.lastMark(ofLog: log) }
         }
         return DisclosureMetrics(
-            figures: stack.disclosures.metrics, markSeconds: last.map { $0.time.milliseconds / 1_000 })
+            metrics: stack.disclosures.metrics, markSeconds: last.map { $0.time.milliseconds / 1_000 })
     }
 
     func add(to page: inout MetricsText) {
         page.add(
             "kho_disclosed_records_total", .counter, "Records with personal data that were logged as shown.",
-            figures.records)
+            metrics.records)
         page.add(
-            "kho_disclosure_sync_seconds", "How long the disk took to sync the disclosure log.", [([], figures.syncs)])
-        if let free = figures.freeBytes {
+            "kho_disclosure_sync_seconds", "How long the disk took to sync the disclosure log.", [([], metrics.syncs)])
+        if let free = metrics.freeBytes {
             page.add("kho_disclosure_free_bytes", .gauge, "Free bytes of the disk of the disclosure log.", free)
         }
         if let markSeconds {

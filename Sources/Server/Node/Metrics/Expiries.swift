@@ -9,7 +9,7 @@ import Store
 
 /// What expires besides the node's own certificate, without the name of any agency, system or issuer.
 struct Expiries {
-    /// Those that the node trusts.
+    /// The authorities that the node trusts.
     var authorities: [NodeDescription.Authority] = []
     /// For each role that has connected: when the first principal's newest certificate expires, in seconds since 1970.
     var clients: [(role: String, seconds: Int64)] = []

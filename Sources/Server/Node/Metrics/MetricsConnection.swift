@@ -2,28 +2,28 @@ import Core
 import NIOCore
 import NIOHTTP1
 
-/// What a path is answered.
+/// The response to a request.
 struct MetricsAnswer: Sendable {
     var status = HTTPResponseStatus.ok
     var contentType = "text/plain; charset=utf-8"
     var body: String
 }
 
-/// A connection for metrics and probes: one request, its answer, and the end, all within five seconds. Used on its event
-/// loop only.
+/// A connection for metrics and probes: one request, its answer, and the end, all within five seconds. Used on its
+/// event loop only.
 final class MetricsConnection: ChannelInboundHandler {
     typealias InboundIn = HTTPServerRequestPart
     typealias OutboundOut = HTTPServerResponsePart
 
-    /// For a path; nil if there is nothing.
+    /// Returns the response for a path, or nil if the path is unknown.
     typealias Source = @Sendable (_ path: String) async -> MetricsAnswer?
 
     private enum Phase {
         /// No request is there, or not its whole head.
         case idle
-        /// Somebody works on the answer.
+        /// The response is being prepared.
         case answering
-        /// The answer goes out. What comes is not looked at.
+        /// The response is being sent. Further input is ignored.
         case closing
     }
 
@@ -65,7 +65,8 @@ final class MetricsConnection: ChannelInboundHandler {
         }
     }
 
-    /// Without the query, and without the scheme and host of a target in absolute form (RFC 9112, 3.2.2).
+    /// Returns the path without the query, and without the scheme and host of a target in absolute form (RFC 9112,
+    /// 3.2.2).
     private static func path(of head: HTTPRequestHead) -> String {
         var path = head.uri.prefix { $0 != "?" }
         if path.hasPrefix("http://") { path = path.dropFirst("http://".count).drop { $0 != "/" } }
@@ -121,7 +122,7 @@ final class MetricsConnection: ChannelInboundHandler {
     }
 }
 
-/// Stands before the decoder, which has larger bounds.
+/// Limits a request's size ahead of the decoder, whose own limits are larger.
 final class RequestSizeLimit: ChannelInboundHandler {
     typealias InboundIn = ByteBuffer
     typealias InboundOut = ByteBuffer

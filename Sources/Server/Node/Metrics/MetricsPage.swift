@@ -8,32 +8,32 @@ import Reads
 struct MetricsPage {
     let configuration: NodeConfiguration
     let clusterName: String
-    /// Nil before the node belongs to a cluster.
-    let figures: NodeMetrics?
+    /// The replica's metrics; nil before the node belongs to a cluster.
+    let metrics: NodeMetrics?
     let level: Level?
     let leaderChanges: Int
-    /// Nil on a storage node.
+    /// The counts of clients' requests; nil on a storage node.
     let requests: RequestMetrics?
-    /// Seconds since 1970 at which files are worth nothing any more, by their keys in `[tls]`.
+    /// When the certificates expire, in seconds since 1970, by their keys in `[tls]`.
     let certificateEnds: [(file: String, seconds: Int64)]
-    /// Seconds since 1970.
+    /// The time of the newest backup, in seconds since 1970.
     let newestBackup: Int64?
     let process: ProcessMetrics
     let freeBytes: Int?
     var expiries = Expiries()
-    /// Nil before the node belongs to a cluster.
+    /// The disclosure log's metrics; nil before the node belongs to a cluster.
     var disclosures: DisclosureMetrics?
     /// WATCH requests that wait for a change.
     var waitingWatches = 0
     /// Bytes of the state that stored changes take. Nil if the node has no state to read.
     var changeBytes: Int?
-    /// Nil if the node has no state to read.
+    /// The indexes' metrics; nil if the node has no state to read.
     var indexes: IndexMetrics?
 
     var text: String {
         var page = MetricsText()
         addNode(to: &page)
-        if let figures { addReplica(figures, to: &page) }
+        if let metrics { addReplica(metrics, to: &page) }
         if let requests { addClients(requests, to: &page) }
         addFiles(to: &page)
         expiries.add(to: &page)
@@ -51,11 +51,11 @@ struct MetricsPage {
         page.add("kho_info", .gauge, "1, with the node's name, role and version.", [(labels, 1)])
         page.add(
             "kho_ready", .gauge, "Whether the node does its work (1), or /readyz says why not (0).",
-            Readiness.reasons(figures).isEmpty ? 1 : 0)
+            Readiness.reasons(metrics).isEmpty ? 1 : 0)
     }
 
-    private func addReplica(_ figures: NodeMetrics, to page: inout MetricsText) {
-        let status = figures.status
+    private func addReplica(_ metrics: NodeMetrics, to page: inout MetricsText) {
+        let status = metrics.status
         if let level {
             page.add("kho_level", .gauge, "The cluster's level, as this node has it.", Int(level.rawValue))
         }
@@ -65,7 +65,7 @@ struct MetricsPage {
             "Elections that this node has learnt of, its first leader included. It looks once a second.", leaderChanges)
         page.add(
             "kho_alarm", .gauge, "Whether the node raises the alarm (1).",
-            figures.alarms.map { ([("alarm", $0.name)], $0.isRaised ? 1 : 0) })
+            metrics.alarms.map { ([("alarm", $0.name)], $0.isRaised ? 1 : 0) })
         page.add(
             "kho_log_index", .gauge,
             "The last entry of the log that is written, committed and applied, as this node knows.",
@@ -117,7 +117,7 @@ struct MetricsPage {
                 ([("kind", "write")], requests.writes),
             ])
         page.add("kho_watches_waiting", .gauge, "WATCH requests that wait for a change.", waitingWatches)
-        page.add("kho_connections", .gauge, "Connections of clients.", figures?.connections ?? 0)
+        page.add("kho_connections", .gauge, "Connections of clients.", metrics?.connections ?? 0)
         page.add(
             "kho_connections_limit", .gauge, "Connections of clients that the node takes.",
             configuration.bounds.connections)

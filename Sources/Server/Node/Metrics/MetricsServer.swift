@@ -17,8 +17,8 @@ final class MetricsServer: Sendable {
 
     private let open = Mutex<Open?>(nil)
 
-    /// Listens where the configuration says, or else on this machine at the port after the administrators'. Only where the
-    /// configuration says it, a port that is taken is an error.
+    /// Listens on the configured address, or else on loopback at the administration port plus one. A port in use is an
+    /// error only if it was configured.
     func start(_ runtime: NodeRuntime) async throws(NodeError) {
         let configuration = runtime.configuration
         guard let address = configuration.metricsAddress else {

@@ -5,7 +5,7 @@ import NodeFiles
 import Prometheus
 import Store
 
-/// What the port for metrics and probes has to say.
+/// Answers the requests of the port for metrics and probes.
 struct MetricsSource: Sendable {
     let runtime: NodeRuntime
 
@@ -15,7 +15,7 @@ struct MetricsSource: Sendable {
             await runtime.loops.answer()
             return MetricsAnswer(body: "live\n")
         case "/readyz":
-            let reasons = Readiness.reasons(await figures())
+            let reasons = Readiness.reasons(await metrics())
             guard !reasons.isEmpty else { return MetricsAnswer(body: "ready\n") }
             return MetricsAnswer(status: .serviceUnavailable, body: reasons.joined(separator: "\n") + "\n")
         case "/metrics": return MetricsAnswer(contentType: MetricsText.contentType, body: await page().text)
@@ -23,7 +23,7 @@ struct MetricsSource: Sendable {
         }
     }
 
-    private func figures() async -> NodeMetrics? {
+    private func metrics() async -> NodeMetrics? {
         guard let stack = runtime.stack else { return nil }
         return await NodeMetrics.take(stack, runtime)
     }
@@ -31,7 +31,7 @@ struct MetricsSource: Sendable {
     func page() async -> MetricsPage {
         let stack = runtime.stack, tls = runtime.tls.current
         return MetricsPage(
-            configuration: runtime.configuration, clusterName: runtime.identity.clusterName, figures: await figures(),
+            configuration: runtime.configuration, clusterName: runtime.identity.clusterName, metrics: await metrics(),
             level: stack?.store.level, leaderChanges: runtime.monitor.leaderChanges,
             requests: await stack?.query?.requests(),
             certificateEnds: [("certificate", tls.notAfter), ("ca", tls.authorityEnd)],

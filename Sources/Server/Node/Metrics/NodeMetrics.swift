@@ -6,7 +6,7 @@ import Replica
 /// What a node that belongs to a cluster says of itself at a moment: to administrators, and as metrics.
 struct NodeMetrics {
     let status: ReplicaStatus
-    /// All that there are, in their order, and whether the node raises them.
+    /// All alarms, in their order, and whether the node raises them.
     let alarms: [(name: String, isRaised: Bool)]
     /// Members that have not answered this node, which leads, for 10 s.
     let deaf: [NodeID]

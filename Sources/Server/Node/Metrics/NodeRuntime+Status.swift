@@ -55,7 +55,7 @@ extension NodeRuntime {
 }
 
 extension NodeStatus.Replica {
-    /// With the members that the node's metrics hold.
+    /// Fills in the members that the node's metrics hold.
     fileprivate init(_ metrics: NodeMetrics) {
         let status = metrics.status
         self.init()

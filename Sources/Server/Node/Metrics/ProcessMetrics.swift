@@ -8,7 +8,7 @@ struct ProcessMetrics {
     var virtualBytes = 0
     var openDescriptors = 0
     var descriptorsMax = 0
-    /// Since 1970.
+    /// When the process started, in seconds since 1970.
     var startSeconds = 0.0
 
     /// When the machine started, since 1970. By the clocks, since khod.service hides `/proc/stat`. Taken once, since
@@ -16,24 +16,24 @@ struct ProcessMetrics {
     private static let bootSeconds = Double(
         (WallClock.now() - Int64(MonotonicTime.now().nanoseconds / 1_000_000)) / 1_000)
 
-    /// Blocks for some microseconds, longer with thousands of connections.
+    /// Reads the metrics, which blocks for some microseconds, longer with thousands of connections.
     static func now() -> ProcessMetrics {
-        var figures = ProcessMetrics()
+        var metrics = ProcessMetrics()
         let ticks = Double(max(1, sysconf(Int32(_SC_CLK_TCK)))), page = sysconf(Int32(_SC_PAGESIZE))
-        // The program's name may hold anything; the fields behind it are numbered from 3 on in proc(5).
+        // The program's name may hold anything; the fields after it are numbered from 3 on in proc(5).
         let stat = (try? FileAccess.text("/proc/self/stat")) ?? ""
         let fields = stat[(stat.lastIndex(of: ")") ?? stat.startIndex)...].split(separator: " ").dropFirst()
         func field(_ number: Int) -> Int { fields.dropFirst(number - 3).first.flatMap { Int($0) } ?? 0 }
-        figures.cpuSeconds = Double(field(14) + field(15)) / ticks
-        figures.virtualBytes = field(23)
-        figures.residentBytes = field(24) * page
-        figures.startSeconds = bootSeconds + Double(field(22)) / ticks
-        figures.openDescriptors = descriptors()
+        metrics.cpuSeconds = Double(field(14) + field(15)) / ticks
+        metrics.virtualBytes = field(23)
+        metrics.residentBytes = field(24) * page
+        metrics.startSeconds = bootSeconds + Double(field(22)) / ticks
+        metrics.openDescriptors = descriptors()
         var limit = rlimit()
         if getrlimit(__rlimit_resource_t(RLIMIT_NOFILE.rawValue), &limit) == 0 {
-            figures.descriptorsMax = Int(clamping: limit.rlim_cur)
+            metrics.descriptorsMax = Int(clamping: limit.rlim_cur)
         }
-        return figures
+        return metrics
     }
 
     private static func descriptors() -> Int {

@@ -17,7 +17,7 @@ final class DisclosureUpkeep: Sendable {
     private let tasks = Mutex<[Task<Void, Never>]>([])
     private let rounds = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
 
-    /// After an error of the disk, which a second later would be the same.
+    /// The pause after an error of the disk, which a second later would be the same.
     private static let pause = Duration.seconds(30)
 
     init(_ log: DisclosureLog, store: StateStore, replica: Replica, configuration: NodeConfiguration, logger: Logger) {
@@ -31,7 +31,7 @@ final class DisclosureUpkeep: Sendable {
         tasks.withLock { $0 = started }
     }
 
-    /// Does not wait: a replica that stops answers no proposal.
+    /// Stops the upkeep, and does not wait: a replica that stops answers no proposal.
     func stop() { for task in tasks.withLock({ $0 }) { task.cancel() } }
 
     /// Has the log write its counts, and waits until the state here has all its marks. False if that takes longer.

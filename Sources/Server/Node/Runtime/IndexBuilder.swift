@@ -14,12 +14,12 @@ final class IndexBuilder: Sendable {
     private let loops: [any EventLoop]
     private let task = Mutex<Task<Void, Never>?>(nil)
 
-    /// Between two looks at the state, where there is nothing to do or a step was refused.
+    /// The pause between two polls of the state, if there is nothing to do or a step was refused.
     private static let pause = Duration.milliseconds(100)
-    /// Steps, and samples of the reads, between two looks at the state. Steps after the last one do nothing.
+    /// Steps, and samples of the reads, between two polls of the state. Steps after the last one do nothing.
     private static let roundSteps = 8, roundSamples = 20
 
-    /// - Parameter loops: those of `query`.
+    /// - Parameter loops: the event loops of `query`.
     init(store: StateStore, replica: Replica, query: QueryServer?, loops: [any EventLoop]) {
         (self.store, self.replica, self.query, self.loops) = (store, replica, query, loops)
     }
@@ -51,7 +51,7 @@ final class IndexBuilder: Sendable {
         }
     }
 
-    /// - Parameter idleAt: the policy index of the last look that found nothing. Only the catalogue makes work.
+    /// - Parameter idleAt: the policy index of the last poll that found nothing. Only the catalogue makes work.
     private func hasWork(idleAt: inout LogIndex?) -> Bool {
         guard !replica.isDamaged, store.applied.policyIndex != idleAt else { return false }
         let found = try? store.withReadView { view throws(StoreError) in
@@ -62,7 +62,7 @@ final class IndexBuilder: Sendable {
         return found.work != nil
     }
 
-    /// False if there is nothing that may be done now, or a step was not applied.
+    /// Proposes a round of steps. Returns false if there is nothing that may be done now, or a step was not applied.
     private func proposeRound() async -> Bool {
         let status: ReplicaStatus = await withCheckedContinuation { continuation in
             replica.status { continuation.resume(returning: $0) }

@@ -1,7 +1,7 @@
 import Core
 import Raft
 
-/// What changes from one look at the replica to the next: who leads and, on the leader, which members answer it.
+/// What changes from one status of the replica to the next: who leads and, on the leader, which members answer it.
 struct MemberWatch {
     enum Event: Equatable {
         case elected(NodeID, Term)
@@ -18,7 +18,7 @@ struct MemberWatch {
 
     private var leader = NodeID.none
     private var term = Term(0)
-    /// Of the leader alone: when each other member was last known to answer.
+    /// When each other member was last known to answer. Only the leader keeps this.
     private var heardAt: [NodeID: MonotonicTime] = [:]
     private var lost: Set<NodeID> = []
     /// Members that have not answered this node for 10 s, ascending; empty if it does not lead.

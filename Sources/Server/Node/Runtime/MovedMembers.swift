@@ -4,10 +4,10 @@ import Replica
 
 /// Writes into the membership where members are reached now.
 ///
-/// Each node tells the others where it is reached, as its configuration says. The leader believes that of who was met
-/// there: a wrong line in a configuration changes nothing.
+/// Each node tells the others where it is reached, as its configuration says. The leader accepts an address only after
+/// it has reached the node there: a wrong line in a configuration changes nothing.
 enum MovedMembers {
-    /// One member at a time, since the membership changes by single steps; the next at the next look.
+    /// Proposes the move of at most one member, since the membership changes by single steps.
     static func write(_ status: ReplicaStatus, _ stack: ReplicaStack, _ logger: Logger) {
         let membership = status.membership, own = stack.place.node
         guard status.raft.role == .leader, !membership.isJoint else { return }

@@ -4,13 +4,13 @@ import Replica
 import Store
 import Synchronization
 
-/// Looks at the node once a second, and writes to its log what has changed.
+/// Polls the node once a second, and writes to its log what has changed.
 final class NodeMonitor: Sendable {
     private struct Seen {
         var leaderChanges = 0
         var members = MemberWatch()
         var alarms: [String] = []
-        /// Of the catalogue whose revocations were looked at last.
+        /// The policy index at which the revocations were last read.
         var policyIndex = LogIndex(0)
     }
 
@@ -19,7 +19,7 @@ final class NodeMonitor: Sendable {
     /// Set while `node.drain` keeps the client port closed.
     let sendsClientsAway = Atomic(false)
 
-    /// Goes on until `stop`, also while the node belongs to no cluster yet.
+    /// Polls until `stop`, also while the node belongs to no cluster yet.
     func start(_ runtime: NodeRuntime) {
         let task = Task { [self] in
             while !Task.isCancelled {
@@ -74,8 +74,8 @@ final class NodeMonitor: Sendable {
         }
     }
 
-    /// Tells the connections between nodes whose certificates are revoked. Clients and administrators are judged by each
-    /// snapshot that answers them.
+    /// Tells the connections between nodes whose certificates are revoked. Clients and administrators are judged by
+    /// each snapshot that answers them.
     private func takeRevocations(_ stack: ReplicaStack) {
         // An empty state that stands in for a damaged one knows of none.
         guard stack.replica.damage == nil else { return }

@@ -3,10 +3,10 @@ import Core
 import Replica
 
 extension NodeRuntime {
-    /// How long a query node waits for its first read barrier before it is called ready all the same: where no quorum is, a
-    /// service that never gets ready would only be one fault more.
+    /// How long a query node waits for its first read barrier before it is called ready all the same: where no quorum
+    /// is, a service that never gets ready would only be one fault more.
     private static let barrierMilliseconds: UInt64 = 20_000
-    /// After which a barrier that has not answered is asked for again.
+    /// How long to wait for a barrier before requesting another.
     private static let askAgainMilliseconds: UInt64 = 1_000
 
     /// Returns when the node can answer: a query node of a cluster with its first read barrier, any other node at once.
@@ -19,7 +19,7 @@ extension NodeRuntime {
         }
     }
 
-    /// For `systemctl status`.
+    /// The line for `systemctl status`.
     var statusLine: String {
         let what = "\(configuration.role.rawValue) node \(configuration.name)"
         guard identity.place != nil else { return "\(what) waits for kho init or kho member add" }

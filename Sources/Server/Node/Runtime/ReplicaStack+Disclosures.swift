@@ -8,7 +8,7 @@ import Threads
 
 /// A node's disclosure log.
 extension ReplicaStack {
-    /// Blocks on the disk.
+    /// Opens the disclosure log. Blocks on the disk.
     static func openDisclosures(
         _ configuration: NodeConfiguration, store: StateStore, audit: AuditFile, logger: Logger
     ) -> DisclosureLog {
@@ -55,7 +55,8 @@ extension ReplicaStack {
         return await disclosureUpkeep.markNow(within: limit)
     }
 
-    /// After the last answer, while the replica still runs. A mark that is not taken is made again at the next start.
+    /// Stops the log after the last answer, while the replica still runs. A mark that is not taken is made again at the
+    /// next start.
     func stopDisclosures() async {
         if replica.raftStatus.leader != .none { _ = await markDisclosuresNow(within: .seconds(1)) }
         disclosureUpkeep.stop()
@@ -64,22 +65,22 @@ extension ReplicaStack {
 
     /// Whether the node raises the alarm `DISCLOSURES`.
     var hasDisclosureAlarm: Bool {
-        let figures = disclosures.metrics
-        return store.level.logsDisclosures && (figures.trouble != nil || figures.wasBroken)
+        let metrics = disclosures.metrics
+        return store.level.logsDisclosures && (metrics.trouble != nil || metrics.wasBroken)
     }
 
     func disclosureStatus(_ configuration: NodeConfiguration) -> NodeStatus.Disclosures {
-        let figures = disclosures.metrics
+        let metrics = disclosures.metrics
         var status = NodeStatus.Disclosures()
         status.folder = configuration.disclosures.folder
-        status.trouble = figures.trouble.map(configuration.sentence)
-        status.wasBroken = figures.wasBroken
+        status.trouble = metrics.trouble.map(configuration.sentence)
+        status.wasBroken = metrics.wasBroken
         // A disk that hangs must not hold up the answer.
-        let folder = figures.trouble == .hangs ? nil : try? SystemDisk.shared.nearestFolder(to: status.folder)
+        let folder = metrics.trouble == .hangs ? nil : try? SystemDisk.shared.nearestFolder(to: status.folder)
         if let disk = folder.flatMap(DiskSpace.init(at:)) {
             (status.diskFreeBytes, status.diskBytes) = (Int64(disk.freeBytes), Int64(disk.bytes))
         }
-        status.unmarkedSeconds = figures.unmarkedSince.map { max(0, WallClock.now() - $0) / 1_000 }
+        status.unmarkedSeconds = metrics.unmarkedSince.map { max(0, WallClock.now() - $0) / 1_000 }
         return status
     }
 }

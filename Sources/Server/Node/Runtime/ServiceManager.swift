@@ -7,14 +7,14 @@ import Synchronization
 ///
 /// Messages go out in order from a queue of their own, so that nobody waits for the service manager.
 package final class ServiceManager: Sendable {
-    /// How a start goes on: it is told every 10 s, and counts for 30.
+    /// The interval at which a starting process extends its timeout by 30 s.
     private static let startingPause = DispatchTimeInterval.seconds(10)
     private static let startingMicroseconds = 30_000_000
 
     private enum Phase { case starting, ready, stopping }
 
     private let address: NotifyAddress?
-    /// -1 without an address.
+    /// The socket's descriptor; -1 without an address.
     private let socket: Int32
     private let watchdogMicroseconds: UInt64?
     private let phase = Mutex(Phase.starting)
@@ -41,7 +41,7 @@ package final class ServiceManager: Sendable {
     /// Microseconds after which a silent process is ended; nil if nobody watches.
     var watchdog: UInt64? { isThere ? watchdogMicroseconds : nil }
 
-    /// Asks for patience, as long as the start lasts.
+    /// Extends the service manager's timeout for as long as the start lasts.
     func starting() {
         guard isThere else { return }
         queue.async { [self] in
@@ -57,10 +57,10 @@ package final class ServiceManager: Sendable {
         tell("READY=1\nSTATUS=\(status)")
     }
 
-    /// Says for people how the process is.
+    /// Sets the status line that `systemctl status` shows.
     func show(_ status: String) { tell("STATUS=\(status)") }
 
-    /// Files are read again. A process that starts says nothing of it: the answer would end its start.
+    /// Reports that a reload begins. A starting process does not, since the end of the reload would end its start.
     func reloading() {
         guard phase.withLock({ $0 == .ready }) else { return }
         var now = timespec()
@@ -68,7 +68,7 @@ package final class ServiceManager: Sendable {
         tell("RELOADING=1\nMONOTONIC_USEC=\(now.tv_sec * 1_000_000 + now.tv_nsec / 1_000)")
     }
 
-    /// The end of `reloading`.
+    /// Reports that the reload has ended.
     func reloaded() {
         guard phase.withLock({ $0 == .ready }) else { return }
         tell("READY=1")
@@ -89,7 +89,7 @@ package final class ServiceManager: Sendable {
     private func send(_ message: String) { address?.send(message, from: socket) }
 }
 
-/// Where a service manager listens: a path, or a name of the abstract space behind `@`.
+/// Where a service manager listens: a path, or a name of the abstract space after `@`.
 struct NotifyAddress: Sendable {
     private let address: sockaddr_un
     private let length: socklen_t

@@ -2,8 +2,8 @@ import Dispatch
 import NIOCore
 import Synchronization
 
-/// Tells the service manager that the process lives, as long as every event loop answers. A process that hangs is ended and
-/// started again.
+/// Tells the service manager that the process lives, as long as every event loop answers. A process that hangs is ended
+/// and started again.
 ///
 /// It never asks the disk: a process that waits for a sync cannot be ended, and another node leads meanwhile.
 final class Watchdog: Sendable {
@@ -19,16 +19,16 @@ final class Watchdog: Sendable {
         self.isAlive = isAlive
     }
 
-    /// Looks now and at each third of this time, as long as it lives.
+    /// Polls now, and then at each third of the timeout, for as long as the watchdog exists.
     func start(microseconds: UInt64) {
-        look()
+        poll()
         queue.asyncAfter(deadline: .now() + .microseconds(Int(clamping: microseconds / 3))) { [weak self] in
             self?.start(microseconds: microseconds)
         }
     }
 
-    /// Says so if all have answered since the last look, and asks them again.
-    func look() {
+    /// Calls `isAlive` if all event loops have answered since the last poll, and asks them again.
+    func poll() {
         guard silent.load(ordering: .acquiring) == 0 else { return }
         isAlive()
         silent.store(loops.count, ordering: .releasing)

@@ -5,13 +5,13 @@ import Glibc
 extension NodeConfiguration {
     /// The table `[disclosures]`.
     package struct DisclosureSettings: Equatable, Sendable {
-        /// Of the disclosure log, for this node only.
+        /// The folder of the disclosure log, for this node only.
         package var folder = ""
-        /// A year, and time for its report.
+        /// The days for which files are kept. The default covers a year and the time for its report.
         package var keepDays = 400
 
-        /// `disclosures` beside a data directory named `data`, and `NAME-disclosures` beside any other, so that nodes
-        /// whose directories are siblings do not share one.
+        /// Returns `disclosures` beside a data directory named `data`, and `NAME-disclosures` beside any other, so that
+        /// nodes whose directories are siblings do not share one.
         static func folder(beside data: String) -> String {
             func name(_ path: String) -> String? {
                 path.utf8.split(separator: UInt8(ascii: "/")).last.flatMap(String.init)
@@ -27,7 +27,8 @@ extension NodeConfiguration {
         }
     }
 
-    /// Twice `[storage] low_space`, so that on a shared disk the log stops before writes do.
+    /// The free space that the log needs: twice `[storage] low_space`, so that on a shared disk the log stops before
+    /// writes do.
     package var disclosureFreeBytesMin: Int { 2 * min(bounds.lowSpaceBytes, .max / 2) }
 
     /// What is wrong with `[disclosures]` on this machine and for this user. Changes nothing.

@@ -5,7 +5,7 @@ import Records
 import Synchronization
 import Transport
 
-/// Has a running node take up new certificate files: looks at them every 5 s, and when it is told to.
+/// Reloads a running node's certificate files: every 5 s, and on request.
 package final class CertificateWatch: Sendable {
     private static let pause = DispatchTimeInterval.seconds(5)
 
@@ -13,7 +13,7 @@ package final class CertificateWatch: Sendable {
     private let identity: RenewableIdentity
     private let logger: Logger
     private let lasting = Mutex(ErrorDebouncer())
-    /// Looks block on the disk.
+    /// Runs the reloads, which block on the disk.
     private let queue = DispatchQueue(label: "kho-certificates")
 
     package init(_ configuration: NodeConfiguration, _ identity: RenewableIdentity, logger: Logger) {
@@ -22,7 +22,7 @@ package final class CertificateWatch: Sendable {
         self.logger = logger
     }
 
-    /// Looks from now on, as long as this lives.
+    /// Reloads periodically for as long as this object exists.
     package func start() {
         queue.asyncAfter(deadline: .now() + Self.pause) { [weak self] in
             self?.reloadNow()
@@ -30,14 +30,13 @@ package final class CertificateWatch: Sendable {
         }
     }
 
-    /// Looks at once. Does not wait.
+    /// Starts a reload at once, and does not wait for it.
     package func reload() { queue.async { [self] in reloadNow() } }
 
     /// Why new files are not used; nil if there are none, or not for long.
     package var fault: String? { lasting.withLock { $0.told } }
 
-    /// What an administrator has to do something about: new files that do not fit, or an end within 30 days. Nil if
-    /// nothing.
+    /// Returns the reason for the alarm, if any: new files that do not fit, or an expiry within 30 days.
     package func alarm(now: Int64 = WallClock.now()) -> String? {
         if let fault { return "new files are not used: \(fault)" }
         let identity = identity.current, days: Int64 = 30
@@ -48,7 +47,7 @@ package final class CertificateWatch: Sendable {
             "the last authority that the node believes expires at \(TimestampText.write(identity.authorityEnd * 1_000))"
     }
 
-    /// On the queue, or by tests.
+    /// Reloads on the calling thread.
     func reloadNow() {
         var found: String?
         do throws(NodeError) { try takeNew() } catch { found = error.description }

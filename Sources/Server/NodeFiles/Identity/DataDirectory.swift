@@ -30,17 +30,17 @@ package struct DataDirectory: Sendable {
         }
     }
 
-    /// Whether a node's files are there, or may be: whoever may not look is told so when opening them. An empty
-    /// directory may be the place where a disk is to be mounted.
+    /// Whether a node's files are there, or may be: a lack of permission is reported when they are opened. An empty
+    /// directory may be a mount point.
     private static func isUsed(_ path: String) -> Bool {
         ["identity", "log", "state", "identity.lost", "restoring"].contains { !FileAccess.isMissing(path + "/" + $0) }
     }
 
     // MARK: A new node
 
-    /// Makes the directory of a node that has none, so that `khod --existing` starts with it. Root gives it to the owner
-    /// of the folder above it or, where that is root's, to the user `kho`. Of a directory that the node has already,
-    /// nothing changes.
+    /// Makes the directory of a node that has none, so that `khod --existing` starts with it. Root gives it to the
+    /// owner of the folder above it or, where that is root's, to the user `kho`. Of a directory that the node has
+    /// already, nothing changes.
     ///
     /// - Returns: Whether the directory was made.
     package static func make(_ configuration: NodeConfiguration) throws(NodeError) -> Bool {

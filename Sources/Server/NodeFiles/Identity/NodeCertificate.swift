@@ -8,7 +8,7 @@ package enum NodeCertificate {
         return TLSFiles(certificate: files.certificate, key: files.key, authority: files.ca)
     }
 
-    /// Makes the checks of a node's start; what it finds that does not keep a node from starting. Blocks on the disk.
+    /// Makes the checks of a node's start, and returns their warnings. Blocks on the disk.
     package static func check(_ configuration: NodeConfiguration) throws(NodeError) -> [String] {
         try read(configuration).warnings
     }
@@ -24,8 +24,8 @@ package enum NodeCertificate {
         }
     }
 
-    /// The identity that the files hold: a certificate for this node, valid now, with its key, issued by the authority. Blocks for some
-    /// milliseconds.
+    /// The identity that the files hold: a certificate for this node, valid now, with its key, issued by the authority.
+    /// Blocks for some milliseconds.
     ///
     /// - Parameter cluster: whose certificate it must be; nil for any.
     static func identity(

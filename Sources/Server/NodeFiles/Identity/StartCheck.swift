@@ -4,7 +4,7 @@ import Core
 /// What would keep a running node from starting again: the checks of `khod --check`, and whether the data directory is
 /// this node's.
 package enum StartCheck {
-    /// Nil if nothing is found. Changes nothing, and blocks on the disk.
+    /// Returns the obstacle, or nil if nothing is found. Changes nothing, and blocks on the disk.
     ///
     /// - Parameter file: the configuration file that the next start reads; nil to check what `running` names.
     package static func obstacle(_ running: NodeConfiguration, file: String?) -> String? {

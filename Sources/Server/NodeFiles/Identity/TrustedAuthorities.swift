@@ -13,18 +13,18 @@ package struct TrustedAuthorities {
             .filter { $0.notAfter > now && known.insert($0.fingerprint).inserted }
     }
 
-    /// In the order of the file.
+    /// The authorities, in the order of the file.
     package var listed: [NodeDescription.Authority] {
         certificates.map { .init(fingerprint: $0.fingerprint, start: $0.notBefore, end: $0.notAfter) }
     }
 
-    /// The fingerprint of the one that issued a node's certificate.
+    /// The fingerprint of the authority that issued a node's certificate.
     package func issuer(of identity: TLSIdentity) -> String? {
         let chain = Self.read(identity.content.certificate)
         return chain.first?.authority(among: certificates, chain: chain)?.fingerprint
     }
 
-    /// The fingerprint of the one that issued a client's certificate.
+    /// The fingerprint of the authority that issued a client's certificate.
     package func issuer(ofDER der: [UInt8]) -> String? {
         Certificate(der: der)?.authority(among: certificates)?.fingerprint
     }

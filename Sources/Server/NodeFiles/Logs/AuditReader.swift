@@ -6,11 +6,11 @@ import JSON
 import Records
 import Wire
 
-/// Reads the administrative acts of a node's audit file, and of the files that logrotate has made of it in the same
+/// Reads the administrative commands of a node's audit file, and of the files that logrotate has made of it in the same
 /// folder: `audit.jsonl.1`, `audit.jsonl-20261226.gz`. Blocks; its memory is one page.
 package struct AuditReader {
     let path: String
-    /// Bytes of acts after which a page ends: an eighth of a frame.
+    /// Bytes of commands after which a page ends: an eighth of a frame.
     let pageBytes: Int
     /// Bytes read after which a page ends, so that a file full of denials does not make the request time out.
     let scanBytes: Int
@@ -23,7 +23,7 @@ package struct AuditReader {
     /// The file of the request's position is gone: it was compressed or deleted since the previous page.
     package struct Rotated: Error {}
 
-    /// Bytes of the longest line that is read. An act names at most 100 changes.
+    /// Bytes of the longest line that is read. A command names at most 100 changes.
     private static let lineBytesMax = 256 << 10
 
     private struct File {
@@ -33,7 +33,7 @@ package struct AuditReader {
         let modified: Int64
     }
 
-    /// The acts from the request's position on, oldest file first.
+    /// The commands from the request's position on, oldest file first.
     package func page(_ request: AuditRequest) throws(Rotated) -> AuditPage {
         var scan = Scan(request)
         var (files, gaps) = files(since: request.since)
@@ -126,7 +126,7 @@ private struct Scan {
         until = request.until.map { TimestampText.write($0, alwaysInMilliseconds: true) }
     }
 
-    /// Adds the line to the page if it is an act of the time asked for. False if it is such a line and is damaged.
+    /// Adds the line to the page if it is a command of the time asked for. False if it is such a line and is damaged.
     mutating func take(_ line: UnsafeRawBufferPointer) -> Bool {
         // Most lines may be denials, which are not parsed. A text cannot hold these marks: its quotes are escaped.
         let isAct = Self.has(line, "\"event\":\"administration\"") || Self.has(line, "\"event\":\"stewardship\"")

@@ -23,7 +23,7 @@ extension LogQuery {
         let texts = [
             ("person", person), ("dataset", dataset), ("key", key), ("consumer", consumer), ("agreement", agreement),
         ]
-        // Room for a key in NFD.
+        // A key in NFD may be three times as long.
         let bytesMax = 3 * Limits.recordKeyBytes
         for case (let name, let text?) in texts where !(1...bytesMax).contains(text.utf8.count) {
             throw invalid(name, "expected 1 to \(bytesMax) bytes")
@@ -59,14 +59,14 @@ extension KeptMark {
         self.init(stored.mark, sumsHash: stored.sumsHash, days: days, time: time)
     }
 
-    /// Nil for a malformed one. Its place before and its last day are not known.
+    /// Converts a mark that a node has sent; nil if it is malformed. Its previous position and last day are not known.
     package init?(_ sent: MarksPage.Mark) {
         guard let file = LogFile(name: sent.file), let hash = Hex.decode(sent.sha256), sent.bytes >= 0,
             hash.count == DisclosureMark.hashBytes, let sumsHash = Hex.decode(sent.sumsHash)
         else { return nil }
-        let place = DisclosureMark.Position(file: file.number, bytes: UInt64(sent.bytes))
+        let position = DisclosureMark.Position(file: file.number, bytes: UInt64(sent.bytes))
         let day = LocalDay(rawValue: Int32(clamping: sent.day))
-        let mark = DisclosureMark(log: file.log, node: sent.node, previous: .zero, position: place, hash: hash)
+        let mark = DisclosureMark(log: file.log, node: sent.node, previous: .zero, position: position, hash: hash)
         self.init(mark, sumsHash: sumsHash, days: day...day, time: sent.time)
     }
 }

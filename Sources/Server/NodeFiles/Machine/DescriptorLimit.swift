@@ -2,7 +2,7 @@ import Glibc
 
 /// How many files and connections the process may have open, and what of that clients may use.
 package enum DescriptorLimit {
-    /// Raises the process's own limit as far as it may without a right, and gives it.
+    /// Raises the soft limit to the hard limit, and returns it.
     package static func raised() -> Int {
         let resource = __rlimit_resource_t(RLIMIT_NOFILE.rawValue)
         var limit = rlimit()
@@ -12,7 +12,7 @@ package enum DescriptorLimit {
         return Int(clamping: limit.rlim_cur)
     }
 
-    /// Client connections for which a limit has room.
+    /// Returns the number of client connections that a limit allows.
     ///
     /// The node keeps 256 descriptors for its log, its state, other nodes and administrators: without one for its next
     /// checkpoint it would have to end. An event loop takes four, which counts on machines with many processors.

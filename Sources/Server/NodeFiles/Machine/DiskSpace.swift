@@ -1,11 +1,11 @@
 import Glibc
 
-/// How much room the disk has that a path lies on, as far as this user may fill it.
+/// The size and free space of a path's disk, without the blocks reserved for root.
 package struct DiskSpace: Sendable {
     package let bytes: Int
     package let freeBytes: Int
 
-    /// Nil if nobody can tell.
+    /// Measures the disk; nil if `statvfs` fails.
     package init?(at path: String) {
         var disk = statvfs()
         guard statvfs(path, &disk) == 0 else { return nil }

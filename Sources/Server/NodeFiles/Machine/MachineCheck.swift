@@ -9,21 +9,21 @@ import Transport
 /// What this machine lacks for the node of a configuration, before it starts there. All of it is worth a warning and no
 /// error, since the file may be another machine's.
 package struct MachineCheck {
-    /// Sentences, each with what to do.
+    /// The warnings, each with its remedy.
     package private(set) var warnings: [String] = []
     /// The slowest sync of a hundred but one, in microseconds; nil where nothing could be written.
     package private(set) var syncMicroseconds99: Int?
     package private(set) var disk: DiskSpace?
 
     private static let syncs = 100
-    /// A disk that is slower than this is asked less often.
-    private static let patienceMilliseconds: UInt64 = 5_000
+    /// The time after which no further sync is measured.
+    private static let syncMillisecondsMax: UInt64 = 5_000
 
-    /// Blocks on the disk: for the time of a hundred syncs, five seconds at most.
+    /// Checks the machine, and blocks on the disk: for the time of a hundred syncs, five seconds at most.
     package init(_ configuration: NodeConfiguration) {
-        lookAtPorts(configuration)
-        lookAtDescriptors(configuration)
-        lookAtDisk(configuration)
+        checkPorts(configuration)
+        checkDescriptors(configuration)
+        checkDisk(configuration)
         warnings += configuration.disclosureWarnings
         if kho_clock_is_synchronised() == 0 {
             warnings.append("nothing keeps this machine's clock right: install chrony or systemd-timesyncd")
@@ -32,7 +32,7 @@ package struct MachineCheck {
 
     // MARK: Ports
 
-    private mutating func lookAtPorts(_ configuration: NodeConfiguration) {
+    private mutating func checkPorts(_ configuration: NodeConfiguration) {
         let listen = configuration.listen
         let services = [
             ("listen.peer", listen.peer), ("listen.admin", listen.admin), ("listen.client", listen.client),
@@ -52,7 +52,8 @@ package struct MachineCheck {
         }
     }
 
-    /// The system's error if it is not possible; names that cannot be resolved are the same as an address of another machine.
+    /// Returns the errno with which listening fails, if it does. A name that cannot be resolved counts as a foreign
+    /// address.
     private static func obstacle(toListeningOn endpoint: Endpoint) -> Int32? {
         let bootstrap = ServerBootstrap(group: MultiThreadedEventLoopGroup.singleton)
             .serverChannelOption(.socketOption(.so_reuseaddr), value: 1)
@@ -72,7 +73,7 @@ package struct MachineCheck {
         return false
     }
 
-    private mutating func lookAtDescriptors(_ configuration: NodeConfiguration) {
+    private mutating func checkDescriptors(_ configuration: NodeConfiguration) {
         let limit = DescriptorLimit.raised(), wanted = configuration.bounds.connections
         let most = DescriptorLimit.clientConnections(within: limit, eventLoops: configuration.bounds.clientLoops + 2)
         guard configuration.role == .query, most < wanted else { return }
@@ -82,7 +83,7 @@ package struct MachineCheck {
 
     // MARK: The disk
 
-    private mutating func lookAtDisk(_ configuration: NodeConfiguration) {
+    private mutating func checkDisk(_ configuration: NodeConfiguration) {
         var folder = configuration.data
         while FileAccess.isMissing(folder), folder != "/", folder != "." {
             folder = DataDirectory.folder(above: folder)
@@ -103,7 +104,7 @@ package struct MachineCheck {
         }
     }
 
-    /// Of a file without a name, so that nothing stays there.
+    /// Measures syncs on an unnamed file, so that nothing is left in the folder.
     private static func syncTime(in folder: String) -> Int? {
         let file = kho_open_unnamed(folder)
         guard file >= 0 else { return nil }
@@ -112,7 +113,7 @@ package struct MachineCheck {
         let begin = MonotonicTime.now()
         var times: [UInt64] = []
         while times.count < syncs,
-            times.isEmpty || MonotonicTime.now().milliseconds(since: begin) < Double(patienceMilliseconds)
+            times.isEmpty || MonotonicTime.now().milliseconds(since: begin) < Double(syncMillisecondsMax)
         {
             let before = MonotonicTime.now()
             guard pwrite(file, page, page.count, off_t(times.count * page.count)) == page.count, fdatasync(file) == 0

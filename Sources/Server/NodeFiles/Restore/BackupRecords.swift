@@ -12,7 +12,7 @@ package struct BackupRecords {
     package let content: String
     private let store: StateStore
 
-    /// Reads the whole backup into a folder for the purpose that has nothing in it.
+    /// Reads the whole backup into an empty scratch folder.
     package init(
         _ file: BackupFile, key: BackupKey, dataset code: String, in folder: String, progress: (UInt64) -> Void
     ) throws(RestoreError) {

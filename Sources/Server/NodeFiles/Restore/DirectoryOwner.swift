@@ -9,8 +9,8 @@ struct DirectoryOwner {
     /// The directory and those above it that do not exist yet.
     private let missing: [String]
 
-    /// The owner of the directory, else of the folder above it, else the user `kho`. Nil if the caller is not root, or
-    /// if there is no such user. To be called before the directory is made.
+    /// Finds the owner of the directory, else of the folder above it, else the user `kho`. Nil if the caller is not
+    /// root, or if there is no such user. To be called before the directory is made.
     init?(of path: String) {
         guard geteuid() == 0 else { return nil }
         var status = stat()

@@ -3,17 +3,16 @@ import Glibc
 import SegmentLog
 import Store
 
-/// Makes of a node that is left of a cluster the first and only voter of a new one, with everything that lies on its disk:
-/// also entries of its log that it had not heard to be committed, since what clients were told to be written may be among
-/// them.
+/// Turns a surviving node into the only voter of a new cluster, with everything on its disk. That includes log entries
+/// that it does not know to be committed, since acknowledged writes may be among them.
 ///
-/// The old state stays as it is found, in the folder `lost` of the data directory, where no node starts from it. A stop at any
-/// step leaves a directory that no node starts from either, and of which the command goes on. Holds the directory's lock for as
-/// long as it lives.
+/// The old state stays as it is found, in the folder `lost` of the data directory, where no node starts from it. A stop
+/// at any step leaves a directory that no node starts from either, and of which the command goes on. Holds the
+/// directory's lock for as long as it lives.
 package struct DirectoryRecovery {
     private let configuration: NodeConfiguration
     private let directory: DataDirectory
-    /// Of the cluster that is lost.
+    /// The node's identity as a member of the cluster that is lost.
     private let identity: NodeIdentity
     private let old: NodeIdentity.Place
 
@@ -52,7 +51,7 @@ package struct DirectoryRecovery {
 
     // MARK: Looking
 
-    /// What is there to go on with. Throws if the disk is certain to be too small for the copy.
+    /// Describes the data that would be recovered. Throws if the disk is certain to be too small for the copy.
     package func look() throws(RestoreError) -> FormerCluster {
         try RestoreError.expectSpace(in: data)
         let store = try openStore()
@@ -100,10 +99,10 @@ package struct DirectoryRecovery {
         guard log.base.index <= applied.index else {
             throw .damagedState("the log begins at \(log.base.index), behind the state at \(applied.index)")
         }
-        let place = Int(applied.index.rawValue - log.base.index.rawValue)
+        let count = Int(applied.index.rawValue - log.base.index.rawValue)
         // A state that came from another node may be ahead of the log, or have replaced what stands there.
-        let term = place == 0 ? log.base.term : place <= log.entries.count ? log.entries[place - 1].term : nil
-        return term == applied.term ? Array(log.entries[place...]) : []
+        let term = count == 0 ? log.base.term : count <= log.entries.count ? log.entries[count - 1].term : nil
+        return term == applied.term ? Array(log.entries[count...]) : []
     }
 
     // MARK: Recovering
@@ -111,13 +110,13 @@ package struct DirectoryRecovery {
     package struct Outcome: Sendable {
         package var cluster: ClusterID
         package var founding: Founding
-        /// Of each dataset: its code and its records.
+        /// The code and the number of records of each dataset.
         package var datasets: [(code: String, records: UInt64)]
         /// Where the old state lies now.
         package var lost: String
     }
 
-    /// Blocks for the disk, as long as writing the state takes, for which there must be room a second time.
+    /// Recovers the node. Blocks while it copies the state, for which the disk needs free space.
     ///
     /// - Parameter clock: the new cluster's time, in milliseconds since 1970; nil keeps the log's.
     package func recover(clock: Int64?, progress: (UInt64) -> Void = { _ in }) throws(RestoreError) -> Outcome {

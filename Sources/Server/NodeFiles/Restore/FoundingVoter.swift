@@ -18,7 +18,8 @@ struct FoundingVoter {
             cluster: cluster, node: node, firstMembership: Membership(members: [member], voters: [node]))
     }
 
-    /// Written last: a directory that has a state and no identity is refused at every start.
+    /// The voter's identity. It is written last: a directory that has a state and no identity is refused at every
+    /// start.
     func identity(clusterName: String) -> NodeIdentity {
         NodeIdentity(
             clusterName: clusterName, name: configuration.name, incarnation: incarnation, place: place, hasFiles: true)
