@@ -340,9 +340,10 @@ let testTargets: [Target] = [
     tests(
         "Tests/Server/NodeTests",
         uses: [
-            "Node", "AdminService", "NodeFiles", "QueryService", "Reads", "Replica", "Raft", "Backup", "Disclosures",
-            "SegmentLog", "Store", "AdminWire", "Wire", "Transport", "Tokens", "Catalogue", "Records", "Configuration",
-            "Cryptography", "Threads", "Core", "Harness", "TestTLS", "TestSupport", log, nio, nioEmbedded,
+            "HTTPGateway", "Node", "AdminService", "NodeFiles", "QueryService", "Reads", "Replica", "Raft", "Backup",
+            "Disclosures", "SegmentLog", "Store", "AdminWire", "Wire", "Transport", "Tokens", "Catalogue", "Records",
+            "Configuration", "Cryptography", "Threads", "Core", "Harness", "TestTLS", "TestSupport", log, nio,
+            nioEmbedded,
         ]),
     tests(
         "Tests/Server/QueryServiceTests",
