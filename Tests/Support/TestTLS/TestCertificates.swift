@@ -1,6 +1,7 @@
 import Core
 import Glibc
 import Synchronization
+import TestSupport
 import Transport
 
 /// Certificates of throw-away authorities, made by the `openssl` command in a temporary folder that goes when the process ends.
