@@ -12,7 +12,7 @@ package struct WriteBody: ~Escapable {
     package let operations: [EncodedOperation]
     /// Their count u16, and the operations.
     package let bytes: RawSpan
-    /// The index at which the writer's description was made; 0 if the body has none.
+    /// The policy index at which the writer's description was made; 0 if the body has none.
     package let describedAt: LogIndex
 
     /// Throws where `Write` does. Allocates the array of operations.

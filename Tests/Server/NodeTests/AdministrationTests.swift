@@ -92,7 +92,7 @@ import Wire
                 id: NodeID(UInt32(number)), name: "n\(number)", peerAddress: "127.0.0.1:\(ports[0])", adminAddress: "127.0.0.1:\(ports[1])",
                 incarnation: number == 1 ? runtime.identity.incarnation : Incarnation(UInt64(number)))
         }
-        try await runtime.take(
+        try await runtime.join(
             NodeIdentity.Place(
                 cluster: ClusterID(high: 5, low: 6), node: NodeID(1), firstMembership: Membership(members: members, voters: members.map(\.id))))
         var problem: (any Error)?

@@ -49,7 +49,7 @@ struct BackupJobTests {
     /// An image that nobody draws any more is let go, since it keeps pages of the state's file from being used again.
     @Test func whoStopsAskingLosesIt() async throws {
         try await with { store in
-            let job = BackupJob(patience: 60)
+            let job = BackupJob(idleMillisecondsMax: 60)
             let number = try begin(job, store)
             var next: UInt64?
             for _ in 0..<1_000 where next == nil {
@@ -58,7 +58,7 @@ struct BackupJobTests {
             }
             #expect(next != nil && next != number)
             await #expect(throws: BackupJob.Refusal.self) { try await job.piece(0, of: number, for: "admin") }
-            job.giveUp("the node stops")
+            job.abort("the node stops")
             await #expect(throws: BackupJob.Refusal.self) { try await job.piece(0, of: next ?? 0, for: "admin") }
         }
     }
@@ -103,7 +103,7 @@ struct BackupJobTests {
             try store.install(sink)
             let refusal = await #expect(throws: BackupJob.Refusal.self) { try await job.piece(1, of: number, for: "admin") }
             var reason: String?
-            if case let .givenUp(text)? = refusal { reason = text }
+            if case let .job(.aborted(text))? = refusal { reason = text }
             #expect(reason?.contains("another node's state") == true, "\(String(describing: refusal))")
             #expect(try begin(job, store) != number)
         }

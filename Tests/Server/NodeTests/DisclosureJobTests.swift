@@ -13,14 +13,14 @@ import Wire
     private final class World: Sendable {
         let milliseconds = Atomic<UInt64>(0)
         /// How often the job has asked for the time.
-        let looks = Atomic(0)
+        let polls = Atomic(0)
         /// Walks that hold their files.
         let walks = Atomic(0)
 
         func pass(seconds: UInt64) { milliseconds.add(seconds * 1_000, ordering: .sequentiallyConsistent) }
 
         func now() -> MonotonicTime {
-            looks.add(1, ordering: .sequentiallyConsistent)
+            polls.add(1, ordering: .sequentiallyConsistent)
             return MonotonicTime(nanoseconds: milliseconds.load(ordering: .sequentiallyConsistent) * 1_000_000)
         }
     }
@@ -47,10 +47,10 @@ import Wire
     private let world = World()
     private let job: DisclosureJob
 
-    init() { job = DisclosureJob(now: { [world] in world.now() }, lookPause: .milliseconds(2)) }
+    init() { job = DisclosureJob(now: { [world] in world.now() }, pollInterval: .milliseconds(2)) }
 
     private func begin(for owner: String = "a") async throws(Failure) -> LogPiece {
-        try await job.begin(for: owner) { () async throws(Failure) in DisclosureJob.Course(Walk(world), logs: []) }
+        try await job.begin(for: owner) { () async throws(Failure) in DisclosureJob.Cursor(Walk(world), logs: []) }
     }
 
     private func piece(after piece: LogPiece, for owner: String = "a") async throws -> LogPiece {
@@ -108,8 +108,8 @@ import Wire
     @Test func aJobIsDroppedAfterTenMinutesWithoutARequest() async throws {
         let first = try await begin()
         world.pass(seconds: 599)
-        let looks = world.looks.load(ordering: .sequentiallyConsistent)
-        try await until("the node has looked") { world.looks.load(ordering: .sequentiallyConsistent) > looks + 1 }
+        let polls = world.polls.load(ordering: .sequentiallyConsistent)
+        try await until("the node has polled") { world.polls.load(ordering: .sequentiallyConsistent) > polls + 1 }
         let second = try await piece(after: first)
         world.pass(seconds: 601)
         try await until("its files are closed") { world.walks.load(ordering: .sequentiallyConsistent) == 0 }

@@ -70,7 +70,7 @@ import Testing
 
         func indexes() throws -> [String] {
             try store.withReadView { view throws(StoreError) in
-                try view.indexFigures().map { "\($0.fields[0]) \($0.state) \($0.entries)" }
+                try view.indexStatistics().map { "\($0.fields[0]) \($0.state) \($0.entries)" }
             }
         }
 

@@ -73,7 +73,7 @@ final class LoggingNode {
             id: NodeID(1), name: "n1", peerAddress: runtime.configuration.listen.peer,
             adminAddress: runtime.configuration.listen.admin, incarnation: runtime.identity.incarnation)
         let membership = Membership(members: [member], voters: [member.id])
-        try await runtime.take(NodeIdentity.Place(cluster: Self.cluster, node: member.id, firstMembership: membership))
+        try await runtime.join(NodeIdentity.Place(cluster: Self.cluster, node: member.id, firstMembership: membership))
         service = AdminService(runtime: runtime)
         var problem: (any Error)?
         do {

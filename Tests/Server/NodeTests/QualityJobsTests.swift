@@ -2,6 +2,7 @@ import Core
 import Harness
 import Records
 import Store
+import Synchronization
 import Testing
 import Wire
 
@@ -23,16 +24,18 @@ import Wire
         defer { folder.remove() }
         let store = try StateStore(
             directory: folder.path + "/state", cluster: ClusterID(high: 1, low: 2), options: .init(mapBytes: 1 << 20))
-        let jobs = QualityJobs(), now = MonotonicTime.now()
-        let numbers = try (0..<Limits.qualityJobs).map { _ in try jobs.begin(dataset, at: now) }
-        #expect(await refusal { _ = try jobs.begin(dataset, at: now) } == .throttled)
+        let now = Mutex(MonotonicTime.now())
+        let jobs = QualityJobs(now: { now.withLock { $0 } })
+        let numbers = try (0..<Limits.qualityJobs).map { _ in try jobs.begin(dataset) }
+        #expect(await refusal { _ = try jobs.begin(dataset) } == .throttled)
 
         // An answer that was lost is given again.
         for _ in 0..<2 { #expect(try await jobs.step(numbers[2], in: store).isDone) }
-        _ = try jobs.begin(dataset, at: now)
+        _ = try jobs.begin(dataset)
         #expect(await refusal { _ = try await jobs.step(numbers[2], in: store) } == .refused)
 
-        _ = try jobs.begin(dataset, at: now.adding(milliseconds: UInt64(Limits.qualityIdleMilliseconds) + 1))
+        now.withLock { $0 = $0.adding(milliseconds: UInt64(Limits.qualityIdleMilliseconds) + 1) }
+        _ = try jobs.begin(dataset)
         #expect(await refusal { _ = try await jobs.step(numbers[0], in: store) } == .refused)
         #expect(try await jobs.step(numbers[1], in: store).isDone)
     }

@@ -66,7 +66,7 @@ import Testing
         let count = Mutex(0)
         let watchdog = Watchdog(loops) { count.withLock { $0 += 1 } }
         func looks(_ expected: Int, _ comment: Comment) {
-            watchdog.look()
+            watchdog.poll()
             #expect(count.withLock { $0 } == expected, comment)
         }
         looks(1, "nobody was asked before")

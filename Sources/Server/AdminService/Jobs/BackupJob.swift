@@ -3,41 +3,37 @@ import Core
 import Cryptography
 import Replica
 import Store
-import Synchronization
 import Threads
 
-/// A backup that an administrator draws out of the node, piece by piece: one at a time. As long as somebody reads an old image of the state, its file grows by what is
-/// written; so a backup is given up when nobody asks for the next piece for long, and when its image stands in the way of the state (`SnapshotSource.obstacle`).
+/// The backup that an administrator fetches from the node piece by piece: one at a time.
+///
+/// While an old image of the state is read, the state's file grows by what is written. So a backup is aborted when its
+/// client pauses for long, and when its image is in the way of the state (`SnapshotSource.obstacle`).
 package final class BackupJob: Sendable {
     /// Some bytes of the file, in their order.
     struct Piece: Sendable {
         var bytes: [UInt8]
         /// Entries of the state that are in the file so far, of those that its header says.
         var entries: UInt64
-        /// Of the last piece: the bytes and the SHA-256 of the whole file.
+        /// The size and the SHA-256 of the whole file. Only the last piece has them.
         var whole: (bytes: UInt64, digest: Digest)?
     }
 
     enum Refusal: Error {
-        /// Another one is under way, or this one's next piece is being made.
-        case busy
-        /// This one is not under way: it was never begun here, or by somebody else, or another one was begun since.
-        case unknown
-        /// It was given up, for this reason.
-        case givenUp(String)
+        case job(JobRefusal)
         /// The piece is neither the next one nor the last one given.
         case outOfOrder(next: UInt64)
         case failed(StoreError)
     }
 
-    /// Milliseconds without a question for the next piece after which a backup is given up.
-    package static let patienceMilliseconds: Double = 30_000
-    private let patience: Double
+    private let jobs = JobTable<Cursor>(capacity: 1)
+    /// The time without a request for the next piece after which a backup is aborted.
+    private let idleMillisecondsMax: Double
     /// Bytes of a piece, more or less: several of the state's chunks.
     private let pieceBytes: Int
 
-    /// One backup. Owned by whoever took it out of the job, which is why it may be `@unchecked Sendable`.
-    private final class Course: @unchecked Sendable {
+    /// The progress of one backup. `@unchecked Sendable` because only the request that has taken it uses it.
+    private final class Cursor: @unchecked Sendable {
         var source: SnapshotSource?
         var writer: BackupWriter
         var pending: [UInt8]
@@ -61,7 +57,7 @@ package final class BackupJob: Sendable {
         func piece(_ number: UInt64, bytes wanted: Int) throws(Refusal) -> Piece {
             if let last, number + 1 == next { return last }
             guard number == next, source != nil || !pending.isEmpty else { throw .outOfOrder(next: next) }
-            if let obstacle { throw .givenUp(obstacle) }
+            if let obstacle { throw .job(.aborted(obstacle)) }
             while let source, pending.count < wanted {
                 let chunk: [UInt8]?
                 do throws(StoreError) { chunk = try source.nextChunk() } catch { throw .failed(error) }
@@ -85,105 +81,47 @@ package final class BackupJob: Sendable {
         }
     }
 
-    private struct State {
-        /// The newest one, whether it is under way or not, and who began it. Drawn, so that no number of another life of the process is taken for it.
-        var number: UInt64 = 0
-        var owner = ""
-        var course: Course?
-        /// Somebody has the course, and puts it back.
-        var isTaken = false
-        /// Why it was given up.
-        var end: String?
-        /// When a piece was given that had not been given before.
-        var advanced = MonotonicTime(nanoseconds: 0)
+    /// Creates the job of a node that is making no backup.
+    package init(idleMillisecondsMax: Double = 30_000, pieceBytes: Int = 1 << 20) {
+        (self.idleMillisecondsMax, self.pieceBytes) = (idleMillisecondsMax, pieceBytes)
     }
 
-    private let state = Mutex(State())
-
-    /// Others than the defaults in tests. `patience`: milliseconds.
-    package init(patience: Double = BackupJob.patienceMilliseconds, pieceBytes: Int = 1 << 20) {
-        self.patience = patience
-        self.pieceBytes = pieceBytes
-    }
-
-    /// Begins one for whom the owner names. Its number, and what it is of.
+    /// Begins a backup, and returns its number and the header of its image.
     func begin(
         _ store: StateStore, key: BackupKey, for owner: String, describe: (SnapshotHeader) -> BackupDescription
     ) throws(Refusal) -> (number: UInt64, header: SnapshotHeader) {
-        let number: UInt64? = state.withLock { state in
-            guard !state.isTaken, state.course.map({ $0.last?.whole != nil }) ?? true else { return nil }
-            state = State(number: max(1, SystemRandom.uint64() >> 1), owner: owner, isTaken: true)
-            return state.number
-        }
-        guard let number else { throw .busy }
+        guard let number = jobs.reserve(for: owner) else { throw .job(.busy) }
         let source: SnapshotSource
         do throws(StoreError) { source = try store.exportSnapshot() } catch {
-            giveBack(nil)
+            jobs.discard(number)
             throw .failed(error)
         }
-        let header = source.header
-        giveBack(Course(source, writer: BackupWriter(describe(header), key: key)))
-        watch(number)
-        return (number, header)
+        let header: SnapshotHeader = source.header, limit: Double = idleMillisecondsMax
+        jobs.putBack(Cursor(source, writer: BackupWriter(describe(header), key: key)), of: number)
+        jobs.watch(number, every: .milliseconds(limit / 30)) { cursor, idle in
+            idle > limit ? "the client requested no data for \(Int(limit / 1_000)) s" : cursor.obstacle
+        }
+        return (UInt64(number), header)
     }
 
-    /// The piece of this number, from 0. The last one given may be asked for again.
+    /// Returns a piece, counted from 0. The last one may be requested again, which does not renew the idle time.
     func piece(_ piece: UInt64, of number: UInt64, for owner: String) async throws(Refusal) -> Piece {
-        let taken: Result<Course, Refusal> = state.withLock { state in
-            guard state.number == number, state.owner.utf8.elementsEqual(owner.utf8) else { return .failure(.unknown) }
-            if state.isTaken { return .failure(.busy) }
-            guard let course = state.course else { return .failure(state.end.map { .givenUp($0) } ?? .unknown) }
-            state.isTaken = true
-            return .success(course)
+        let number = Int64(bitPattern: number)
+        let cursor: Cursor
+        do throws(JobRefusal) { cursor = try jobs.take(number, for: owner) } catch { throw .job(error) }
+        let before: UInt64 = cursor.next
+        let result: Result<Piece, Refusal> = await Blocking.run { [pieceBytes] in
+            Result { () throws(Refusal) in try cursor.piece(piece, bytes: pieceBytes) }
         }
-        let course = try taken.get()
-        let before = course.next
-        let result = await Blocking.run { [pieceBytes] in Result { () throws(Refusal) in try course.piece(piece, bytes: pieceBytes) } }
         switch result {
-        case .failure(.failed), .failure(.givenUp): giveBack(nil)
-        default: giveBack(course, advanced: course.next != before)
+        case .failure(.failed), .failure(.job): jobs.discard(number)
+        default: jobs.putBack(cursor, of: number, isDone: cursor.last?.whole != nil, renews: cursor.next != before)
         }
         return try result.get()
     }
 
-    /// Gives up the one under way; with a number, only if it is that one.
-    package func giveUp(_ reason: String, number: UInt64? = nil) {
-        state.withLock { state in
-            guard state.isTaken || state.course != nil, number == nil || number == state.number else { return }
-            state.end = reason
-            if !state.isTaken { state.course = nil }
-        }
-    }
-
-    private func giveBack(_ course: Course?, advanced: Bool = true) {
-        state.withLock { state in
-            state.isTaken = false
-            state.course = state.end == nil ? course : nil
-            if advanced { state.advanced = .now() }
-        }
-    }
-
-    /// Gives it up when nobody asks any more, or it does harm.
-    private func watch(_ number: UInt64) {
-        Task { [weak self] in
-            while let self, self.isUnderWay(number) { try? await Task.sleep(for: .milliseconds(self.patience / 30)) }
-        }
-    }
-
-    private func isUnderWay(_ number: UInt64) -> Bool {
-        state.withLock { state in
-            guard state.number == number else { return false }
-            if state.isTaken { return true }
-            guard let course = state.course else { return false }
-            if MonotonicTime.now().milliseconds(since: state.advanced) > patience {
-                state.end = "the client requested no data for \(Int(patience / 1_000)) s"
-            } else if let obstacle = course.obstacle {
-                state.end = obstacle
-            } else {
-                return true
-            }
-            state.course = nil
-            return false
-        }
+    /// Aborts the backup in progress; with a number, only if it is that one.
+    package func abort(_ reason: String, number: UInt64? = nil) {
+        jobs.abort(reason, number: number.map { Int64(bitPattern: $0) })
     }
 }

@@ -29,7 +29,7 @@ package final class BackupLedger: Sendable {
     /// Held while the file is written, so that nobody who only reads waits for the disk.
     private let writing = Mutex(())
 
-    /// Blocks on the disk. A file that cannot be read, or is of a cluster before a recovery, names no backup.
+    /// Reads the file, and blocks. One that cannot be read, or is of a cluster before a recovery, names no backup.
     package init(directory: String, cluster: ClusterID) {
         path = directory + "/backup-time"
         self.cluster = cluster
@@ -48,7 +48,7 @@ package final class BackupLedger: Sendable {
         return abs(now - moment) <= staleMilliseconds ? min(moment, now) : nil
     }
 
-    /// Milliseconds since 1970. Nil for none, and for one that a clock which was far ahead has dated.
+    /// Returns the newest backup's moment in milliseconds since 1970; nil if there is none, or it is far in the future.
     package func newest(now: Int64 = WallClock.now()) -> Int64? {
         state.withLock { $0.newest }.flatMap { $0 > now + Limits.logTimeStepMilliseconds ? nil : $0 }
     }

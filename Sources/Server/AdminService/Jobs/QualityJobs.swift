@@ -1,7 +1,6 @@
 import CKhoPlatform
 import Catalogue
 import Core
-import Replica
 import Store
 import Synchronization
 import Threads
@@ -13,7 +12,7 @@ final class QualityJobs: Sendable {
 
     /// The count over one dataset.
     struct Job: Sendable {
-        /// As it was when the job began.
+        /// The dataset as it was when the job began.
         let dataset: Dataset
         var questions: RecordQuestions
         var isDone = false
@@ -28,37 +27,22 @@ final class QualityJobs: Sendable {
         }
     }
 
-    private struct Entry {
-        let number: Int64
-        var job: Job
-        var isTaken = false
-        var asked: MonotonicTime
+    /// The jobs have no owner: any administrator who knows a number may continue.
+    private let jobs: JobTable<Job>
+    /// The highest niceness that a thread can have.
+    private static let niceness: Int32 = 19
+
+    init(now: @escaping @Sendable () -> MonotonicTime = { .now() }) {
+        jobs = JobTable(capacity: Limits.qualityJobs, yieldMilliseconds: Limits.qualityIdleMilliseconds, now: now)
     }
 
-    /// The one that was begun first comes first.
-    private let entries = Mutex<[Entry]>([])
-    /// Steps of niceness: the most that there are.
-    private static let backSteps: Int32 = 19
-
-    /// The number of a new job. A finished or forsaken one makes way for it.
-    func begin(_ dataset: Dataset, at now: MonotonicTime = .now()) throws(Failure) -> Int64 {
-        let number = Int64(max(1, SystemRandom.uint64() >> 1))
-        let isBegun = entries.withLock { entries in
-            if entries.count >= Limits.qualityJobs {
-                let place = entries.firstIndex { entry in
-                    let isForsaken = now.milliseconds(since: min(now, entry.asked)) > Limits.qualityIdleMilliseconds
-                    return !entry.isTaken && (entry.job.isDone || isForsaken)
-                }
-                guard let place else { return false }
-                entries.remove(at: place)
-            }
-            entries.append(Entry(number: number, job: Job(dataset), asked: now))
-            return true
-        }
-        guard isBegun else {
+    /// Returns the number of a new job. A finished or idle one makes way for it.
+    func begin(_ dataset: Dataset) throws(Failure) -> Int64 {
+        guard let number = jobs.reserve(for: "") else {
             let detail = "too many inspections of quality are in progress on this node; repeat the command later"
             throw Failure(.throttled, detail, retryAfterMilliseconds: 1_000)
         }
+        jobs.putBack(Job(dataset), of: number)
         return number
     }
 
@@ -66,26 +50,16 @@ final class QualityJobs: Sendable {
     func step(
         _ number: Int64, in store: StateStore, milliseconds: Double = Limits.qualityStepMilliseconds
     ) async throws(Failure) -> Job {
-        let job = try take(number)
-        let result = await Blocking.run { Self.advanced(job, store, milliseconds) }
-        entries.withLock { entries in
-            guard let place = entries.firstIndex(where: { $0.number == number }) else { return }
-            guard case .success(let next) = result else { return entries.removeSubrange(place...place) }
-            entries[place] = Entry(number: number, job: next, asked: .now())
+        let job: Job
+        do throws(JobRefusal) { job = try jobs.take(number, for: "") } catch { throw error.failure }
+        switch await Blocking.run({ Self.advanced(job, store, milliseconds) }) {
+        case .success(let next):
+            jobs.putBack(next, of: number, isDone: next.isDone)
+            return next
+        case .failure(let error):
+            jobs.discard(number)
+            throw Failure(.internal, "\(error)")
         }
-        do throws(StoreError) { return try result.get() } catch { throw Failure(.internal, "\(error)") }
-    }
-
-    private func take(_ number: Int64) throws(Failure) -> Job {
-        let taken: Result<Job, Failure> = entries.withLock { entries in
-            guard let place = entries.firstIndex(where: { $0.number == number }) else {
-                return .failure(Failure(.refused, "the node has ended this job after a pause; repeat the command"))
-            }
-            guard !entries[place].isTaken else { return .failure(Failure(.throttled, retryAfterMilliseconds: 200)) }
-            entries[place].isTaken = true
-            return .success(entries[place].job)
-        }
-        return try taken.get()
     }
 
     /// Blocks. The work has a thread of its own, since a thread without privileges cannot raise its priority again.
@@ -93,7 +67,7 @@ final class QualityJobs: Sendable {
         let result = Mutex<Result<Job, StoreError>>(.success(job))
         let began = MonotonicTime.now()
         NamedThread("kho-quality") {
-            _ = kho_stand_back(backSteps)
+            _ = kho_stand_back(niceness)
             var job = job
             do throws(StoreError) {
                 while !job.isDone {

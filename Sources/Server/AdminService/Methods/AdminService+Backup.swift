@@ -64,7 +64,7 @@ extension AdminService {
         try authorise(caller, stack)
         let number = UInt64(clamping: request.backup)
         if request.isStored { return BackupEnd(isCounted: await count(number, stack)) }
-        stack.backup.giveUp("the client could not store it", number: number)
+        stack.backup.abort("the client could not store it", number: number)
         return BackupEnd(isCounted: false)
     }
 
@@ -84,9 +84,9 @@ extension AdminService {
 
     private func failure(_ refusal: BackupJob.Refusal, _ stack: any AdministeredStack) -> Failure {
         switch refusal {
-        case .busy: Failure(.throttled, "another backup of this node is in progress", retryAfterMilliseconds: 1_000)
-        case .unknown: Failure(.refused, "this administrator has no such backup in progress on this node")
-        case let .givenUp(reason): Failure(.refused, "the backup was aborted: \(reason)")
+        case .job(.busy): Failure(.throttled, "another backup of this node is in progress", retryAfterMilliseconds: 1_000)
+        case .job(.unknown): Failure(.refused, "this administrator has no such backup in progress on this node")
+        case let .job(.aborted(reason)): Failure(.refused, "the backup was aborted: \(reason)")
         case let .outOfOrder(next): Failure(.invalidRequest, path: "piece", "the next piece is \(next)")
         case let .failed(error):
             if error.isDamage, stack.replica.reportDamage("\(error)") { Failure(.unavailable, "this node's state is damaged and is being rebuilt: \(error)") } else { Failure(.internal, "\(error)") }

@@ -21,7 +21,7 @@ extension AdminService {
             let search = LogSearch(
                 query, in: found.folder, showsAll: false, marked: found.marked, began: began,
                 keptFrom: found.expired.isEmpty ? nil : found.keptFrom, copied: (found.copied, runtime.identity.name))
-            return DisclosureJob.Course(search, logs: found.logs + found.expiredElsewhere)
+            return DisclosureJob.Cursor(search, logs: found.logs + found.expiredElsewhere)
         }
     }
 
@@ -35,7 +35,7 @@ extension AdminService {
             ) { log, position in
                 (try? storedMarks(of: log, after: position, stack))?.map { KeptMark($0) }
             }
-            return DisclosureJob.Course(verification, logs: found.logs)
+            return DisclosureJob.Cursor(verification, logs: found.logs)
         }
     }
 

@@ -12,7 +12,7 @@ extension AdminService {
         let stack = try stack()
         await barrierIfPossible(stack)
         let (catalogue, all) = try authorised(caller, stack) { view throws(StoreError) in
-            (view.catalogue, try view.indexFigures())
+            (view.catalogue, try view.indexStatistics())
         }
         var listed = all
         if let code = request.dataset {
@@ -25,7 +25,7 @@ extension AdminService {
     }
 
     /// Which indexes a principal's query may use, and why not the others.
-    func explainQuestion(_ request: IndexQuestion, _ caller: AdminCaller) async throws(Failure) -> IndexExplanation {
+    func explainQuery(_ request: IndexQuestion, _ caller: AdminCaller) async throws(Failure) -> IndexExplanation {
         let stack = try stack()
         try await barrier(stack)
         let catalogue = try authorised(caller, stack) { view throws(StoreError) in view.catalogue }
@@ -43,7 +43,7 @@ extension AdminService {
     }
 
     /// The queries that this node has answered without an index, but for those that have got theirs since.
-    func costlyQuestions(_: NoBody, _ caller: AdminCaller) async throws(Failure) -> [CostlyQuestion] {
+    func costlyQueries(_: NoBody, _ caller: AdminCaller) async throws(Failure) -> [CostlyQuestion] {
         let stack = try stack()
         await barrierIfPossible(stack)
         let catalogue = try authorised(caller, stack) { view throws(StoreError) in view.catalogue }
@@ -68,7 +68,7 @@ extension AdminService {
 
 extension ReadView {
     /// Every index of the catalogue, dataset by dataset, without its uses.
-    package func indexFigures() throws(StoreError) -> [IndexStatistics] {
+    package func indexStatistics() throws(StoreError) -> [IndexStatistics] {
         var all: [IndexStatistics] = []
         for dataset in catalogue.datasets where !dataset.indexes.isEmpty {
             let records = try figures(of: dataset.id).records

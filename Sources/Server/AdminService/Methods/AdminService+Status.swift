@@ -48,7 +48,8 @@ extension AdminService {
             Self.endingKeys(view.catalogue, at: view.state.time)
         }
         // A state that cannot be read is reported as damage.
-        replica.indexes = IndexSummary((try? view(stack) { view throws(StoreError) in try view.indexFigures() }) ?? [])
+        replica.indexes = IndexSummary(
+            (try? view(stack) { view throws(StoreError) in try view.indexStatistics() }) ?? [])
         return NodeStatus(identity: identity, replica: replica)
     }
 }

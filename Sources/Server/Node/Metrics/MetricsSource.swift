@@ -40,7 +40,7 @@ struct MetricsSource: Sendable {
             disclosures: stack.map(DisclosureMetrics.take), waitingWatches: stack?.query?.waitingWatches ?? 0,
             changeBytes: try? stack?.store.withReadView { view throws(StoreError) in try view.changeBytes() },
             indexes: try? stack?.store.withReadView { view throws(StoreError) in
-                IndexMetrics(indexes: try view.indexFigures())
+                IndexMetrics(indexes: try view.indexStatistics())
             })
     }
 }

@@ -16,7 +16,7 @@ struct ProcessMetrics {
     private static let bootSeconds = Double(
         (WallClock.now() - Int64(MonotonicTime.now().nanoseconds / 1_000_000)) / 1_000)
 
-    /// Reads the metrics, which blocks for some microseconds, longer with thousands of connections.
+    /// Reads the metrics. Blocks for some microseconds, longer with thousands of connections.
     static func now() -> ProcessMetrics {
         var metrics = ProcessMetrics()
         let ticks = Double(max(1, sysconf(Int32(_SC_CLK_TCK)))), page = sysconf(Int32(_SC_PAGESIZE))

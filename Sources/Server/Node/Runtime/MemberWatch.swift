@@ -24,7 +24,7 @@ struct MemberWatch {
     /// Members that have not answered this node for 10 s, ascending; empty if it does not lead.
     private(set) var deaf: [NodeID] = []
 
-    mutating func look(_ raft: RaftStatus, _ followers: [FollowerStatus], at now: MonotonicTime) -> [Event] {
+    mutating func update(_ raft: RaftStatus, _ followers: [FollowerStatus], at now: MonotonicTime) -> [Event] {
         var events: [Event] = []
         if raft.leader == .none {
             if leader != .none { events.append(.leaderLost(leader)) }

@@ -57,7 +57,7 @@ final class NodeMonitor: Sendable {
     }
 
     private func take(_ status: ReplicaStatus, _ stack: ReplicaStack, _ runtime: NodeRuntime) {
-        let events = seen.withLock { $0.members.look(status.raft, status.followers, at: MonotonicTime.now()) }
+        let events = seen.withLock { $0.members.update(status.raft, status.followers, at: MonotonicTime.now()) }
         for event in events { tell(event, status.membership, runtime.logger) }
         MovedMembers.write(status, stack, runtime.logger)
         takeRevocations(stack)

@@ -89,7 +89,7 @@ final class ReplicaStack: AdministeredStack {
                 alarm: { logger.warning("the clocks disagree", metadata: ["alarm": "\($0)"]) },
                 repair: { [backup] event in
                     // What is known to be damaged goes into no backup.
-                    if case let .damaged(what) = event { backup.giveUp("the state is damaged: \(what)") }
+                    if case let .damaged(what) = event { backup.abort("the state is damaged: \(what)") }
                     Self.tell(event, audit, logger)
                 })
         } catch { throw .replica(error) }
@@ -171,7 +171,7 @@ final class ReplicaStack: AdministeredStack {
         queryAudit?.end()
         await stopDisclosures()
         rescan.cancel()
-        backup.giveUp("the node stops")
+        backup.abort("the node stops")
         let replica = replica
         // Blocks for the disk, so not on the pool that everybody shares.
         await Blocking.run { replica.stop() }

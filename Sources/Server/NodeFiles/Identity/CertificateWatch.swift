@@ -16,6 +16,7 @@ package final class CertificateWatch: Sendable {
     /// Runs the reloads, which block on the disk.
     private let queue = DispatchQueue(label: "kho-certificates")
 
+    /// Creates a watch that renews `identity` from the configured files.
     package init(_ configuration: NodeConfiguration, _ identity: RenewableIdentity, logger: Logger) {
         self.configuration = configuration
         self.identity = identity

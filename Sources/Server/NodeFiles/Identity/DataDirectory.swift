@@ -4,7 +4,9 @@ import Transport
 
 /// A node's data directory, held for this process as long as this lives; and who the node is by its certificate.
 package struct DataDirectory: Sendable {
+    /// The directory, as the configuration names it.
     package let path: String
+    /// The node's certificate, key and authorities.
     package let tls: TLSIdentity
     /// Whether a node's files were there before.
     package let wasUsed: Bool

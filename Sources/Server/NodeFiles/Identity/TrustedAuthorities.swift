@@ -7,6 +7,7 @@ import Transport
 package struct TrustedAuthorities {
     private let certificates: [Certificate]
 
+    /// Reads the authorities of an identity. `now` is in milliseconds since 1970.
     package init(_ identity: TLSIdentity, now: Int64 = WallClock.now()) {
         var known: Set<String> = []
         certificates = Self.read(identity.content.authority)

@@ -11,14 +11,12 @@ import Wire
 package struct AuditReader {
     let path: String
     /// Bytes of commands after which a page ends: an eighth of a frame.
-    let pageBytes: Int
+    var pageBytes = 1 << 20
     /// Bytes read after which a page ends, so that a file full of denials does not make the request time out.
-    let scanBytes: Int
+    var scanBytes = 256 << 20
 
     /// Creates a reader for the audit file at `path` and its rotated files.
-    package init(path: String, pageBytes: Int = 1 << 20, scanBytes: Int = 256 << 20) {
-        (self.path, self.pageBytes, self.scanBytes) = (path, pageBytes, scanBytes)
-    }
+    package init(path: String) { self.path = path }
 
     /// The file of the request's position is gone: it was compressed or deleted since the previous page.
     package struct Rotated: Error {}
@@ -129,15 +127,15 @@ private struct Scan {
     /// Adds the line to the page if it is a command of the time asked for. False if it is such a line and is damaged.
     mutating func take(_ line: UnsafeRawBufferPointer) -> Bool {
         // Most lines may be denials, which are not parsed. A text cannot hold these marks: its quotes are escaped.
-        let isAct = Self.has(line, "\"event\":\"administration\"") || Self.has(line, "\"event\":\"stewardship\"")
-        guard isAct || Self.has(line, "\"event\":\"linesLost\"") else { return true }
+        let isCommand = Self.has(line, "\"event\":\"administration\"") || Self.has(line, "\"event\":\"stewardship\"")
+        guard isCommand || Self.has(line, "\"event\":\"linesLost\"") else { return true }
         guard let document = try? JSONReader.document(Array(line), file: ""), let time = document["time"]?.string
         else { return false }
         guard time >= since ?? "", until.map({ time < $0 }) != false else { return true }
         keptBytes += line.count
-        if isAct {
-            guard let act = try? AuditAct(document: document) else { return false }
-            page.acts.append(act)
+        if isCommand {
+            guard let command = try? AuditAct(document: document) else { return false }
+            page.acts.append(command)
         } else {
             page.gaps.append(AuditReader.gap(of: document["lines"]?.int ?? 0, before: time))
         }

@@ -53,6 +53,7 @@ extension KeptMark {
     /// Milliseconds from a line to its mark while the cluster has a quorum, and some more.
     private static let delay: Int64 = 15 * 60_000
 
+    /// Converts a mark of the replicated state.
     package init(_ stored: StoredMark) {
         let time = stored.time.milliseconds
         let days = stored.days ?? LocalDay(at: time - Self.delay)...LocalDay(at: time)
@@ -80,6 +81,7 @@ extension MarksPage.Mark {
         return Hex.encode(DisclosureMark(log: 0, node: "", previous: .zero, position: .zero, hash: hash).sumsHash)
     }()
 
+    /// Converts a mark of the replicated state.
     package init(_ stored: StoredMark) {
         let kept = KeptMark(stored)
         self.init()
