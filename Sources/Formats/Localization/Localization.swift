@@ -52,10 +52,10 @@ package struct Localization: Sendable {
     /// The number with a comma after every three digits, as code writes it in every language.
     package static func grouped(_ number: some BinaryInteger) -> String {
         var digits = String(number.magnitude)
-        var place = digits.count - 3
-        while place > 0 {
-            digits.insert(",", at: digits.index(digits.startIndex, offsetBy: place))
-            place -= 3
+        var index = digits.count - 3
+        while index > 0 {
+            digits.insert(",", at: digits.index(digits.startIndex, offsetBy: index))
+            index -= 3
         }
         return (number < 0 ? "-" : "") + digits
     }
@@ -97,9 +97,9 @@ package struct Localization: Sendable {
         guard isOn else { return text }
         // By bytes: to Swift CR LF is one character.
         let lines = text.utf8.split(separator: UInt8(ascii: "\n"), omittingEmptySubsequences: false)
-        return lines.indices.map { place in
-            let line = lines[place]
-            let isQuoted = place + 1 < lines.count && lines[place + 1].trimmed.elementsEqual("^".utf8)
+        return lines.indices.map { index in
+            let line = lines[index]
+            let isQuoted = index + 1 < lines.count && lines[index + 1].trimmed.elementsEqual("^".utf8)
             let inner = line.trimmed
             guard !isQuoted, !inner.isEmpty else { return String(Substring(line)) }
             return String(Substring(line[..<inner.startIndex])) + sentence(String(Substring(inner)))

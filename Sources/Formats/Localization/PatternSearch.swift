@@ -6,7 +6,7 @@ struct PatternSearch {
     private let table: PhraseTable
     private let sentence: [UInt8]
     /// The offsets in the sentence of each byte.
-    private var places = [[Int]](repeating: [], count: 256)
+    private var offsets = [[Int]](repeating: [], count: 256)
     /// The parts that were looked up, with their translations if they have one.
     private var known: [Range<Int>: [UInt8]?] = [:]
     /// The patterns whose texts are all in the sentence, by the first byte of a part.
@@ -26,7 +26,7 @@ struct PatternSearch {
         self.table = table
         self.sentence = sentence
         self.keepsFindingsApart = keepsFindingsApart
-        for (place, byte) in sentence.enumerated() { places[Int(byte)].append(place) }
+        for (index, byte) in sentence.enumerated() { offsets[Int(byte)].append(index) }
     }
 
     /// The part's translation; nil if it has none.
@@ -65,27 +65,27 @@ struct PatternSearch {
     /// Whether the sentence has this text anywhere.
     private func has(_ literal: String) -> Bool {
         guard let first = literal.utf8.first else { return true }
-        return places[Int(first)].contains { rest(of: $0..<sentence.count, after: literal) != nil }
+        return offsets[Int(first)].contains { rest(of: $0..<sentence.count, after: literal) != nil }
     }
 
     /// The rest of the part; nil if the part does not begin with the literal.
     private func rest(of part: Range<Int>, after literal: String) -> Range<Int>? {
-        var place = part.lowerBound
+        var index = part.lowerBound
         for byte in literal.utf8 {
-            guard place < part.upperBound, sentence[place] == byte else { return nil }
-            place += 1
+            guard index < part.upperBound, sentence[index] == byte else { return nil }
+            index += 1
         }
-        return place..<part.upperBound
+        return index..<part.upperBound
     }
 
     /// Whether the marks from this one on match the whole part. A value ends at the first offset from which the rest
     /// matches.
     private mutating func matches(
-        _ pair: PhraseTable.Pair, from place: Int, _ part: Range<Int>, _ values: inout [[UInt8]]
+        _ pair: PhraseTable.Pair, from index: Int, _ part: Range<Int>, _ values: inout [[UInt8]]
     ) -> Bool {
-        guard place < pair.marks.count, !part.isEmpty else { return place == pair.marks.count && part.isEmpty }
-        let mark = pair.marks[place], next = mark.following.utf8.first
-        let stopsAtColon = place == 0 && pair.beginning.isEmpty && mark.kind == .any
+        guard index < pair.marks.count, !part.isEmpty else { return index == pair.marks.count && part.isEmpty }
+        let mark = pair.marks[index], next = mark.following.utf8.first
+        let stopsAtColon = index == 0 && pair.beginning.isEmpty && mark.kind == .any
         let takesAll = next == nil && !stopsAtColon && mark.kind != .word && mark.kind != .number
         var end = takesAll ? part.upperBound : part.lowerBound + 1
         while end <= part.upperBound {
@@ -97,8 +97,8 @@ struct PatternSearch {
             }
             guard end == part.upperBound ? next == nil : sentence[end] == next,
                 let rest = rest(of: end..<part.upperBound, after: mark.following),
-                matches(pair, from: place + 1, rest, &values),
-                let text = value(part.lowerBound..<end, of: pair, at: place)
+                matches(pair, from: index + 1, rest, &values),
+                let text = value(part.lowerBound..<end, of: pair, at: index)
             else { continue }
             values[mark.number] = text
             return true
@@ -107,15 +107,15 @@ struct PatternSearch {
     }
 
     /// What the part becomes as the value of a mark; nil if it cannot be that.
-    private mutating func value(_ part: Range<Int>, of pair: PhraseTable.Pair, at place: Int) -> [UInt8]? {
-        let mark = pair.marks[place]
+    private mutating func value(_ part: Range<Int>, of pair: PhraseTable.Pair, at index: Int) -> [UInt8]? {
+        let mark = pair.marks[index]
         if mark.kind == .phrase {
             // In "$1 compared at…" the phrase is not the findings before.
-            let isSubject = place == 0 && pair.beginning.isEmpty && mark.following.hasLetters
+            let isSubject = index == 0 && pair.beginning.isEmpty && mark.following.hasLetters
             return isSubject && keepsFindingsApart && hasFindings(part) ? nil : translation(of: part)
         }
         if mark.kind == .reason, let text = translation(of: part) { return text }
-        return keepsFindingsApart && hasFindings(part) ? nil : Array(pair.written(string(part), at: place).utf8)
+        return keepsFindingsApart && hasFindings(part) ? nil : Array(pair.written(string(part), at: index).utf8)
     }
 
     /// Whether it is more than one text or a list of names, such as `n1, n2`.

@@ -17,25 +17,25 @@ extension PhraseTable.Pair {
     private static let trailing: Set<Substring> = ["ago", "left", "old"]
 
     /// The value of the mark at this index as the translation has it.
-    func written(_ value: String, at place: Int) -> String {
-        let before = place == 0 ? beginning : marks[place - 1].following
+    func written(_ value: String, at index: Int) -> String {
+        let before = index == 0 ? beginning : marks[index - 1].following
         // The new value of `old→new` is written as the old one is.
-        if before == "→", place > 0 { return written(value, at: place - 1) }
+        if before == "→", index > 0 { return written(value, at: index - 1) }
         let word = before.split(separator: " ").last ?? ""
         // An option's value, a record's key, or a quotation.
         let isTyped = word.hasPrefix("--") || word == "record" || before.last.map { "\"'`=:".contains($0) } == true
         guard !isTyped else { return value }
         guard value.utf8.first.map({ (0x30...0x39).contains($0) }) == true else { return Self.named(value) }
-        if isCounted(place), let number = Notation.number(value) { return number }
+        if isCounted(index), let number = Notation.number(value) { return number }
         if word == "until" || word == "was" && marks.contains(where: { $0.following.hasSuffix(" until ") }),
             let day = Notation.lastDay(value)
         {
             return day
         }
-        let isMeasure = Self.leading.contains(word) || Self.trailing.contains(wordAfter(place))
+        let isMeasure = Self.leading.contains(word) || Self.trailing.contains(wordAfter(index))
         if isMeasure, let text = Notation.duration(value) ?? Notation.date(value) { return text }
         // A `%` may be anything that somebody wrote. Names and codes, which `@` stands for, have neither form.
-        let isOwn = isMeasure || marks[place].kind == .word || marks[place].kind == .number
+        let isOwn = isMeasure || marks[index].kind == .word || marks[index].kind == .number
         if isOwn, let text = Notation.time(value) ?? Notation.groupedNumber(value) { return text }
         return Notation.measure(value) ?? value
     }
@@ -48,12 +48,12 @@ extension PhraseTable.Pair {
     }
 
     /// Whether the mark's value is a quantity, as both numbers of `#1 of #2 records` are.
-    private func isCounted(_ place: Int) -> Bool {
-        if [" of ", " to "].contains(marks[place].following), place + 1 < marks.count { return isCounted(place + 1) }
-        return Self.counted.contains(wordAfter(place))
+    private func isCounted(_ index: Int) -> Bool {
+        if [" of ", " to "].contains(marks[index].following), index + 1 < marks.count { return isCounted(index + 1) }
+        return Self.counted.contains(wordAfter(index))
     }
 
-    private func wordAfter(_ place: Int) -> Substring {
-        marks[place].following.drop { $0 == " " }.prefix { !" ,;:.)".contains($0) }
+    private func wordAfter(_ index: Int) -> Substring {
+        marks[index].following.drop { $0 == " " }.prefix { !" ,;:.)".contains($0) }
     }
 }

@@ -20,12 +20,12 @@ extension PhraseTable {
     private func exactTranslation(of message: Message) -> String? {
         guard let pair = pair(withTemplate: message.literals) else { return nil }
         var values = [[UInt8]](repeating: [], count: 10)
-        for (place, mark) in pair.marks.enumerated() {
-            let text = translation(of: message.arguments[place]) { value in
+        for (index, mark) in pair.marks.enumerated() {
+            let text = translation(of: message.arguments[index]) { value in
                 switch mark.kind {
                 case .phrase: translation(of: value)
                 case .reason: translation(of: value) ?? value
-                case .any, .word, .number: pair.written(value, at: place)
+                case .any, .word, .number: pair.written(value, at: index)
                 }
             }
             guard let text else { return nil }
@@ -64,9 +64,9 @@ extension PhraseTable {
             }
         }
         guard let text = translation(of: masked(message)) else { return translation(of: message.description) }
-        return text.utf8.split(separator: 0, omittingEmptySubsequences: false).enumerated().map { place, part in
+        return text.utf8.split(separator: 0, omittingEmptySubsequences: false).enumerated().map { index, part in
             let part = String(Substring(part))
-            return place % 2 == 0 ? part : Int(part).map { values[$0] } ?? part
+            return index % 2 == 0 ? part : Int(part).map { values[$0] } ?? part
         }.joined()
     }
 }

@@ -104,20 +104,20 @@ struct PhraseTable: Sendable {
         return copy.withUTF8 { buffer in
             guard let bytes = buffer.baseAddress else { return (text, []) }
             var (beginning, marks) = (text, [Mark]())
-            var (start, place) = (0, 1)
+            var (start, offset) = (0, 1)
             func finishPart(at end: Int) {
                 let part = String(
                     decoding: UnsafeBufferPointer(start: bytes + start, count: end - start), as: UTF8.self)
                 if marks.isEmpty { beginning = part } else { marks[marks.count - 1].following = part }
             }
             let count = buffer.count
-            while place < count {
-                if bytes[place] <= 0x39, bytes[place] >= 0x31, let kind = Value(rawValue: bytes[place - 1]) {
-                    finishPart(at: place - 1)
-                    marks.append(Mark(kind: kind, number: Int(bytes[place] - 0x30), following: ""))
-                    start = place + 1
+            while offset < count {
+                if bytes[offset] <= 0x39, bytes[offset] >= 0x31, let kind = Value(rawValue: bytes[offset - 1]) {
+                    finishPart(at: offset - 1)
+                    marks.append(Mark(kind: kind, number: Int(bytes[offset] - 0x30), following: ""))
+                    start = offset + 1
                 }
-                place += 1
+                offset += 1
             }
             if !marks.isEmpty { finishPart(at: count) }
             return (beginning, marks)

@@ -150,7 +150,7 @@ package struct OpenAPIDocument: Sendable {
                 ]),
             .init("FieldName", fieldName),
         ]
-        schemas += questions(edition) + postedQuestions(edition)
+        schemas += querySchemas(edition) + postedQuerySchemas(edition)
         if actions.changes { schemas += Self.changeSchemas }
         if actions.write {
             let written = Document.object(fields.map { .init($0.name, values.written($0)) })

@@ -90,16 +90,16 @@ extension OpenAPIDocument {
     }
 
     /// The POST beside a GET.
-    private static func posted(_ id: String, _ question: String, _ answers: Document) -> Document {
+    private static func posted(_ id: String, _ schema: String, _ answers: Document) -> Document {
         operation(
             id, "The same with the question in the body, which proxies do not log", [], answers,
-            body: ["application/json": ["schema": reference(question)]])
+            body: ["application/json": ["schema": reference(schema)]])
     }
 
     /// The schemas of the bodies of those POSTs.
-    func postedQuestions(_ edition: Edition) -> [Document.Member] {
-        func question(_ name: String, _ properties: Document) -> Document.Member {
-            .init(name, Self.question(properties, edition))
+    func postedQuerySchemas(_ edition: Edition) -> [Document.Member] {
+        func querySchema(_ name: String, _ properties: Document) -> Document.Member {
+            .init(name, Self.querySchema(properties, edition))
         }
         let text: Document = ["type": "string"]
         let file: Document = [
@@ -108,17 +108,17 @@ extension OpenAPIDocument {
         let csv = Document.object((file.members ?? []) + Self.dialect.map { Document.Member($0.name, $0.schema) })
         var count: [Document.Member] = [.init("where", text), .init("prefix", Self.partOfKey)]
         if let groupName { count.append(.init("by", groupName)) }
-        return (actions.scan ? [question("FileQuestion", file), question("CSVQuestion", csv)] : [])
-            + (actions.count ? [question("CountQuestion", .object(count))] : [])
+        return (actions.scan ? [querySchema("FileQuestion", file), querySchema("CSVQuestion", csv)] : [])
+            + (actions.count ? [querySchema("CountQuestion", .object(count))] : [])
     }
 
-    private static func question(_ properties: Document, _ edition: Edition) -> Document {
+    private static func querySchema(_ properties: Document, _ edition: Edition) -> Document {
         ["type": "object", "additionalProperties": false, "properties": .object(edition.optional(properties))]
     }
 
     private var query: Document {
         // Their names are the same in each edition.
-        let kinds = questions(.three1).map { Self.reference($0.name) }
+        let kinds = querySchemas(.three1).map { Self.reference($0.name) }
         let body = kinds.count == 1 ? kinds[0] : ["oneOf": .array(kinds)]
         return Self.operation(
             "queryRecords",
@@ -128,14 +128,14 @@ extension OpenAPIDocument {
     }
 
     /// The schemas of a query in a request's body.
-    func questions(_ edition: Edition) -> [Document.Member] {
+    func querySchemas(_ edition: Edition) -> [Document.Member] {
         var all: [Document.Member] = []
         if actions.scan {
             let properties: Document = [
                 "where": ["type": "string"], "prefix": Self.partOfKey, "after": Self.keyOrToken, "limit": Self.most,
                 "fields": Self.fieldNames, "order": Self.column,
             ]
-            all.append(.init("Question", Self.question(properties, edition)))
+            all.append(.init("Question", Self.querySchema(properties, edition)))
         }
         if actions.get {
             let keys: Document = [
@@ -177,9 +177,9 @@ extension OpenAPIDocument {
     private var writes: [Document.Member] {
         let match = Self.parameter(
             "If-Match", "Only if the record has this ETag; * if there is one",
-            Self.tag, place: "header")
+            Self.tag, location: "header")
         let none = Self.parameter(
-            "If-None-Match", "* only if there is none", ["type": "string", "enum": ["*"]], place: "header")
+            "If-None-Match", "* only if there is none", ["type": "string", "enum": ["*"]], location: "header")
         let done: Document = ["204": ["description": "Done", "headers": ["ETag": ["schema": ["type": "string"]]]]]
         return [
             .init(
@@ -216,10 +216,10 @@ extension OpenAPIDocument {
         return ["200": .object(answer)]
     }
 
-    static func parameter(_ name: String, _ words: String, _ schema: Document, place: String = "query")
+    static func parameter(_ name: String, _ words: String, _ schema: Document, location: String = "query")
         -> Document
     {
-        ["name": .string(name), "in": .string(place), "description": .string(words), "schema": schema]
+        ["name": .string(name), "in": .string(location), "description": .string(words), "schema": schema]
     }
 
     static let tag: Document = ["type": "string", "pattern": #"^(\*|(W/)?"[0-9]+")$"#]

@@ -26,7 +26,7 @@ extension OpenAPIStewardship {
             ])
     }
 
-    static var answers: [Document.Member] { datasets + agreements + figures }
+    static var answers: [Document.Member] { datasets + agreements + statistics }
 
     private static var datasets: [Document.Member] {
         let about: Document = [
@@ -72,7 +72,7 @@ extension OpenAPIStewardship {
         ]
     }
 
-    private static var figures: [Document.Member] {
+    private static var statistics: [Document.Member] {
         let duty: Document = [
             "duty": described("review, renewal, answer, decision or end"), "agency": text, "agencyName": text,
             "dataset": text, "datasetName": text, "overdue": truth,

@@ -24,11 +24,11 @@ struct KhoHTTP: ParsableCommand {
     @Option(
         name: .long,
         help: ArgumentHelp("Wait no longer than so many milliseconds for anybody; for tests.", visibility: .private))
-    var patience: Int?
+    var timeouts: Int?
 
     mutating func run() throws {
-        let patience = patience.map { Patience(milliseconds: $0) } ?? Patience()
-        guard check else { throw ExitCode(WebProcess.run(configurationPath: config, patience: patience)) }
+        let timeouts = timeouts.map { HTTPTimeouts(milliseconds: $0) } ?? HTTPTimeouts()
+        guard check else { throw ExitCode(WebProcess.run(configurationPath: config, timeouts: timeouts)) }
         do throws(ConfigurationError) {
             let configuration = try WebConfiguration.load(config)
             for warning in configuration.warnings { WebProcess.say("warning: \(warning)") }

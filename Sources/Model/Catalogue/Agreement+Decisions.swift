@@ -11,7 +11,7 @@ extension Agreement {
     func isOver(at time: LogTime) -> Bool { state == .revoked || state == .ended || until.map { $0 <= time } ?? false }
 
     /// The proposal as withdrawn by the consumer, or refused by the owner.
-    func answering(_ act: Stamp.Act, reason: String?, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
+    func answering(_ act: Stamp.Act, reason: String?, _ actor: CommandActor) throws(CatalogueError) -> Agreement {
         if state == .revoked, decided?.act == act { return self }
         guard state == .proposed else {
             let fact = "the agreement is no proposal any more: its state is \(state.rawValue)"
@@ -19,32 +19,32 @@ extension Agreement {
             throw CatalogueError(path: "code", message: state == .approved || state == .suspended ? fact + way : fact)
         }
         var new = self
-        new.decide(.revoked, acting.stamp(act, reason: reason))
+        new.decide(.revoked, actor.stamp(act, reason: reason))
         return new
     }
 
-    func revoking(reason: String?, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
+    func revoking(reason: String?, _ actor: CommandActor) throws(CatalogueError) -> Agreement {
         guard state != .revoked else { return self }
-        guard state != .proposed || reason != nil || !acting.isSteward else {
+        guard state != .proposed || reason != nil || !actor.isSteward else {
             throw CatalogueError(path: "reason", message: "a proposal is refused with a reason")
         }
         var new = self
-        new.rememberApproval(of: self, acting)
-        new.decide(.revoked, acting.stamp(state == .proposed ? .refuse : .revoke, reason: reason))
+        new.rememberApproval(of: self, actor)
+        new.decide(.revoked, actor.stamp(state == .proposed ? .refuse : .revoke, reason: reason))
         return new
     }
 
     /// The suspended agreement. An administrator's suspension replaces a steward's, and never the other way round.
-    func suspending(reason: String?, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
+    func suspending(reason: String?, _ actor: CommandActor) throws(CatalogueError) -> Agreement {
         guard state != .revoked else { throw Self.staysRevoked }
         // Otherwise a steward could suspend what an administrator has ended, and then lift its own suspension.
-        if acting.isSteward { try expectApprovedOnce() }
+        if actor.isSteward { try expectApprovedOnce() }
         var new = self
-        new.rememberApproval(of: self, acting)
-        if state != .suspended || (isSuspendedBySteward && !acting.isSteward) {
-            (new.state, new.suspended) = (.suspended, acting.stamp(.suspend, reason: reason))
+        new.rememberApproval(of: self, actor)
+        if state != .suspended || (isSuspendedBySteward && !actor.isSteward) {
+            (new.state, new.suspended) = (.suspended, actor.stamp(.suspend, reason: reason))
         }
-        if acting.isSteward { (new.isOwnersDecision, new.ownersWord) = (true, .suspension) }
+        if actor.isSteward { (new.isOwnersDecision, new.ownersWord) = (true, .suspension) }
         return new
     }
 
@@ -63,22 +63,22 @@ extension Agreement {
     }
 
     /// An agreement that was approved before there were stamps must not look like a draft once it is out of force.
-    private mutating func rememberApproval(of old: Agreement, _ acting: CommandActor) {
-        if old.state == .approved, answered == nil { answered = acting.stamp(.approve) }
+    private mutating func rememberApproval(of old: Agreement, _ actor: CommandActor) {
+        if old.state == .approved, answered == nil { answered = actor.stamp(.approve) }
     }
 
     /// Leaves the stamps of an administrator's document that has made this agreement of the old one.
-    mutating func stamp(replacing old: Agreement?, _ acting: CommandActor) {
+    mutating func stamp(replacing old: Agreement?, _ actor: CommandActor) {
         guard self != old else { return }
-        if let old { rememberApproval(of: old, acting) }
+        if let old { rememberApproval(of: old, actor) }
         switch state {
-        case .proposed: if old == nil { proposed = acting.stamp(.propose) }
-        case .approved: decide(state, acting.stamp(.approve))
-        case .revoked: decide(state, acting.stamp(old?.state == .proposed ? .refuse : .revoke))
+        case .proposed: if old == nil { proposed = actor.stamp(.propose) }
+        case .approved: decide(state, actor.stamp(.approve))
+        case .revoked: decide(state, actor.stamp(old?.state == .proposed ? .refuse : .revoke))
         case .suspended:
             // A file that changes a steward's suspended agreement has a new reference, and makes the suspension its
             // own.
-            if old?.state != .suspended || old?.isSuspendedBySteward == true { suspended = acting.stamp(.suspend) }
+            if old?.state != .suspended || old?.isSuspendedBySteward == true { suspended = actor.stamp(.suspend) }
         case .ended: break
         }
     }

@@ -16,9 +16,9 @@ extension Catalogue {
         about.nameEnglish = try reader.optionalText("nameEnglish")
         about.description = try reader.paragraphs("description")
         about.descriptionEnglish = try reader.paragraphs("descriptionEnglish")
-        for (place, keyword) in (try reader.array("keywords") ?? []).enumerated() {
-            let path = "about.keywords[\(place)]"
-            guard place < Limits.keywords else {
+        for (index, keyword) in (try reader.array("keywords") ?? []).enumerated() {
+            let path = "about.keywords[\(index)]"
+            guard index < Limits.keywords else {
                 throw CatalogueError(path: path, message: "a dataset has at most \(Limits.keywords) keywords")
             }
             guard let text = keyword.string else { throw CatalogueError(path: path, message: "expected text") }

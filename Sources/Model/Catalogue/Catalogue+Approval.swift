@@ -4,27 +4,28 @@ import Records
 /// Approving an agreement, which can only narrow it, and keeping what the owner has decided from older files.
 extension Catalogue {
     /// The agreement in force, narrowed as the document says.
-    func approved(_ old: Agreement, _ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
+    func approved(_ old: Agreement, _ reader: DocumentReader, _ actor: CommandActor) throws(CatalogueError) -> Agreement
+    {
         guard old.state != .revoked || old.decided?.act != .withdraw else {
             throw CatalogueError(path: "code", message: "the consumer has withdrawn the proposal, and it stays revoked")
         }
         guard old.state != .revoked else { throw Agreement.staysRevoked }
-        if acting.isSteward, old.state == .ended || (old.state == .suspended && !old.isSuspendedBySteward) {
+        if actor.isSteward, old.state == .ended || (old.state == .suspended && !old.isSuspendedBySteward) {
             throw CatalogueError(
                 path: "code",
                 message: "an administrator has suspended or ended the agreement, and only one approves it again")
         }
         let (reason, reference) = (try reader.reason(), try reader.optionalText("reference"))
-        var new = try narrowed(old, reader, at: acting.time)
-        if acting.isSteward, old.state == .proposed { try new.until?.expectAfter(acting.time) }
+        var new = try narrowed(old, reader, at: actor.time)
+        if actor.isSteward, old.state == .proposed { try new.until?.expectAfter(actor.time) }
         let isNarrowed = new != old
         if old.state == .approved, !isNarrowed {
             // A steward's approval of what an administrator has approved is the owner's decision on it.
-            let isDone = acting.isSteward ? old.decided?.isBySteward == true : !old.isNew(reference: reference)
+            let isDone = actor.isSteward ? old.decided?.isBySteward == true : !old.isNew(reference: reference)
             if isDone { return old }
         }
-        new.decide(.approved, acting.stamp(.approve, reason: reason))
-        if acting.isSteward {
+        new.decide(.approved, actor.stamp(.approve, reason: reason))
+        if actor.isSteward {
             new.ownersWord = .consent
         } else {
             // An administrator that only gives back what administrators have taken overrides nobody.
@@ -83,11 +84,11 @@ extension Catalogue {
             throw CatalogueError(path: "fields", message: "an agreement has at least one field")
         }
         var mask = FieldMask()
-        for (place, name) in names.enumerated() {
+        for (index, name) in names.enumerated() {
             guard let field = name.string.flatMap({ schema.field(named: $0) }), granted.contains(field.id) else {
                 let known = schema.fields.filter { granted.contains($0.id) }.map(\.name)
                 throw CatalogueError(
-                    path: "fields[\(place)]",
+                    path: "fields[\(index)]",
                     message: "an approval cannot add a field to the agreement, which has "
                         + known.joined(separator: ", "))
             }

@@ -313,7 +313,7 @@ extension Catalogue {
     ) throws(CatalogueError) -> [Document] {
         var kept: [FieldID] = []
         var whole: [Document] = []
-        for (place, field) in fields.enumerated() {
+        for (index, field) in fields.enumerated() {
             let (name, former) = (field["name"]?.string, field["renamedFrom"]?.string)
             if let name, removed.contains(where: { $0.utf8.elementsEqual(name.utf8) }) {
                 throw CatalogueError(path: "removed", message: "\(name) stands among the fields too")
@@ -322,7 +322,7 @@ extension Catalogue {
             let known = name.flatMap { old.field(named: $0) }
             if let renamed, let known, renamed.id != known.id {
                 throw CatalogueError(
-                    path: "fields[\(place)].renamedFrom",
+                    path: "fields[\(index)].renamedFrom",
                     message:
                         "the dataset has both \(renamed.name) and \(known.name), and one would lose its values; rename to a new name"
                 )

@@ -51,8 +51,8 @@ extension Catalogue {
                     + "agency/system")
         }
         var gateways: [PrincipalID] = []
-        for (place, document) in documents.enumerated() {
-            let path = "gateways[\(place)]"
+        for (index, document) in documents.enumerated() {
+            let path = "gateways[\(index)]"
             let gateway = try principal(document, path: path, role: .gateway)
             guard !gateways.contains(gateway) else {
                 throw CatalogueError(path: path, message: "it stands above already")
@@ -155,8 +155,8 @@ extension Catalogue {
                 path: "keys", message: "expected a list of 1 to \(Limits.issuerKeys) keys, each with pem and until")
         }
         var keys: [Issuer.Key] = []
-        for (place, document) in documents.enumerated() {
-            let path = "keys[\(place)]"
+        for (index, document) in documents.enumerated() {
+            let path = "keys[\(index)]"
             let reader = try DocumentReader(document, level: level, path: path, allowed: ["algorithm", "until", "pem"])
             let registered = try registeredKey(reader)
             let algorithm: SignatureAlgorithm = try reader.choice("algorithm", default: registered.algorithm)

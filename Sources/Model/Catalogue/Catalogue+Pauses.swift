@@ -4,9 +4,9 @@ import Records
 /// Announcing and cancelling pauses. A pause is a suspension: no steward ends an administrator's, and an administrator
 /// ends a steward's only with a reference.
 extension Catalogue {
-    func paused(_ old: Agreement, _ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> Agreement {
+    func paused(_ old: Agreement, _ reader: DocumentReader, _ actor: CommandActor) throws(CatalogueError) -> Agreement {
         var new = old
-        new.pauses = try pauses(old.pauses, reader, acting)
+        new.pauses = try pauses(old.pauses, reader, actor)
         guard new != old else { return old }
         if let pause = new.pauses.last {
             try old.expectApprovedOnce()
@@ -15,28 +15,29 @@ extension Catalogue {
             }
         }
         let reference = try reader.optionalText("reference")
-        let overrides = Self.overridesSteward(old.pauses, acting)
+        let overrides = Self.overridesSteward(old.pauses, actor)
         if overrides || old.isNew(reference: reference) { try new.take(reference: reference, mustBeNew: overrides) }
         return new
     }
 
     /// A dataset has no `reference`, so its pauses remember the letters that have overridden a steward.
-    func paused(_ old: Dataset, _ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> Dataset {
+    func paused(_ old: Dataset, _ reader: DocumentReader, _ actor: CommandActor) throws(CatalogueError) -> Dataset {
         var new = old
-        new.pauses = try pauses(old.pauses, reader, acting)
+        new.pauses = try pauses(old.pauses, reader, actor)
         let reference = try reader.optionalText("reference")
-        guard new != old, Self.overridesSteward(old.pauses, acting) else { return new }
+        guard new != old, Self.overridesSteward(old.pauses, actor) else { return new }
         guard let reference, reference.isLetter(besides: old.pauses.letters) else { throw .needsReference }
         new.pauses.letters = (old.pauses.letters + [reference]).suffix(Limits.pastReferences)
         return new
     }
 
-    private static func overridesSteward(_ pauses: Pauses, _ acting: CommandActor) -> Bool {
-        !acting.isSteward && pauses.pending(at: acting.time)?.announced.isBySteward == true
+    private static func overridesSteward(_ pauses: Pauses, _ actor: CommandActor) -> Bool {
+        !actor.isSteward && pauses.pending(at: actor.time)?.announced.isBySteward == true
     }
 
-    private func pauses(_ old: Pauses, _ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> Pauses {
-        let (time, pending) = (acting.time, old.pending(at: acting.time))
+    private func pauses(_ old: Pauses, _ reader: DocumentReader, _ actor: CommandActor) throws(CatalogueError) -> Pauses
+    {
+        let (time, pending) = (actor.time, old.pending(at: actor.time))
         var asked: Pause?
         if try reader.bool("cancel", default: false) {
             if let name = ["from", "until", "urgent"].first(where: { reader.value($0).map { $0 != false } ?? false }) {
@@ -44,9 +45,9 @@ extension Catalogue {
             }
             guard pending != nil else { return old }
         } else {
-            let pause = try self.pause(reader, acting)
+            let pause = try self.pause(reader, actor)
             if let pending, max(pending.from, time) == pause.from, pending.until == pause.until,
-                pending.announced.reason == pause.announced.reason, !Self.overridesSteward(old, acting)
+                pending.announced.reason == pause.announced.reason, !Self.overridesSteward(old, actor)
             {
                 return old
             }
@@ -57,7 +58,7 @@ extension Catalogue {
             if try !reader.bool("urgent", default: false) { try expectNotice(of: pause, at: time) }
             asked = pause
         }
-        guard !acting.isSteward || pending?.announced.isBySteward != false else {
+        guard !actor.isSteward || pending?.announced.isBySteward != false else {
             throw CatalogueError(
                 path: "code", message: "an administrator has announced the pause, and only one changes it")
         }
@@ -67,18 +68,18 @@ extension Catalogue {
     }
 
     /// The pause that the document announces. It never begins before its entry.
-    private func pause(_ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> Pause {
+    private func pause(_ reader: DocumentReader, _ actor: CommandActor) throws(CatalogueError) -> Pause {
         let isUrgent = try reader.bool("urgent", default: false)
-        guard let from = try reader.moment("from", isEnd: false) ?? (isUrgent ? acting.time : nil) else {
+        guard let from = try reader.moment("from", isEnd: false) ?? (isUrgent ? actor.time : nil) else {
             throw CatalogueError(path: "from", message: "missing")
         }
         guard let until = try reader.moment("until", isEnd: true) else {
             throw CatalogueError(path: "until", message: "missing")
         }
-        try until.expectAfter(acting.time)
+        try until.expectAfter(actor.time)
         guard from < until else { throw CatalogueError(path: "until", message: "the pause ends before it begins") }
-        let announced = acting.stamp(.pause, reason: try reader.requiredReason())
-        return Pause(from: max(from, acting.time), until: until, announced: announced)
+        let announced = actor.stamp(.pause, reason: try reader.requiredReason())
+        return Pause(from: max(from, actor.time), until: until, announced: announced)
     }
 
     private func expectNotice(of pause: Pause, at time: LogTime) throws(CatalogueError) {

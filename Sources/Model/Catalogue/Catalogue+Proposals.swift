@@ -4,12 +4,12 @@ import Records
 /// Requests for sharing: agreements in the state `proposed`, under a code that Kho gives.
 extension Catalogue {
     /// Makes a proposal, or finds the one that the same document has made. Nil where the actor is denied.
-    mutating func propose(_ reader: DocumentReader, _ acting: CommandActor) throws(CatalogueError) -> CatalogueResult? {
+    mutating func propose(_ reader: DocumentReader, _ actor: CommandActor) throws(CatalogueError) -> CatalogueResult? {
         let (asker, named) = (try Self.askingAgency(reader), try reader.text("dataset"))
         let (agency, dataset) = (self.agency(code: asker), self.dataset(code: named))
-        if acting.isSteward {
+        if actor.isSteward {
             // From here on, errors speak only of what the list of datasets shows and of the steward's own agency.
-            guard acting.acts(for: agency?.id), let dataset, dataset.listed || acting.acts(for: dataset.owner) else {
+            guard actor.acts(for: agency?.id), let dataset, dataset.listed || actor.acts(for: dataset.owner) else {
                 return nil
             }
         }
@@ -23,15 +23,15 @@ extension Catalogue {
         let fields = dataset?.schema.fields.map(\.name) ?? []
         let meant = sent.ordering("fields", as: fields).ordering("actions", as: Actions.names.map(\.0))
         let (code, isTaken) = proposalCode(for: meant, agency: asker) { other in
-            other.dataset == dataset?.id && consumerAgency(of: other) == agency?.id && !other.isOver(at: acting.time)
+            other.dataset == dataset?.id && consumerAgency(of: other) == agency?.id && !other.isOver(at: actor.time)
         }
         guard !isTaken else { return CatalogueResult(effect: .unchanged, kind: .agreement, code: code, stored: nil) }
         let whole = Self.withTermInVietnam(sent).completed(by: ["code": .string(code), "state": "proposed"])
         var proposal = try agreement(describedBy: whole)
         guard !proposal.purpose.isBlank else { throw CatalogueError(path: "purpose", message: "missing") }
-        try proposal.until?.expectAfter(acting.time)
-        if acting.isSteward { try expectRoomForProposal(of: asker, at: acting.time) }
-        proposal.proposed = acting.stamp(.propose)
+        try proposal.until?.expectAfter(actor.time)
+        if actor.isSteward { try expectProposalQuota(of: asker, at: actor.time) }
+        proposal.proposed = actor.stamp(.propose)
         let result = try result(proposal, replacing: nil, code: code)
         put(proposal)
         return result
@@ -71,9 +71,9 @@ extension Catalogue {
         for sent: Document, agency: String, isSame: (Agreement) -> Bool
     ) -> (code: String, isTaken: Bool) {
         let prefix = agency.shortened(toBytes: Limits.nameBytes - 9) + "-"
-        var places: [[UInt8]: Int] = [:]
-        for place in agreements.indices where agreements[place].code.utf8.starts(with: prefix.utf8) {
-            places[Array(agreements[place].code.utf8)] = place
+        var indexes: [[UInt8]: Int] = [:]
+        for index in agreements.indices where agreements[index].code.utf8.starts(with: prefix.utf8) {
+            indexes[Array(agreements[index].code.utf8)] = index
         }
         let bytes = sent.encoded()
         var attempt: UInt32 = 0
@@ -84,8 +84,8 @@ extension Catalogue {
             let hash = UInt32(truncatingIfNeeded: XXH3.hash(bytes.span.bytes, salt.span.bytes))
             let digits = String(hash, radix: 16)
             let code = prefix + String(repeating: "0", count: 8 - digits.utf8.count) + digits
-            if let place = places[Array(code.utf8)] {
-                if isSame(agreements[place]) { return (code, true) }
+            if let index = indexes[Array(code.utf8)] {
+                if isSame(agreements[index]) { return (code, true) }
             } else if !wasDeleted(.agreement, code) {
                 return (code, false)
             }
@@ -94,7 +94,7 @@ extension Catalogue {
     }
 
     /// Counts what the agency's stewards have proposed, whatever became of it.
-    private func expectRoomForProposal(of agency: String, at time: LogTime) throws(CatalogueError) {
+    private func expectProposalQuota(of agency: String, at time: LogTime) throws(CatalogueError) {
         let (prefix, day) = (agency + "/", Int64(86_400_000))
         let recent = agreements.compactMap(\.proposed).filter { stamp in
             stamp.isBySteward && time.milliseconds - stamp.time.milliseconds < day

@@ -62,9 +62,9 @@ extension Catalogue {
                 path: "holidays", message: "the rules have at most \(Limits.holidays) holidays; leave out past years")
         }
         var days: Set<LocalDay> = []
-        for (place, document) in documents.enumerated() {
+        for (index, document) in documents.enumerated() {
             guard let date = document.string.flatMap({ CalendarDate(text: $0) }) else {
-                throw CatalogueError(path: "holidays[\(place)]", message: "expected a date as YYYY-MM-DD")
+                throw CatalogueError(path: "holidays[\(index)]", message: "expected a date as YYYY-MM-DD")
             }
             days.insert(LocalDay(rawValue: date.day))
         }
@@ -74,8 +74,8 @@ extension Catalogue {
     private func publications(_ reader: DocumentReader) throws(CatalogueError) -> [Rules.Publication] {
         let names = Rules.Publication.allCases.map(\.rawValue)
         let asked = (try reader.array("publish") ?? []).map { $0.string ?? "" }
-        if let place = asked.firstIndex(where: { !names.contains($0) }) {
-            throw reader.notAmong("publish[\(place)]", asked[place], names)
+        if let index = asked.firstIndex(where: { !names.contains($0) }) {
+            throw reader.notAmong("publish[\(index)]", asked[index], names)
         }
         return Rules.Publication.allCases.filter { asked.contains($0.rawValue) }
     }
@@ -88,11 +88,11 @@ extension Catalogue {
                 path: "unnamed", message: "the rules keep at most \(Limits.unnamedAgencies) agencies unnamed")
         }
         var codes: Set<String> = []
-        for (place, document) in documents.enumerated() {
+        for (index, document) in documents.enumerated() {
             let code = document.string ?? document.int.map { String($0) } ?? ""
             guard let agency = agency(code: code) else {
                 let hint = NearestName.hint(code, among: agencies.map(\.code))
-                throw CatalogueError(path: "unnamed[\(place)]", message: "no such agency\(hint)")
+                throw CatalogueError(path: "unnamed[\(index)]", message: "no such agency\(hint)")
             }
             codes.insert(agency.code)
         }

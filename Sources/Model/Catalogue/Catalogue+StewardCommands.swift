@@ -6,22 +6,22 @@ import Records
 extension Catalogue {
     /// Carries out a command as of a log index and the log's time there. Changes nothing if it throws. Deterministic.
     package mutating func perform(
-        _ act: StewardCommand, by actor: PrincipalID, at index: LogIndex, time: LogTime
-    ) throws(StewardCommandError) -> ActResult {
-        guard let principal = principal(actor), principal.active else { throw .unauthenticated }
+        _ command: StewardCommand, by id: PrincipalID, at index: LogIndex, time: LogTime
+    ) throws(StewardCommandError) -> StewardCommandResult {
+        guard let principal = principal(id), principal.active else { throw .unauthenticated }
         guard principal.role == .administrator || (principal.role == .consumer && principal.steward) else {
             throw .denied
         }
-        let acting = CommandActor(principal: principal, path: path(of: actor), time: time, endUser: act.endUser)
+        let actor = CommandActor(principal: principal, path: path(of: id), time: time, endUser: command.endUser)
         let found: CatalogueResult?
-        do throws(CatalogueError) { found = try carryOut(act, acting) } catch { throw .refused(error) }
+        do throws(CatalogueError) { found = try carryOut(command, actor) } catch { throw .refused(error) }
         guard let result = found else { throw .denied }
         if result.effect != .unchanged { changed(at: index) }
         var members = result.summary.members ?? []
         if result.kind == .agreement, let state = agreement(code: result.code)?.state {
             members.append(.init("state", .string(state.rawValue)))
         }
-        return ActResult(results: [result], answer: .object(members))
+        return StewardCommandResult(results: [result], answer: .object(members))
     }
 
     /// The agency that an agreement is with.
@@ -33,80 +33,82 @@ extension Catalogue {
     }
 
     /// Carries out the command; nil if the actor is denied.
-    private mutating func carryOut(_ act: StewardCommand, _ acting: CommandActor) throws(CatalogueError)
+    private mutating func carryOut(_ command: StewardCommand, _ actor: CommandActor) throws(CatalogueError)
         -> CatalogueResult?
     {
-        try expectAcceptable(act)
-        let allowed: [String] = act.verb.allowedMembers(forAdministrator: !acting.isSteward).map(\.rawValue)
-        let reader = try DocumentReader(act.document, level: level, allowed: allowed)
-        switch act.verb {
-        case .propose: return try propose(reader, acting)
+        try expectAcceptable(command)
+        let allowed: [String] = command.verb.allowedMembers(forAdministrator: !actor.isSteward).map(\.rawValue)
+        let reader = try DocumentReader(command.document, level: level, allowed: allowed)
+        switch command.verb {
+        case .propose: return try propose(reader, actor)
         case .pauseDataset, .review, .confirm:
-            guard let old = try ownDataset(code: try reader.text("code"), acting) else { return nil }
+            guard let old = try ownDataset(code: try reader.text("code"), actor) else { return nil }
             var new = old
-            switch act.verb {
-            case .review: new.reviewed = acting.stamp(.review, reason: try reader.reason())
-            case .confirm: new.confirmed = acting.stamp(.confirm, reason: try reader.reason())
-            default: new = try paused(old, reader, acting)
+            switch command.verb {
+            case .review: new.reviewed = actor.stamp(.review, reason: try reader.reason())
+            case .confirm: new.confirmed = actor.stamp(.confirm, reason: try reader.reason())
+            default: new = try paused(old, reader, actor)
             }
             var result = try result(new, replacing: old, code: old.code)
-            result.notes = new.pauses.notes(replacing: old.pauses, at: acting.time)
+            result.notes = new.pauses.notes(replacing: old.pauses, at: actor.time)
             put(new)
             return result
         case .withdraw, .approve, .refuse, .suspend, .revoke, .pauseAgreement:
             let code = try reader.text("code")
-            guard let old = try ownAgreement(code: code, asConsumer: act.verb == .withdraw, acting) else { return nil }
+            guard let old = try ownAgreement(code: code, asConsumer: command.verb == .withdraw, actor) else {
+                return nil
+            }
             let new: Agreement
-            switch act.verb {
-            case .approve: new = try approved(old, reader, acting)
-            case .withdraw: new = try old.answering(.withdraw, reason: try reader.reason(), acting)
-            case .refuse: new = try old.answering(.refuse, reason: try reader.requiredReason(), acting)
-            case .suspend: new = try old.suspending(reason: try reader.reason(), acting)
-            case .revoke: new = try old.revoking(reason: try reader.reason(), acting)
-            default: new = try paused(old, reader, acting)
+            switch command.verb {
+            case .approve: new = try approved(old, reader, actor)
+            case .withdraw: new = try old.answering(.withdraw, reason: try reader.reason(), actor)
+            case .refuse: new = try old.answering(.refuse, reason: try reader.requiredReason(), actor)
+            case .suspend: new = try old.suspending(reason: try reader.reason(), actor)
+            case .revoke: new = try old.revoking(reason: try reader.reason(), actor)
+            default: new = try paused(old, reader, actor)
             }
             var result = try result(new, replacing: old, code: old.code)
-            result.notes = new.pauses.notes(replacing: old.pauses, at: acting.time)
+            result.notes = new.pauses.notes(replacing: old.pauses, at: actor.time)
             put(new)
             return result
         }
     }
 
-    private func expectAcceptable(_ act: StewardCommand) throws(CatalogueError) {
+    private func expectAcceptable(_ command: StewardCommand) throws(CatalogueError) {
         guard level.knowsStewardship else {
             throw CatalogueError(
                 path: "", message: "this needs level \(Level.three); kho cluster upgrade raises the level")
         }
-        guard act.document.encoded().count <= Limits.actBytes else {
+        guard command.document.encoded().count <= Limits.actBytes else {
             throw CatalogueError(path: "", message: "a request has at most \(Limits.actBytes) bytes")
         }
-        guard act.endUser.utf8.count <= Limits.disclosureTextBytes else {
+        guard command.endUser.utf8.count <= Limits.disclosureTextBytes else {
             throw CatalogueError(path: "endUser", message: "expected 1 to \(Limits.disclosureTextBytes) bytes of text")
         }
         // Any normal form will do: the spelling of a name in a token must not stop a suspension.
-        guard !act.endUser.utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) else {
+        guard !command.endUser.utf8.contains(where: { $0 < 0x20 || $0 == 0x7F }) else {
             throw CatalogueError(path: "endUser", message: "control characters are not allowed")
         }
     }
 
     /// The dataset; nil unless the actor acts for the owner. Only an administrator is told that there is none.
-    private func ownDataset(code: String, _ acting: CommandActor) throws(CatalogueError) -> Dataset? {
-        if let dataset = dataset(code: code) { return acting.acts(for: dataset.owner) ? dataset : nil }
-        guard !acting.isSteward else { return nil }
+    private func ownDataset(code: String, _ actor: CommandActor) throws(CatalogueError) -> Dataset? {
+        if let dataset = dataset(code: code) { return actor.acts(for: dataset.owner) ? dataset : nil }
+        guard !actor.isSteward else { return nil }
         throw CatalogueError(
             path: "code", message: "no such dataset\(NearestName.hint(code, among: datasets.map(\.code)))")
     }
 
     /// The agreement; nil unless the actor acts for the dataset's owner, or for the consumer.
-    private func ownAgreement(code: String, asConsumer: Bool, _ acting: CommandActor) throws(CatalogueError)
+    private func ownAgreement(code: String, asConsumer: Bool, _ actor: CommandActor) throws(CatalogueError)
         -> Agreement?
     {
-        guard acting.isSteward else { return try existingAgreement(code: code) }
+        guard actor.isSteward else { return try existingAgreement(code: code) }
         guard let agreement = agreement(code: code), let dataset = dataset(agreement.dataset) else { return nil }
-        guard asConsumer else { return acting.acts(for: dataset.owner) ? agreement : nil }
+        guard asConsumer else { return actor.acts(for: dataset.owner) ? agreement : nil }
         // An administrator's draft on an unlisted dataset is not the consumer's to know.
         let isKnown = dataset.listed || agreement.proposed?.isBySteward == true
-        return isKnown && acting.acts(for: consumerAgency(of: agreement)) ? agreement : nil
+        return isKnown && actor.acts(for: consumerAgency(of: agreement)) ? agreement : nil
     }
 
     /// The agreement of this code. Only for an administrator: the error hints at any agreement's code.

@@ -42,8 +42,8 @@ extension Dataset {
         }
         let fields = try reader.array("fields") ?? []
         var (indexes, number) = ([IndexDefinition](), firstNumber)
-        for (place, document) in documents.enumerated() {
-            let path = "indexes[\(place)]"
+        for (position, document) in documents.enumerated() {
+            let path = "indexes[\(position)]"
             let own = try DocumentReader(document, level: .three, path: path, allowed: ["fields", "unique"])
             let columns = try columns(own, "fields", fields: fields, old: old)
             guard (1...Limits.indexColumns).contains(columns.count) else {
@@ -83,8 +83,8 @@ extension Dataset {
         _ reader: DocumentReader, _ member: String, fields: [Document], old: Dataset?
     ) throws(CatalogueError) -> [Column] {
         var columns: [Column] = []
-        for (place, document) in (try reader.array(member) ?? []).enumerated() {
-            let path = "\(reader.child(member))[\(place)]"
+        for (position, document) in (try reader.array(member) ?? []).enumerated() {
+            let path = "\(reader.child(member))[\(position)]"
             let (name, isFolded) = Column.parts(of: document.string ?? "")
             let newName = fields.first { $0["renamedFrom"]?.string == name }?["name"]?.string
             guard let field = schema.field(named: name) ?? newName.flatMap({ schema.field(named: $0) }) else {

@@ -12,10 +12,10 @@ struct PEMBlock: Equatable {
         let lines = text.utf8.split { $0 == UInt8(ascii: "\n") || $0 == UInt8(ascii: "\r") }.map { line in
             String(decoding: line, as: UTF8.self).utf8.filter { $0 != UInt8(ascii: " ") && $0 != UInt8(ascii: "\t") }
         }
-        func places(_ word: String) -> [Int] {
+        func offsets(_ word: String) -> [Int] {
             lines.indices.filter { lines[$0].starts(with: "-----\(word)".utf8) && lines[$0].suffix(5) == Self.dashes }
         }
-        let (begins, ends) = (places("BEGIN"), places("END"))
+        let (begins, ends) = (offsets("BEGIN"), offsets("END"))
         guard begins.count < 2 else {
             throw KeyError(message: "there are several PEM blocks; each key stands by itself, without its authority's")
         }

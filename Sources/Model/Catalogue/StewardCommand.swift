@@ -47,7 +47,7 @@ package enum StewardCommandError: Error, Equatable, Sendable {
 }
 
 /// What a command did.
-package struct ActResult: Equatable, Sendable {
+package struct StewardCommandResult: Equatable, Sendable {
     /// The one result, for the object that the command names.
     package var results: [CatalogueResult]
     /// The answer: `{kind, code, effect, warnings?}`, and an agreement's `state`.

@@ -9,11 +9,11 @@ package struct RecordBytes: Sendable {
     /// The whole answer.
     package let body: [UInt8]
     /// The record's range in `body`; nil if there is none, or this principal may not see it.
-    package let place: Range<Int>?
+    package let range: Range<Int>?
 
     init(body: [UInt8]) throws(KhoError) {
         do throws(DecodingError) {
-            (info, place) = try body.reading { reader throws(DecodingError) in
+            (info, range) = try body.reading { reader throws(DecodingError) in
                 let info = try ReplyInfo(from: &reader)
                 guard try reader.readBool() else { return (info, nil) }
                 let count = Int(try reader.readUInt32())

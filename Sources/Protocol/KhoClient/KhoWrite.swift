@@ -82,11 +82,11 @@ extension KhoClient {
         var attempt = Attempt(deadline: self.deadline(deadline), .always)
         let end = attempt.deadline
         // Each dataset once, and for each write the index of its own.
-        var (codes, places): ([String], [Int]) = ([], [])
+        var (codes, indexes): ([String], [Int]) = ([], [])
         for write in writes {
-            let place = codes.firstIndex { $0.utf8.elementsEqual(write.code.utf8) }
-            places.append(place ?? codes.count)
-            if place == nil { codes.append(write.code) }
+            let index = codes.firstIndex { $0.utf8.elementsEqual(write.code.utf8) }
+            indexes.append(index ?? codes.count)
+            if index == nil { codes.append(write.code) }
         }
         var known: [DatasetDescription] = []
         for code in codes { known.append(try await keptDescription(code, .linearizable, by: end)) }
@@ -97,14 +97,14 @@ extension KhoClient {
             let refusal: KhoError
             do throws(KhoError) {
                 var operations: [WriteOperation] = []
-                for (write, place) in zip(writes, places) { operations.append(try write.operation(by: known[place])) }
+                for (write, index) in zip(writes, indexes) { operations.append(try write.operation(by: known[index])) }
                 var options = WriteOptions(context: context, deadline: end.timeLeft)
                 options.describedAt = known.map(\.describedAt).min() ?? LogIndex(0)
                 let reply = try await send(operations, options)
                 // A node before release 0.4.0 refuses nothing: there the next write at least has the new names.
                 if reply.info.policyIndex > options.describedAt { for key in keys { keptDescriptions[key] = nil } }
                 return reply.value
-            } catch { refusal = error.naming(places.map { known[$0] }) }
+            } catch { refusal = error.naming(indexes.map { known[$0] }) }
             guard refusal.isCatalogueChanged || refusal.mayComeFromOldNames else { throw refusal }
             if refusal.isCatalogueChanged { try await attempt.waitOrThrow(.timedOut) }
             let old = known

@@ -12,16 +12,17 @@ struct DryRun: Sendable {
 
     /// Throws what the state machine would answer.
     init(
-        _ act: StewardCommand, by principal: PrincipalID, as asker: Asker, in catalogue: Catalogue, after state: AppliedState
+        _ command: StewardCommand, by principal: PrincipalID, as asker: Asker, in catalogue: Catalogue,
+        after state: AppliedState
     ) throws(StewardError) {
         guard asker != .system, asker != .anonymous else { throw .denied }
         var copy = catalogue
-        let result: ActResult
+        let result: StewardCommandResult
         do throws(StewardCommandError) {
-            result = try copy.perform(act, by: principal, at: state.position.index.next, time: state.time)
+            result = try copy.perform(command, by: principal, at: state.position.index.next, time: state.time)
         } catch { throw StewardError(Rejection(of: error)) }
         (answer, isUnchanged) = (result.answer, result.isUnchanged)
-        if case .steward(let agency) = asker, !act.takesAway { throttled = agency } else { throttled = nil }
+        if case .steward(let agency) = asker, !command.takesAway { throttled = agency } else { throttled = nil }
     }
 }
 

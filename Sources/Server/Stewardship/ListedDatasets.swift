@@ -11,11 +11,11 @@ struct ListedDatasets {
     /// One page of the list: `{datasets, next?}`.
     func page(_ query: CatalogueQuery, for asker: Asker, bytesMax: Int) throws(StewardError) -> Document {
         guard asker != .anonymous else { throw .denied }
-        let question = query.words ?? ""
-        guard question.utf8.count <= Limits.catalogueWordsBytes else {
+        let text = query.words ?? ""
+        guard text.utf8.count <= Limits.catalogueWordsBytes else {
             throw .invalid("words", "expected at most \(Limits.catalogueWordsBytes) bytes of text")
         }
-        let words = Fold.text(question).utf8.split(separator: 0x20).map { String(decoding: $0, as: UTF8.self) }
+        let words = Fold.text(text).utf8.split(separator: 0x20).map { String(decoding: $0, as: UTF8.self) }
         let listed = Page.sorted(catalogue.datasets.filter(\.listed), after: query.after, code: \.code)
         let found = listed.lazy.filter { words.isEmpty || has($0, words) }
         return Page.document("datasets", Page.of(found, bytesMax: bytesMax, code: \.code, document: document))

@@ -12,11 +12,11 @@ enum Page {
     ) -> (documents: [Document], next: String?) {
         var documents: [Document] = []
         var last: String?
-        var room = min(bytesMax, Limits.stewardPageBytes) - surroundingBytes
+        var bytesLeft = min(bytesMax, Limits.stewardPageBytes) - surroundingBytes
         for item in items {
             let element = document(item)
-            room -= element.encoded().count
-            guard room >= 0 || documents.isEmpty else { return (documents, last) }
+            bytesLeft -= element.encoded().count
+            guard bytesLeft >= 0 || documents.isEmpty else { return (documents, last) }
             documents.append(element)
             last = code(item)
         }
@@ -26,9 +26,9 @@ enum Page {
     /// The items after the cursor, in the order of their codes' bytes.
     static func sorted<Item>(_ items: [Item], after cursor: String?, code: (Item) -> String) -> [Item] {
         let start = Array((cursor ?? "").utf8)
-        let places = items.indices.map { (code: Array(code(items[$0]).utf8), place: $0) }
-        return places.filter { start.lexicographicallyPrecedes($0.code) }
-            .sorted { $0.code.lexicographicallyPrecedes($1.code) }.map { items[$0.place] }
+        let codes = items.indices.map { (code: Array(code(items[$0]).utf8), index: $0) }
+        return codes.filter { start.lexicographicallyPrecedes($0.code) }
+            .sorted { $0.code.lexicographicallyPrecedes($1.code) }.map { items[$0.index] }
     }
 
     /// A page as `{NAME: […], next?}`.

@@ -31,7 +31,7 @@ package final class StewardService: Sendable {
         _ method: StewardMethod, _ body: Document, from caller: StewardCaller, bytesMax: Int = Limits.frameBytes
     ) async -> Result<Document, StewardError> {
         guard case .change(let verb) = method else {
-            return await look(on: reading, for: caller) { asker, view throws(StewardError) in
+            return await withSnapshot(on: reading, for: caller) { asker, view throws(StewardError) in
                 try StewardQueries.answer(method, body, for: asker, bytesMax: bytesMax, view)
             }
         }
@@ -45,19 +45,19 @@ package final class StewardService: Sendable {
 
     // MARK: Changes
 
-    private func change(_ act: StewardCommand, by caller: StewardCaller) async throws(StewardError) -> Document {
-        let trial = try await look(on: changing, for: caller) { asker, view throws(StewardError) in
-            try DryRun(act, by: caller.principal, as: asker, in: view.catalogue, after: view.state)
+    private func change(_ command: StewardCommand, by caller: StewardCaller) async throws(StewardError) -> Document {
+        let dryRun = try await withSnapshot(on: changing, for: caller) { asker, view throws(StewardError) in
+            try DryRun(command, by: caller.principal, as: asker, in: view.catalogue, after: view.state)
         }.get()
-        var answer = trial.answer
-        if !trial.isUnchanged {
-            if let agency = trial.throttled, let wait = throttle.withLock({ $0.take(for: agency, now: clock()) }) {
+        var answer = dryRun.answer
+        if !dryRun.isUnchanged {
+            if let agency = dryRun.throttled, let wait = throttle.withLock({ $0.take(for: agency, now: clock()) }) {
                 throw .refused(WireError(.throttled, retryAfterMilliseconds: wait))
             }
-            answer = try await propose(Command.act(act, actor: caller.principal).by(caller.bearer))
+            answer = try await propose(Command.act(command, actor: caller.principal).by(caller.bearer))
         }
         guard answer["kind"] == "agreement", let code = answer["code"]?.string else { return answer }
-        let seen: Result<Document?, StewardError> = await look(on: changing, for: caller) { asker, view in
+        let seen: Result<Document?, StewardError> = await withSnapshot(on: changing, for: caller) { asker, view in
             let seen = SeenAgreements(catalogue: view.catalogue, time: view.state.time, asker: asker)
             return view.catalogue.agreement(code: code).flatMap { seen.document(of: $0) }
         }
@@ -106,16 +106,16 @@ package final class StewardService: Sendable {
     // MARK: Snapshots
 
     /// Runs `body` on the queue with the newest snapshot, and with what the caller is in it.
-    private func look<T: Sendable>(
+    private func withSnapshot<T: Sendable>(
         on queue: DispatchQueue, for caller: StewardCaller,
         _ body: @escaping @Sendable (Asker, borrowing ReadView) throws(StewardError) -> T
     ) async -> Result<T, StewardError> {
         await withCheckedContinuation { continuation in
-            queue.async { [self] in continuation.resume(returning: lookNow(for: caller, body)) }
+            queue.async { [self] in continuation.resume(returning: withSnapshotNow(for: caller, body)) }
         }
     }
 
-    private func lookNow<T>(
+    private func withSnapshotNow<T>(
         for caller: StewardCaller, _ body: (Asker, borrowing ReadView) throws(StewardError) -> T
     ) -> Result<T, StewardError> {
         do throws(StoreError) {

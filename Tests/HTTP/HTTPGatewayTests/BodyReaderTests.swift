@@ -40,10 +40,10 @@ import Testing
 
     private let counts = Counts()
 
-    private func start(patience: Patience = Patience(), bodyBytes: Int = Limits.webBodyBytesInAll) async throws
+    private func start(timeouts: HTTPTimeouts = HTTPTimeouts(), bodyBytes: Int = Limits.webBodyBytesInAll) async throws
         -> (port: HTTPPort, client: SlowClient)
     {
-        let port = HTTPPort(tls: nil, patience: patience, bodyBytes: bodyBytes, responder: counts)
+        let port = HTTPPort(tls: nil, timeouts: timeouts, bodyBytes: bodyBytes, responder: counts)
         let number = try await port.start(Endpoint(host: "127.0.0.1", port: 0))
         return (port, try await SlowClient(port: number, tls: nil))
     }
@@ -93,7 +93,7 @@ import Testing
 
     /// A byte now and then does not keep a connection.
     @Test func aSlowSenderIsEnded() async throws {
-        let (port, client) = try await start(patience: Patience(milliseconds: 3_000))
+        let (port, client) = try await start(timeouts: HTTPTimeouts(milliseconds: 3_000))
         client.send(head("yes", 1_000))
         let sender = Task {
             while !Task.isCancelled {

@@ -231,7 +231,7 @@ import Testing
     }
 
     @Test func aCrawlerThatFillsTheGateStopsSearchesButNotPlainPages() async throws {
-        let visitor = try Visitor(served, gate: QuestionGate(running: 0, waiting: 0))
+        let visitor = try Visitor(served, gate: QueryLimiter(running: 0, waiting: 0))
         let search = try await visitor.open(records + "?q=dang")
         #expect(search.status == 429 && search.headers["Retry-After"] == ["1"] && search.html.contains("<h1>"))
         let plain = try await visitor.open(records)
@@ -244,14 +244,14 @@ import Testing
         ("records.csv?where=active%3DTRUE", 429), ("records", 200), ("records?prefix=s01", 200), ("records/s001", 200),
     ])
     func theAPIPassesTheSameGateAsThePages(_ target: String, _ status: Int) async throws {
-        let visitor = try Visitor(served, gate: QuestionGate(running: 0, waiting: 0))
+        let visitor = try Visitor(served, gate: QueryLimiter(running: 0, waiting: 0))
         let answer = try await visitor.open("/mo/v1/datasets/shops/" + target)
         #expect(answer.status == status && answer.headers["Retry-After"] == (status == 429 ? ["1"] : []))
         #expect(answer.html.contains("too many searches and counts") == (status == 429))
     }
 
     @Test func anonymousQuestionsWaitTheirTurnAndGetWholeAnswers() async throws {
-        let gate = QuestionGate(running: 1, waiting: 3, waitMilliseconds: .infinity)
+        let gate = QueryLimiter(running: 1, waiting: 3, waitMilliseconds: .infinity)
         let visitor = try Visitor(served, gate: gate)
         let targets = ["count", "records?order=staff&limit=1", "records?where=staff%3D199&fields=staff"]
         let asked = try await gate.pass(hasBegun: false) { () throws(KhoError) in

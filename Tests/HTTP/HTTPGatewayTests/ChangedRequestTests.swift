@@ -77,7 +77,7 @@ import Testing
 
     @Test func anEmptyOptionSaysNothing() throws {
         func reader(_ query: String) throws -> UploadReader {
-            try UploadReader(request("/?" + query, ["Content-Type": "text/csv"]), in: UploadRoom(fileBytes: 1))
+            try UploadReader(request("/?" + query, ["Content-Type": "text/csv"]), in: UploadResources(fileBytes: 1))
         }
         #expect(try reader("whole=&exact=&dates=&sheet=&utm_source=a").arguments == reader("").arguments)
         #expect(try reader("whole").arguments.isWhole && reader("dry-run").arguments.isDryRun)

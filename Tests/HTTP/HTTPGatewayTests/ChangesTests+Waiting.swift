@@ -9,7 +9,7 @@ extension ChangesTests {
     @Test func aWaitOutlastsEveryTimeoutAndIsNoPartOfTheServicesTime() async throws {
         let register = try Register("quiet"), served = register.served
         let since = try await register.now()
-        let service = try await served.serve(takesTokens: true, patience: 1_500)
+        let service = try await served.serve(takesTokens: true, timeouts: 1_500)
         let began = MonotonicTime.now()
         let answer = try await served.get("\(register.path)?wait=2&\(since)", as: register.reader, port: service.port)
         let seconds = MonotonicTime.now().milliseconds(since: began) / 1_000

@@ -4,7 +4,7 @@ import JSON
 import Testing
 
 /// The figures of reports against the test's own count of what it wrote and read, and of the log's lines.
-@Suite(.serialized, ServedCluster.Scope()) struct CountedFiguresTests {
+@Suite(.serialized, ServedCluster.Scope()) struct CountedStatisticsTests {
     /// Requests of one consumer to one dataset.
     private struct Use {
         static let members = ["requests", "records", "keysNotFound", "downloads"]

@@ -45,9 +45,9 @@ import Wire
     private let streams = Streams()
 
     private func start(
-        patience: Patience = Patience(), bodyBytes: Int = Limits.webBodyBytesInAll
+        timeouts: HTTPTimeouts = HTTPTimeouts(), bodyBytes: Int = Limits.webBodyBytesInAll
     ) async throws -> (port: HTTPPort, number: Int) {
-        let port = HTTPPort(tls: nil, patience: patience, bodyBytes: bodyBytes, responder: streams)
+        let port = HTTPPort(tls: nil, timeouts: timeouts, bodyBytes: bodyBytes, responder: streams)
         return (port, try await port.start(Endpoint(host: "127.0.0.1", port: 0)))
     }
 
@@ -156,9 +156,9 @@ import Wire
 
     /// Of a gigabyte, only what fits into the sockets' own buffers and two pieces leave the writer.
     @Test func aSlowReaderCostsTwoPiecesAndIsEnded() async throws {
-        var patience = Patience()
-        patience.stallMilliseconds = 300
-        let (port, number) = try await start(patience: patience)
+        var timeouts = HTTPTimeouts()
+        timeouts.stallMilliseconds = 300
+        let (port, number) = try await start(timeouts: timeouts)
         let descriptor = Self.connected(number)
         defer { close(descriptor) }
         let request = "GET /16384 HTTP/1.1\r\nHost: a\r\n\r\n"

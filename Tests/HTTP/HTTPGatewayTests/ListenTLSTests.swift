@@ -46,7 +46,7 @@ import Transport
     }
 
     @Test func aCallersConnectionEndsWithItsAuthority() async throws {
-        let port = HTTPPort(tls: tls.context, patience: Patience(milliseconds: 600_000), responder: Silence())
+        let port = HTTPPort(tls: tls.context, timeouts: HTTPTimeouts(milliseconds: 600_000), responder: Silence())
         let number = try await port.start(Endpoint(host: "127.0.0.1", port: 0))
         func ask(_ client: RawClient) async throws {
             let before = client.received.count

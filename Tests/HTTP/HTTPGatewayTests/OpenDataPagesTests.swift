@@ -12,8 +12,9 @@ import Wire
     private let pages = OpenDataPages(url: "https://data.example.vn/du-lieu", site: Site())
     private let catalogue = OpenDataExamples.catalogue
 
-    private func own(_ dataset: PublishedDataset, in language: Language, hasQuestions: Bool = true) -> DatasetPages {
-        let dataset = BrowsedDataset(dataset, of: catalogue, hasQuestions: hasQuestions)
+    private func own(_ dataset: PublishedDataset, in language: Language, canOrderAndGroup: Bool = true) -> DatasetPages
+    {
+        let dataset = BrowsedDataset(dataset, of: catalogue, canOrderAndGroup: canOrderAndGroup)
         return DatasetPages(site: pages, dataset: dataset, language: language)
     }
 
@@ -38,7 +39,7 @@ import Wire
         Language.allCases.flatMap { language in
             [
                 ("list", pages.list(catalogue, in: language)),
-                ("search", pages.list(catalogue, question: "\"\u{301}><script>", in: language)),
+                ("search", pages.list(catalogue, query: "\"\u{301}><script>", in: language)),
                 ("units", overview(OpenDataExamples.units, in: language)),
                 ("hostile", overview(OpenDataExamples.hostile, in: language)),
                 ("api", own(OpenDataExamples.hostile, in: language).api),
@@ -95,7 +96,7 @@ import Wire
 
     @Test(arguments: [true, false])
     func anOlderNodeIsNotAskedToFoldGroupOrSort(_ isNew: Bool) throws {
-        let pages = own(shops, in: .english, hasQuestions: isNew)
+        let pages = own(shops, in: .english, canOrderAndGroup: isNew)
         #expect(pages.dataset.filtered.map(\.name) == (isNew ? ["xa", "mo"] : []))
         #expect(pages.searchForm(RecordChoice(of: pages.dataset)).text.isEmpty != isNew)
         for word in ["fold(", "order=", "by="] { #expect(pages.api.text.contains(word) == isNew) }

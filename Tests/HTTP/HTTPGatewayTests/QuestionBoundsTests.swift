@@ -9,7 +9,7 @@ import Wire
 @testable import HTTPGateway
 
 /// What bounds the cost of a page, without a cluster.
-@Suite struct QuestionBoundsTests {
+@Suite struct QueryBoundsTests {
     private let dataset = BrowsedDataset(OpenDataExamples.units, of: OpenDataExamples.catalogue)
 
     @Test func aSearchThatFindsLittleStopsAfterItsStepsAndKeepsItsPlace() async throws {
@@ -44,7 +44,7 @@ import Wire
     }
 
     @Test func theGateLetsAFewRunKeepsAFewWaitingAndRefusesTheRest() async throws {
-        let gate = QuestionGate(running: 2, waiting: 3, waitMilliseconds: .infinity)
+        let gate = QueryLimiter(running: 2, waiting: 3, waitMilliseconds: .infinity)
         let seen = Seen()
         @Sendable func ask() async {
             let answer: Void? = try? await gate.pass(hasBegun: false) { () throws(KhoError) in
@@ -65,7 +65,7 @@ import Wire
     }
 
     @Test func aQuestionThatHasBegunWaitsInAFullGateAndIsNeverTooLate() async throws {
-        let gate = QuestionGate(running: 1, waiting: 0, waitMilliseconds: 0)
+        let gate = QueryLimiter(running: 1, waiting: 0, waitMilliseconds: 0)
         let seen = Seen()
         @Sendable func ask(hasBegun: Bool) async -> Problem? {
             do throws(KhoError) {
@@ -86,7 +86,7 @@ import Wire
         #expect(seen.now.ran == 3)
     }
 
-    private func question(_ filter: String, policy: UInt64 = 1) -> KeptCounts.Question {
+    private func question(_ filter: String, policy: UInt64 = 1) -> KeptCounts.Key {
         .init(dataset: DatasetID(1), policy: LogIndex(policy), prefix: [], filter: filter, group: "")
     }
 

@@ -69,8 +69,8 @@ final class ServedCluster: @unchecked Sendable {
         cluster.killAll()
     }
 
-    /// Starts another `kho-http`. With `patience`, each of its timeouts is so many milliseconds.
-    func serve(takesTokens: Bool, patience: Int = 30_000) async throws -> Service {
+    /// Starts another `kho-http`. With `timeouts`, each of its timeouts is so many milliseconds.
+    func serve(takesTokens: Bool, timeouts: Int = 30_000) async throws -> Service {
         let ports = HeldPort.forGood(2)
         let name = "\(cluster.folder)/http-\(ports[0])"
         let configuration = """
@@ -87,7 +87,7 @@ final class ServedCluster: @unchecked Sendable {
             """
         try Files.write(configuration, to: name + ".toml")
         let process = try ChildProcess(
-            cluster.programs + "/kho-http", ["--config", name + ".toml", "--patience", "\(patience)"],
+            cluster.programs + "/kho-http", ["--config", name + ".toml", "--timeouts", "\(timeouts)"],
             output: name + ".out", errors: name + ".err")
         let service = Service(port: ports[0], monitor: ports[1], log: name + ".out", process: process)
         services.append(service)

@@ -41,7 +41,7 @@ import Transport
     private let lengths = Lengths()
 
     private func start(
-        _ isSecure: Bool, _ patience: Patience = Patience(), bodyBytes: Int = Limits.webBodyBytesInAll
+        _ isSecure: Bool, _ timeouts: HTTPTimeouts = HTTPTimeouts(), bodyBytes: Int = Limits.webBodyBytesInAll
     ) async throws -> (port: HTTPPort, connect: () async throws -> SlowClient) {
         var contexts: (server: NIOSSLContext, client: NIOSSLContext)?
         if isSecure {
@@ -56,7 +56,7 @@ import Transport
             contexts = (try NIOSSLContext(configuration: own), try NIOSSLContext(configuration: settings))
         }
         let tls = contexts.map { RenewableContext($0.server, trusting: []) }
-        let port = HTTPPort(tls: tls, patience: patience, bodyBytes: bodyBytes, responder: lengths)
+        let port = HTTPPort(tls: tls, timeouts: timeouts, bodyBytes: bodyBytes, responder: lengths)
         let number = try await port.start(Endpoint(host: "127.0.0.1", port: 0))
         return (port, { [contexts] in try await SlowClient(port: number, tls: contexts?.client) })
     }
@@ -83,9 +83,9 @@ import Transport
 
     /// Answers that are not counted: as many are made as the sockets' own buffers take, and two.
     @Test(arguments: [false, true]) func smallAnswersWaitInSmallNumbers(_ isSecure: Bool) async throws {
-        var patience = Patience()
-        patience.stallMilliseconds = 500
-        let (port, connect) = try await start(isSecure, patience)
+        var timeouts = HTTPTimeouts()
+        timeouts.stallMilliseconds = 500
+        let (port, connect) = try await start(isSecure, timeouts)
         let slow = try await connect()
         slow.send(String(repeating: get(60_000), count: 1_000))
         try await until("the reader is given up") { lengths.cut.load(ordering: .relaxed) > 0 }
@@ -93,11 +93,11 @@ import Transport
         await port.stop()
     }
 
-    /// Over two times of patience, it takes too little for Linux to ask for more.
+    /// Over two times of timeouts, it takes too little for Linux to ask for more.
     @Test func aReaderThatTakesLittleButSteadilyIsNotCutOff() async throws {
-        var patience = Patience()
-        patience.stallMilliseconds = 1_500
-        let (port, connect) = try await start(false, patience)
+        var timeouts = HTTPTimeouts()
+        timeouts.stallMilliseconds = 1_500
+        let (port, connect) = try await start(false, timeouts)
         let slow = try await connect()
         slow.send(get(20_000_000, "Connection: close\r\n"))
         try await slow.begin()
@@ -111,9 +111,9 @@ import Transport
 
     /// The time for a caller to end its connection begins when the last answer has gone out, however small that is.
     @Test(arguments: [false, true]) func aSlowReaderGetsAllOfTheLastAnswer(_ isSecure: Bool) async throws {
-        var patience = Patience()
-        patience.closingMilliseconds = 50
-        let (port, connect) = try await start(isSecure, patience)
+        var timeouts = HTTPTimeouts()
+        timeouts.closingMilliseconds = 50
+        let (port, connect) = try await start(isSecure, timeouts)
         let slow = try await connect()
         // Until the sockets' own buffers are full, and one waits behind them.
         var sent = 0

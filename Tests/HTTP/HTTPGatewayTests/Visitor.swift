@@ -16,10 +16,10 @@ final class Visitor: Sendable {
 
     /// Only steps bound its pages, never the time.
     init(
-        _ served: ServedCluster, gate: QuestionGate = QuestionGate(),
-        _ change: (inout QuestionBounds) -> Void = { _ in }
+        _ served: ServedCluster, gate: QueryLimiter = QueryLimiter(),
+        _ change: (inout QueryBounds) -> Void = { _ in }
     ) throws {
-        var bounds = QuestionBounds(countMilliseconds: 600_000, answerMilliseconds: 60_000)
+        var bounds = QueryBounds(countMilliseconds: 600_000, answerMilliseconds: 60_000)
         change(&bounds)
         let folder = served.cluster.folder + "/certificates/"
         let tls = KhoTLS(certificate: folder + "http.crt", key: folder + "http.key", authority: folder + "ca.crt")

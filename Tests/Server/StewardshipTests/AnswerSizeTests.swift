@@ -22,7 +22,7 @@ import Wire
 
     @Test(arguments: [(StewardMethod.due, "2 duties", "one agency"), (.usage, "2 sums", "one month")])
     func aListThatExceedsTheFrameSaysWhatToDo(_ method: StewardMethod, _ rows: String, _ advice: String) throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules(["review": "1 year"])
         for code in ["d", "e"] {
             try world.dataset(code)

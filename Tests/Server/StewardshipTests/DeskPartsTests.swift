@@ -5,7 +5,7 @@ import Wire
 
 @testable import Stewardship
 
-@Suite struct DeskPartsTests {
+@Suite struct ServicePartsTests {
     @Test func theChangingMethodsAreTheVerbsOfActs() {
         #expect(StewardMethod.allCases.filter(\.changes).map(\.rawValue) == StewardVerb.allCases.map(\.rawValue))
     }

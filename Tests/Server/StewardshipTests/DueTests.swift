@@ -9,13 +9,13 @@ import Wire
 /// What is due. The world begins on Monday, 2026-11-02.
 @Suite struct DueTests {
     /// Each duty of a kind as `day` or `at once`, with `!` if it is overdue.
-    private func days(_ kind: Duty.Kind, _ world: FigureWorld, _ request: Document = .null) throws -> [String] {
+    private func days(_ kind: Duty.Kind, _ world: StatisticsWorld, _ request: Document = .null) throws -> [String] {
         try DueList(document: try world.ask(.due, request)).duties.filter { $0.kind == kind }
             .map { ($0.day ?? "at once") + ($0.isOverdue ? "!" : "") }
     }
 
     @Test func withoutRulesNothingIsDue() throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.dataset("d", ["about": ["frequency": "daily"]])
         try world.agreement("g", on: "d", ["until": "2026-11-20"])
         _ = try world.propose("d")
@@ -32,7 +32,7 @@ import Wire
         ("2028-01-31", "1 month", "2028-03-01", "2028-02-29!"),
     ])
     func aReviewIsDueAfterTheLastOne(_ reviewed: String?, _ period: String, _ today: String, _ due: String) throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules(["review": .string(period)])
         try world.dataset("d")
         if let reviewed {
@@ -56,7 +56,7 @@ import Wire
     func aRenewalIsDueAfterTheLastChangeOrConfirmation(
         _ sharing: String, _ frequency: String, _ written: String?, _ confirmed: String?, _ due: [String]
     ) throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules(["renew": ["open": "3 months"]])
         try world.dataset("d", ["class": .string(sharing), "about": ["frequency": .string(frequency)]])
         for day in [written, confirmed].compactMap({ $0 }).sorted() {
@@ -69,7 +69,7 @@ import Wire
     }
 
     @Test func withoutAboutOnlyAConfirmationRenews() throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules(["renew": ["open": "3 months"]])
         try world.dataset("d", ["class": "open", "about": .null, "listed": .null])
         try world.put("k", in: "d")
@@ -85,7 +85,7 @@ import Wire
         ("2026-12-30", "2027-01-04", "2027-01-04"), ("2026-12-31", "2027-01-06", "2027-01-05!"),
     ])
     func anAnswerIsDueAfterWorkingDays(_ proposed: String, _ today: String, _ due: String) throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules(["answer": "2 working days", "holidays": ["2027-01-01"]])
         try world.dataset("d")
         try world.go(to: proposed)
@@ -97,7 +97,7 @@ import Wire
     }
 
     @Test func anAgreementInForceNeedsTheOwnersDecisionOrAReference() throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules([:])
         try world.dataset("d")
         try world.agreement("bare", on: "d")
@@ -113,7 +113,7 @@ import Wire
     }
 
     @Test func theLetterOfAProposalIsNotTheOwnersDecision() throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules([:])
         try world.dataset("d")
         let proposal: Document = [
@@ -133,7 +133,7 @@ import Wire
         ("2027-01-01", nil, false), ("2026-11-02", 59, true), ("2026-12-30", 0, false),
     ])
     func theEndOfATermIsAnnouncedAndNeverOverdue(_ today: String, _ within: Int64?, _ isListed: Bool) throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules([:])
         try world.dataset("d")
         try world.agreement("g", on: "d", ["until": "2026-12-31T17:00:00Z"])
@@ -143,7 +143,7 @@ import Wire
     }
 
     @Test func aStewardGetsTheDutiesOfItsOwnAgencyAlone() throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules(["review": "1 year"])
         try world.dataset("d")
         try world.dataset("secret", ["owner": "police", "listed": false])
@@ -159,7 +159,7 @@ import Wire
     }
 
     @Test func aBadRequestNamesItsMember() throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         #expect(try world.refusal(.due, ["within": .int(Limits.termWarningDaysMax)], as: .administrator) == nil)
         for within in [-1, Limits.termWarningDaysMax + 1] {
             #expect(try world.refusal(.due, ["within": .int(within)], as: .administrator)?.path == "within")

@@ -9,7 +9,7 @@ import Wire
 @testable import Stewardship
 
 /// A real store whose log time a test chooses, with the agencies `a`, `b` and `police` and a steward `sys` of each.
-final class FigureWorld {
+final class StatisticsWorld {
     private let folder: TemporaryFolder
     private let store: StateStore
     private var index = LogIndex(0)

@@ -7,12 +7,12 @@ import Wire
 @testable import Stewardship
 
 /// What the anonymous caller gets.
-@Suite struct PublishedFiguresTests {
+@Suite struct PublishedStatisticsTests {
     private static let november: Document = ["month": "2026-11"]
 
     /// November 2026 with an open and a listed dataset. `more` happens in October.
-    private func world(_ more: (FigureWorld) throws -> Void = { _ in }) throws -> FigureWorld {
-        let world = try FigureWorld(on: "2026-10-01")
+    private func world(_ more: (StatisticsWorld) throws -> Void = { _ in }) throws -> StatisticsWorld {
+        let world = try StatisticsWorld(on: "2026-10-01")
         try world.rules(["publish": ["catalogue", "statistics"], "unnamed": ["police"], "answer": "2 days"])
         try more(world)
         try world.go(to: "2026-11-02")
@@ -25,7 +25,7 @@ import Wire
     }
 
     /// Everything that is published on the first of December, without the hash of the marks.
-    private func published(_ world: FigureWorld) throws -> [Document] {
+    private func published(_ world: StatisticsWorld) throws -> [Document] {
         try world.go(to: "2026-12-01")
         var figures = try world.sharing(as: .anonymous)
         figures.marks = ""
@@ -57,7 +57,9 @@ import Wire
         for key in ["k1", "k2"] { try twin.put(key, in: "houses") }
         // The same requests have found more records.
         let key = UsageKey(owner: "a", dataset: "houses", principal: "consumer/b/sys")
-        try twin.mark([.init(day: try FigureWorld.day("2026-11-02"), key: key, counts: .init(records: 2, notFound: 4))])
+        try twin.mark([
+            .init(day: try StatisticsWorld.day("2026-11-02"), key: key, counts: .init(records: 2, notFound: 4))
+        ])
         try twin.go(to: "2026-12-01", milliseconds: 1_234)
         try twin.put("k3", in: "a-secret")
         let plain = try world()
@@ -129,7 +131,7 @@ import Wire
 
     @Test(arguments: [[String]?.none, [], ["catalogue"], ["statistics"]])
     func onlyWhatTheRulesNameIsPublished(_ pages: [String]?) throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         if let pages { try world.rules(["publish": .array(pages.map { .string($0) })]) }
         try world.dataset("units", ["class": "open"])
         try world.read("units", by: nil, 1)

@@ -11,7 +11,7 @@ import Wire
 /// The statistics that administrators and stewards get.
 @Suite struct SharingTests {
     @Test func figuresEqualAnIndependentCountOfTheMarks() throws {
-        let world = try FigureWorld(on: "2026-10-25")
+        let world = try StatisticsWorld(on: "2026-10-25")
         let owners = ["open": "a", "closed": "a", "other": "b"]
         try world.dataset("open", ["class": "open"])
         try world.dataset("closed")
@@ -19,7 +19,7 @@ import Wire
         var sums: [DisclosureMark.Usage] = []
         var csv = "time,node,file,bytes,sha256\r\n"
         var lines: [UInt64: String] = [:]
-        let first = try FigureWorld.day("2026-10-25")
+        let first = try StatisticsWorld.day("2026-10-25")
         // Several marks in a file, several files in a day, and a file on both sides of each end of the month.
         for step in 0..<200 {
             let day = LocalDay(rawValue: first.rawValue + Int32(step / 5))
@@ -75,7 +75,7 @@ import Wire
     }
 
     @Test func proposalsCountInTheirMonthByTheirFirstAnswer() throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules(["answer": "2 working days"])
         try world.dataset("d")
         let codes = try (0..<6).map { try world.propose("d", for: "purpose \($0)") }
@@ -98,7 +98,7 @@ import Wire
     }
 
     @Test func onlyAdministratorsGetTheWholeReportsAndOnlyStewardsTheirUsage() throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         try world.rules(["publish": ["catalogue", "statistics"]])
         try world.go(to: "2026-12-01")
         let (steward, month, denied) = (try world.steward("a"), ["month": "2026-11"] as Document, WireError(.denied))
@@ -111,7 +111,7 @@ import Wire
     }
 
     @Test func theAnnexClassesEachFieldAndComesInPages() throws {
-        let world = try FigureWorld()
+        let world = try StatisticsWorld()
         for sharing in DatasetClass.allCases {
             try world.dataset(sharing.rawValue.lowercased(), ["class": .string(sharing.rawValue)])
         }

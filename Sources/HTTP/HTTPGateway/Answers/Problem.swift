@@ -147,7 +147,7 @@ extension Problem {
                 detail = "give the field another value, or change the record that has this one; nothing was written"
             } else if let end = error.endOfPause {
                 detail = "until \(end)"
-            } else if error == .tooManyQuestions || error.operation != nil && !error.detail.isEmpty {
+            } else if error == .tooManyQueries || error.operation != nil && !error.detail.isEmpty {
                 detail = error.detail
             } else if error.code == .unsupported, !error.detail.isEmpty {
                 detail = "the cluster's version cannot do this: ask the data centre to upgrade it"

@@ -8,11 +8,11 @@ struct BrowsedDataset: Sendable {
     /// The code lists of its fields, as far as they are open too.
     let codeLists: [FieldID: PublishedDataset]
     /// The node knows `fold` and groups. Nodes before release 0.4.0 do not.
-    let hasQuestions: Bool
+    let canOrderAndGroup: Bool
 
-    init(_ dataset: PublishedDataset, of catalogue: OpenCatalogue, hasQuestions: Bool = true) {
+    init(_ dataset: PublishedDataset, of catalogue: OpenCatalogue, canOrderAndGroup: Bool = true) {
         published = dataset
-        self.hasQuestions = hasQuestions
+        self.canOrderAndGroup = canOrderAndGroup
         codeLists = dataset.schema.fields.reduce(into: [:]) { lists, field in
             lists[field.id] = field.codeList.flatMap { id in catalogue.datasets.first { $0.id == id } }
         }
@@ -25,12 +25,12 @@ struct BrowsedDataset: Sendable {
 
     /// The fields whose values are counted and offered as filters.
     var filtered: [FieldDefinition] {
-        hasQuestions ? fields.filter { $0.kind == .bool || codeLists[$0.id] != nil } : []
+        canOrderAndGroup ? fields.filter { $0.kind == .bool || codeLists[$0.id] != nil } : []
     }
 
     /// The text fields that can be searched, first the one that most people mean.
     var searched: [FieldDefinition] {
-        guard hasQuestions else { return [] }
+        guard canOrderAndGroup else { return [] }
         let texts = fields.filter { $0.kind == .string && codeLists[$0.id] == nil }
         let first =
             texts.first { published.orders.contains(Column($0.id, isFolded: true).text($0.name)) }
@@ -40,7 +40,7 @@ struct BrowsedDataset: Sendable {
 
     /// The column by which an index sorts this field; nil without one. Folded text comes nearest to the alphabet.
     func order(by field: FieldDefinition) -> String? {
-        guard hasQuestions else { return nil }
+        guard canOrderAndGroup else { return nil }
         return [Column(field.id, isFolded: true).text(field.name), field.name].first(where: published.orders.contains)
     }
 }

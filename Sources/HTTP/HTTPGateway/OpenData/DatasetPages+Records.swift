@@ -30,7 +30,7 @@ extension DatasetPages {
 
     /// The search form, which keeps the filters and the order. Empty where the node cannot search.
     func searchForm(_ choice: RecordChoice) -> HTML {
-        guard dataset.hasQuestions else { return "" }
+        guard dataset.canOrderAndGroup else { return "" }
         let key = (name: dataset.published.keyName, title: "\(dataset.published.shownKeyTitle) (\(words.key))")
         let options: [HTML] = (dataset.searched.map { (name: $0.name, title: $0.shownTitle) } + [key]).map {
             let selected: HTML = $0.name == choice.searched?.name ?? key.name ? " selected" : ""
@@ -118,8 +118,8 @@ extension DatasetPages {
     }
 
     /// The page for a page token that the node no longer takes.
-    func placeLost(_ choice: RecordChoice) -> HTML {
+    func pageExpired(_ choice: RecordChoice) -> HTML {
         let way = link(to: choice.firstPage, "", "\(words.firstPage)")
-        return site.message(words.placeLost, words.placeLostText, way: way, in: language)
+        return site.message(words.pageExpired, words.pageExpiredText, way: way, in: language)
     }
 }

@@ -3,7 +3,7 @@ import KhoClient
 import Localization
 import Records
 
-/// Asks the cluster for what one page shows of a dataset: as the anonymous caller, and within `QuestionBounds`.
+/// Asks the cluster for what one page shows of a dataset: as the anonymous caller, and within `QueryBounds`.
 struct DatasetReader {
     let dataset: BrowsedDataset
     private let language: Language
@@ -103,15 +103,15 @@ struct DatasetReader {
     /// Goes on with a count as far as the page's steps reach. A page is of use without it, so a failure only stops it.
     private mutating func tally(_ choice: RecordChoice, by group: String) async -> Tally {
         let (selection, id) = (choice.selection, dataset.published.id)
-        let question = KeptCounts.Question(
+        let key = KeptCounts.Key(
             dataset: id, policy: dataset.published.policy, prefix: selection.prefix, filter: selection.filter,
             group: group)
-        var tally = source.counts.tally(of: question)
+        var tally = source.counts.tally(of: key)
         while !tally.isComplete, takeCountStep() {
             let step = try? await caller.countStep(id, selection, group: group, tally.token, options())
             guard let step else { break }
             tally.add(step)
-            source.counts.keep(tally, of: question)
+            source.counts.keep(tally, of: key)
         }
         return tally
     }

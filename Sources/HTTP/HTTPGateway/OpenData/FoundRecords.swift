@@ -32,10 +32,10 @@ struct FoundRecords: Sendable {
         }
         for _ in 0..<steps {
             // A sorted table goes on by the token after its last row, so the check for another is a step of its own.
-            let room = size - records.count
-            let found = try await step(choice.sort == nil ? room + 1 : max(room, 1), token)
-            records += found.records.prefix(room)
-            if found.records.count > room {
+            let missing = size - records.count
+            let found = try await step(choice.sort == nil ? missing + 1 : max(missing, 1), token)
+            records += found.records.prefix(missing)
+            if found.records.count > missing {
                 return FoundRecords(records: records, ending: .more(next(byKey: choice.sort == nil)))
             }
             token = found.token

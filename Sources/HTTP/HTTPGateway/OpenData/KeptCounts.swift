@@ -23,7 +23,7 @@ struct Tally: Equatable, Sendable {
 
 /// The counts of recent pages. Unfinished ones are kept too, so that the next request goes on where one has stopped.
 final class KeptCounts: Sendable {
-    struct Question: Hashable, Sendable {
+    struct Key: Hashable, Sendable {
         let dataset: DatasetID
         /// The policy index: no count outlives a change of rights.
         let policy: LogIndex
@@ -38,23 +38,23 @@ final class KeptCounts: Sendable {
         let countedAt: MonotonicTime
     }
 
-    private let entries = Mutex<[Question: Entry]>([:])
+    private let entries = Mutex<[Key: Entry]>([:])
 
     /// What is known of a count; one without a step if nothing is.
-    func tally(of question: Question, now: MonotonicTime = .now()) -> Tally {
-        entries.withLock { $0[question].flatMap { Self.isFresh($0, now) ? $0.tally : nil } } ?? Tally()
+    func tally(of key: Key, now: MonotonicTime = .now()) -> Tally {
+        entries.withLock { $0[key].flatMap { Self.isFresh($0, now) ? $0.tally : nil } } ?? Tally()
     }
 
     /// Keeps a count unless another request has come further with it. The oldest ones are evicted.
-    func keep(_ tally: Tally, of question: Question, now: MonotonicTime = .now()) {
+    func keep(_ tally: Tally, of key: Key, now: MonotonicTime = .now()) {
         guard tally.groups.count <= Limits.webKeptGroups else { return }
         entries.withLock { entries in
-            if let known = entries[question], Self.isFresh(known, now), !tally.isComplete,
+            if let known = entries[key], Self.isFresh(known, now), !tally.isComplete,
                 known.tally.isComplete || known.tally.steps > tally.steps
             {
                 return
             }
-            entries[question] = Entry(tally: tally, countedAt: now)
+            entries[key] = Entry(tally: tally, countedAt: now)
             var groups = entries.values.reduce(0) { $0 + $1.tally.groups.count }
             while entries.count > Limits.webKeptCounts || groups > Limits.webKeptGroups,
                 let oldest = entries.min(by: { $0.value.countedAt < $1.value.countedAt })

@@ -19,7 +19,7 @@ extension Limits {
 }
 
 /// What one page may cost a query node. A step is one request, which the node ends after about 250 ms.
-struct QuestionBounds: Sendable {
+struct QueryBounds: Sendable {
     /// Steps of one page to find its records.
     var scanSteps = 4
     /// Steps of one page for all its counts. Most are short: a small dataset needs one for each filter.

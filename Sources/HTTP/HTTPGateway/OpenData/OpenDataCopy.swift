@@ -39,21 +39,21 @@ package final class OpenDataSource: Sendable {
     }
 
     /// Every dataset that everybody sees; nil if the cluster cannot be asked.
-    package typealias Question = @Sendable () async -> [DatasetDescription]?
+    package typealias Fetch = @Sendable () async -> [DatasetDescription]?
 
-    let bounds: QuestionBounds
+    let bounds: QueryBounds
     let counts = KeptCounts()
     /// The source of reports; nil where no report is published.
     let reports: PublishedReports?
-    private let question: Question
+    private let fetch: Fetch
     private let state = Mutex(State())
 
-    init(bounds: QuestionBounds = QuestionBounds(), reports: PublishedReports? = nil, _ question: @escaping Question) {
-        (self.bounds, self.reports, self.question) = (bounds, reports, question)
+    init(bounds: QueryBounds = QueryBounds(), reports: PublishedReports? = nil, _ fetch: @escaping Fetch) {
+        (self.bounds, self.reports, self.fetch) = (bounds, reports, fetch)
     }
 
     /// A source that asks the cluster.
-    convenience init(caller: Caller, bounds: QuestionBounds = QuestionBounds()) {
+    convenience init(caller: Caller, bounds: QueryBounds = QueryBounds()) {
         let reports = PublishedReports { method, request async throws(Problem) in
             // Every page waits for the first.
             let limit = method == .published ? Limits.webCopyQuestionMilliseconds : bounds.answerMilliseconds
@@ -90,7 +90,7 @@ package final class OpenDataSource: Sendable {
 
     private func ask() async -> OpenDataCopy? {
         async let asked = reports == nil ? Publication() : reports?.publication()
-        let datasets = await question()
+        let datasets = await fetch()
         let publication = await asked
         return state.withLock { state in
             state.asking = nil

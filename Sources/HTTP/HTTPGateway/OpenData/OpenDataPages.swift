@@ -22,22 +22,22 @@ package struct OpenDataPages: Sendable {
 
     /// The list of datasets by publisher; `query` is what somebody searches for.
     package func list(
-        _ catalogue: OpenCatalogue, _ publication: Publication = Publication(), question: String = "",
+        _ catalogue: OpenCatalogue, _ publication: Publication = Publication(), query: String = "",
         in language: Language
     ) -> HTML {
         let words = Words.of(language)
-        let found = catalogue.matching(question)
+        let found = catalogue.matching(query)
         let empty: HTML =
             catalogue.datasets.isEmpty
             ? "<p>\(words.noneYet)</p>"
-            : "<p>\(words.noneFound) \u{201C}\(isolated: question)\u{201D}. <a href=\"\(root(language))/\">\(words.showAll)</a></p>"
+            : "<p>\(words.noneFound) \u{201C}\(isolated: query)\u{201D}. <a href=\"\(root(language))/\">\(words.showAll)</a></p>"
         return page(
             title: site.name(in: language), path: "/",
-            query: question.isEmpty ? "" : "?q=" + question.percentEncoded, isIndexed: question.isEmpty, in: language,
+            query: query.isEmpty ? "" : "?q=" + query.percentEncoded, isIndexed: query.isEmpty, in: language,
             """
             <h1>\(site.name(in: language))</h1>
             <p class="lead">\(site.description(in: language))</p>
-            \(reportLinks(publication, in: language))\(search(question, in: language))
+            \(reportLinks(publication, in: language))\(search(query, in: language))
             <h2>\(words.datasets) <small>(\(Readable.number(UInt64(found.count), in: language)))</small></h2>
             \(found.isEmpty ? empty : groups(found, in: language))
             """)
@@ -57,12 +57,12 @@ package struct OpenDataPages: Sendable {
             """)
     }
 
-    private func search(_ question: String, in language: Language) -> HTML {
+    private func search(_ query: String, in language: Language) -> HTML {
         let words = Words.of(language)
         return """
             <form role="search" action="\(root(language))/" method="get">
             <label for="q">\(words.search)</label>
-            <div><input type="search" id="q" name="q" value="\(question)" maxlength="200" aria-describedby="hint">
+            <div><input type="search" id="q" name="q" value="\(query)" maxlength="200" aria-describedby="hint">
             <button>\(words.searchButton)</button></div>
             <p id="hint" class="soft">\(words.searchHint)</p>
             </form>
@@ -182,7 +182,7 @@ package struct OpenDataPages: Sendable {
 extension [HTML] {
     func joined(by separator: HTML) -> HTML {
         var out: HTML = ""
-        for (place, piece) in enumerated() { out.text += (place == 0 ? "" : separator.text) + piece.text }
+        for (position, piece) in enumerated() { out.text += (position == 0 ? "" : separator.text) + piece.text }
         return out
     }
 }
@@ -200,10 +200,10 @@ extension String {
     }
 
     private func range(ofFirst text: String) -> Index? {
-        var place = utf8.startIndex
-        while place < utf8.endIndex {
-            if utf8[place...].starts(with: text.utf8) { return place }
-            place = utf8.index(after: place)
+        var position = utf8.startIndex
+        while position < utf8.endIndex {
+            if utf8[position...].starts(with: text.utf8) { return position }
+            position = utf8.index(after: position)
         }
         return nil
     }

@@ -83,8 +83,8 @@ package struct OpenCatalogue: Equatable, Sendable {
 
     /// The datasets that have each word of the query somewhere in what is said about them, whatever its case and tone
     /// marks. Everything for a query without words.
-    package func matching(_ question: String) -> [PublishedDataset] {
-        let words = question.folded.split(separator: " ")
+    package func matching(_ query: String) -> [PublishedDataset] {
+        let words = query.folded.split(separator: " ")
         guard !words.isEmpty else { return datasets }
         return datasets.filter { dataset in
             let said =

@@ -11,7 +11,7 @@ import Wire
 /// failure is kept for a second.
 final class PublishedReports: Sendable {
     /// Calls a method as the anonymous caller.
-    typealias Question = @Sendable (StewardMethod, Document) async throws(Problem) -> Document
+    typealias Fetch = @Sendable (StewardMethod, Document) async throws(Problem) -> Document
 
     private struct Kept {
         let answer: Task<Result<Document, Problem>, Never>
@@ -19,32 +19,32 @@ final class PublishedReports: Sendable {
         var until: MonotonicTime?
     }
 
-    private let question: Question
+    private let fetch: Fetch
     /// The answers by month; the annex has the empty key.
     private let kept = Mutex<[String: Kept]>([:])
 
-    init(_ question: @escaping Question) { self.question = question }
+    init(_ fetch: @escaping Fetch) { self.fetch = fetch }
 
     /// What is published; nil if the cluster cannot be asked. It is not kept here, but with each `OpenDataCopy`.
     func publication() async -> Publication? {
-        do throws(Problem) { return try Self.decode(try await question(.published, .null)) as Publication } catch {
+        do throws(Problem) { return try Self.decode(try await fetch(.published, .null)) as Publication } catch {
             // A node that does not know the query publishes nothing.
             return [.serviceUnavailable, .gatewayTimeout, .tooManyRequests].contains(error.status) ? nil : Publication()
         }
     }
 
     func annex() async throws(Problem) -> Annex {
-        try await once("") { [question] () async throws(Problem) in
+        try await once("") { [fetch] () async throws(Problem) in
             try await Annex.whole { after async throws(Problem) in
-                try Self.decode(try await question(.annex, AnnexRequest(agency: nil, after: after).document))
+                try Self.decode(try await fetch(.annex, AnnexRequest(agency: nil, after: after).document))
             }.document
         }
     }
 
     /// - Parameter month: one of `Publication.months`, which bounds what is kept.
     func sharing(_ month: String) async throws(Problem) -> SharingStatistics {
-        try await once(month) { [question] () async throws(Problem) in
-            try await question(.sharing, MonthRequest(month: month).document)
+        try await once(month) { [fetch] () async throws(Problem) in
+            try await fetch(.sharing, MonthRequest(month: month).document)
         }
     }
 

@@ -46,17 +46,17 @@ struct Subjects {
     private(set) var all: [Subject] = []
 
     init(_ triples: [Triple]) {
-        var places: [String: Int] = [:]
+        var indexes: [String: Int] = [:]
         for triple in triples {
-            let place = places[triple.subject] ?? all.count
-            if place == all.count {
-                places[triple.subject] = place
+            let index = indexes[triple.subject] ?? all.count
+            if index == all.count {
+                indexes[triple.subject] = index
                 all.append(Subject(name: triple.subject, statements: []))
             }
-            if let known = all[place].statements.firstIndex(where: { $0.predicate == triple.predicate }) {
-                all[place].statements[known].objects.append(triple.object)
+            if let known = all[index].statements.firstIndex(where: { $0.predicate == triple.predicate }) {
+                all[index].statements[known].objects.append(triple.object)
             } else {
-                all[place].statements.append((triple.predicate, [triple.object]))
+                all[index].statements.append((triple.predicate, [triple.object]))
             }
         }
     }
@@ -69,8 +69,8 @@ enum Turtle {
         for (prefix, address) in Vocabulary.prefixes { out += "@prefix \(prefix): <\(address)> .\n" }
         for subject in Subjects(triples).all {
             out += "\n\(resource(subject.name))"
-            for (place, statement) in subject.statements.enumerated() {
-                out += place == 0 ? " " : " ;\n    "
+            for (index, statement) in subject.statements.enumerated() {
+                out += index == 0 ? " " : " ;\n    "
                 // Each class has a line of its own.
                 let isType = statement.predicate == "rdf:type"
                 out += isType ? "a" : statement.predicate

@@ -70,7 +70,7 @@ extension WebService {
             features = try await caller.client.features(deadline: .milliseconds(openData.bounds.answerMilliseconds))
         } catch { throw caller.problem(error) }
         let dataset = BrowsedDataset(
-            published, of: copy.catalogue, hasQuestions: features & Feature.orderAndGroups != 0)
+            published, of: copy.catalogue, canOrderAndGroup: features & Feature.orderAndGroups != 0)
         return (
             DatasetReader(dataset, in: language, as: caller, openData),
             DatasetPages(site: pages, dataset: dataset, language: language)
@@ -87,7 +87,7 @@ extension WebService {
             return Self.page(pages.records(listing), isFinal: listing.isCounted)
         } catch {
             if error.number == ErrorCode.invalidToken.rawValue {
-                return Self.page(pages.placeLost(choice), status: .badRequest)
+                return Self.page(pages.pageExpired(choice), status: .badRequest)
             }
             // A field or an index has gone since the copy was taken.
             guard error.status == .badRequest else { throw error }

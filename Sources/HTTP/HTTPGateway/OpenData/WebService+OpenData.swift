@@ -58,9 +58,9 @@ extension WebService {
         let name = language.path + "/" + path.joined(separator: "/")
         switch (path.first, path.count) {
         case (nil, _), ("", 1):
-            let question = request.target.query.first { $0.name == "q" }?.value ?? ""
-            guard question.utf8.count <= Limits.webQuestionBytes else { throw .invalid("q is too long") }
-            if !question.isEmpty { return Self.page(pages.list(copy.catalogue, question: question, in: language)) }
+            let query = request.target.query.first { $0.name == "q" }?.value ?? ""
+            guard query.utf8.count <= Limits.webQuestionBytes else { throw .invalid("q is too long") }
+            if !query.isEmpty { return Self.page(pages.list(copy.catalogue, query: query, in: language)) }
             let page = try await copy.page(name) {
                 pages.list(copy.catalogue, copy.publication ?? Publication(), in: language).bytes
             }

@@ -81,8 +81,8 @@ extension Words {
     var wrongChoiceText: String {
         say("The address is wrong or too long, or the dataset no longer offers this search, filter or order.")
     }
-    var placeLost: String { say("The link to this page has expired") }
-    var placeLostText: String {
+    var pageExpired: String { say("The link to this page has expired") }
+    var pageExpiredText: String {
         say("The address is incomplete, or the dataset has changed. Please start at the first page.")
     }
 

@@ -97,8 +97,8 @@ enum Readable {
     private static func grouped(_ digits: String, by sign: String) -> String {
         var out = ""
         let count = digits.utf8.count
-        for (place, digit) in digits.enumerated() {
-            if place > 0, (count - place) % 3 == 0 { out += sign }
+        for (index, digit) in digits.enumerated() {
+            if index > 0, (count - index) % 3 == 0 { out += sign }
             out.append(digit)
         }
         return out

@@ -16,7 +16,7 @@ package final class ClusterProbe: Sendable {
     }
 
     /// How long `finding` waits: less than the 2 s that load balancers commonly allow.
-    private static let patience = Duration.milliseconds(1_500)
+    private static let timeout = Duration.milliseconds(1_500)
 
     private let client: KhoClient
     private let consistency: Consistency
@@ -43,7 +43,7 @@ package final class ClusterProbe: Sendable {
         let (findings, found) = AsyncStream.makeStream(of: Finding.self)
         Task { found.yield(await asking.value) }
         let timer = Task {
-            try? await Task.sleep(for: Self.patience)
+            try? await Task.sleep(for: Self.timeout)
             found.yield(.failure(.timedOut))
         }
         defer { timer.cancel() }

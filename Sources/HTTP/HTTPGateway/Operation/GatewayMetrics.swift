@@ -21,12 +21,12 @@ package final class GatewayMetrics: Sendable {
         let nanoseconds = MonotonicTime.now().nanoseconds(since: answer.began)
         let microseconds = (nanoseconds - min(nanoseconds, answer.note.waitedNanoseconds)) / 1_000
         let seconds = Double(microseconds) / 1e6
-        let place = Self.bounds.firstIndex { seconds <= $0 } ?? Self.bounds.count
+        let index = Self.bounds.firstIndex { seconds <= $0 } ?? Self.bounds.count
         state.withLock { state in
             state.answers[answer.status, default: 0] += 1
             state.bytes += answer.bytes
             if !answer.isWhole { state.cut += 1 }
-            state.durations[place] += 1
+            state.durations[index] += 1
             state.microseconds += microseconds
         }
     }

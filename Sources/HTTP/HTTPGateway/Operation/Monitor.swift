@@ -9,14 +9,14 @@ package final class Monitor: Responder {
     private static let methods: [HTTPMethod] = [.GET, .HEAD, .OPTIONS]
 
     private let probe: ClusterProbe
-    private let figures: GatewayMetrics
+    private let metrics: GatewayMetrics
     private let certificates: WebCertificates
     private let log: RequestLog?
 
-    init(probe: ClusterProbe, figures: GatewayMetrics, certificates: WebCertificates, log: RequestLog?) {
+    init(probe: ClusterProbe, metrics: GatewayMetrics, certificates: WebCertificates, log: RequestLog?) {
         self.log = log
         self.probe = probe
-        self.figures = figures
+        self.metrics = metrics
         self.certificates = certificates
     }
 
@@ -34,7 +34,7 @@ package final class Monitor: Responder {
             }
         case ["metrics"]:
             return Self.text(
-                figures.text() + certificates.metrics + (log?.metrics ?? ""), type: MetricsText.contentType)
+                metrics.text() + certificates.metrics + (log?.metrics ?? ""), type: MetricsText.contentType)
         default: return refuse(.nothingHere)
         }
     }

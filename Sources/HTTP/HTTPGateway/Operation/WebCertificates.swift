@@ -50,15 +50,15 @@ final class WebCertificates: Sendable {
             1, isNew: listen.current.content != old, notAfter: listen.current.notAfter, fault: fault, isAsked: isAsked)
     }
 
-    private func report(_ place: Int, isNew: Bool, notAfter: Int64, fault: String?, isAsked: Bool) {
-        let files = "certificate files of [\(Self.sections[place])]"
+    private func report(_ index: Int, isNew: Bool, notAfter: Int64, fault: String?, isAsked: Bool) {
+        let files = "certificate files of [\(Self.sections[index])]"
         let end = "the certificate expires at \(TimestampText.write(notAfter * 1_000))"
         if isNew {
             say("new \(files) are in use; \(end)")
         } else if isAsked, fault == nil {
             say("the \(files) have not changed; \(end)")
         }
-        let lasting = state.withLock { $0.faults[place].found(fault, now: .now()) }
+        let lasting = state.withLock { $0.faults[index].found(fault, now: .now()) }
         if let fault = isAsked ? fault : lasting {
             say("error: new \(files) are not used, the old ones stay: \(fault)")
         }

@@ -14,7 +14,7 @@ package enum WebProcess {
     /// SIGHUP.
     ///
     /// Call it on the main thread before any other thread is there, since it takes the signals.
-    package static func run(configurationPath path: String, patience: Patience = Patience()) -> Int32 {
+    package static func run(configurationPath path: String, timeouts: HTTPTimeouts = HTTPTimeouts()) -> Int32 {
         var signals = sigset_t()
         sigemptyset(&signals)
         for signal in [SIGTERM, SIGINT, SIGHUP, SIGUSR1] { sigaddset(&signals, signal) }
@@ -26,7 +26,7 @@ package enum WebProcess {
         for warning in configuration.warnings { say("warning: \(warning)") }
 
         let service: RunningService
-        do throws(StartError) { service = try RunningService(configuration, patience: patience) } catch {
+        do throws(StartError) { service = try RunningService(configuration, timeouts: timeouts) } catch {
             say("error KHO-8101: \(error.text)\n  try: kho-http --config \(path) --check")
             return 78
         }
@@ -117,7 +117,7 @@ package final class RunningService: Sendable {
     private let configuration: WebConfiguration
 
     /// Reads the certificates. Connects to nothing yet.
-    package init(_ configuration: WebConfiguration, patience: Patience = Patience()) throws(StartError) {
+    package init(_ configuration: WebConfiguration, timeouts: HTTPTimeouts = HTTPTimeouts()) throws(StartError) {
         self.configuration = configuration
         let tls = KhoTLS(
             certificate: configuration.tls.certificate, key: configuration.tls.key,
@@ -138,11 +138,11 @@ package final class RunningService: Sendable {
         ) { WebProcess.say($0) }
         service = WebService(
             url: configuration.url, callers: callers, tokenHeader: configuration.tokenHeader, site: configuration.site,
-            patience: patience, fileBytes: configuration.fileBytes, log: log, probe: probe)
-        port = HTTPPort(tls: listen?.context, patience: patience, responder: service)
+            timeouts: timeouts, fileBytes: configuration.fileBytes, log: log, probe: probe)
+        port = HTTPPort(tls: listen?.context, timeouts: timeouts, responder: service)
         monitor = HTTPPort(
-            tls: nil, patience: patience,
-            responder: Monitor(probe: probe, figures: service.figures, certificates: certificates, log: log))
+            tls: nil, timeouts: timeouts,
+            responder: Monitor(probe: probe, metrics: service.metrics, certificates: certificates, log: log))
     }
 
     /// Reads the certificate files; `isAsked` by SIGHUP. Blocks on the disk.

@@ -46,10 +46,10 @@ struct JSONBody {
     subscript(name: String) -> Document? { members.first { $0.name.utf8.elementsEqual(name.utf8) }?.value }
 
     /// Throws for an unknown member: a wrong name must not turn a request into another one.
-    static func check(_ members: [Document.Member], _ known: [String], _ place: String) throws(Problem) {
+    static func check(_ members: [Document.Member], _ known: [String], _ subject: String) throws(Problem) {
         for member in members where !known.contains(where: { $0.utf8.elementsEqual(member.name.utf8) }) {
             let list = known.joined(separator: ", ")
-            throw .invalid("\(place) has the unknown member \(member.name.cited); known here: \(list)")
+            throw .invalid("\(subject) has the unknown member \(member.name.cited); known here: \(list)")
         }
     }
 

@@ -17,10 +17,10 @@ struct MultipartReader {
         var isFile = false
     }
 
-    private enum Place {
+    private enum State {
         /// The text before the first boundary, which is ignored.
         case preamble
-        case behindBoundary
+        case afterBoundary
         case head
         case content
         /// The text after the last boundary, which is ignored.
@@ -32,7 +32,7 @@ struct MultipartReader {
     /// The buffer, unparsed from `start` on. The line's end lets the first boundary be found like the others.
     private var bytes: [UInt8] = [13, 10]
     private var start = 0
-    private var place = Place.preamble
+    private var state = State.preamble
     private var part: Part?
     private var headBytes = 0
     /// Bytes from `start` on at which no line ends.
@@ -56,17 +56,17 @@ struct MultipartReader {
     /// What comes next; nil if that needs another block.
     mutating func next() throws(RequestFault) -> Event? {
         while true {
-            switch place {
+            switch state {
             case .preamble:
                 let (end, isWhole) = nextDelimiter()
                 start = end
                 guard isWhole else { return nil }
                 start += delimiter.count
-                place = .behindBoundary
-            case .behindBoundary: guard try skipBoundary() else { return nil }
+                state = .afterBoundary
+            case .afterBoundary: guard try skipBoundary() else { return nil }
             case .head:
                 guard let part = try head() else { return nil }
-                place = .content
+                state = .content
                 return .part(part)
             case .content:
                 let (end, isWhole) = nextDelimiter()
@@ -76,7 +76,7 @@ struct MultipartReader {
                 }
                 guard isWhole else { return nil }
                 start += delimiter.count
-                place = .behindBoundary
+                state = .afterBoundary
                 return .endOfPart
             case .epilogue:
                 start = bytes.count
@@ -87,20 +87,20 @@ struct MultipartReader {
 
     /// Checks that the form is complete. Call it after the last block.
     func finish() throws(RequestFault) {
-        guard place == .epilogue else { throw .invalid("the form has no end: its last boundary is missing") }
+        guard state == .epilogue else { throw .invalid("the form has no end: its last boundary is missing") }
     }
 
     /// Where the next delimiter begins, or the beginning of one that the next block may complete; else the end.
     private func nextDelimiter() -> (start: Int, isWhole: Bool) {
         bytes.withUnsafeBytes { bytes in
-            var place = start
-            while place < bytes.count, let base = bytes.baseAddress,
-                let sign = memchr(base + place, 13, bytes.count - place)
+            var offset = start
+            while offset < bytes.count, let base = bytes.baseAddress,
+                let sign = memchr(base + offset, 13, bytes.count - offset)
             {
-                place = UnsafeRawPointer(sign) - base
-                let known = min(delimiter.count, bytes.count - place)
-                if memcmp(sign, delimiter, known) == 0 { return (place, known == delimiter.count) }
-                place += 1
+                offset = UnsafeRawPointer(sign) - base
+                let known = min(delimiter.count, bytes.count - offset)
+                if memcmp(sign, delimiter, known) == 0 { return (offset, known == delimiter.count) }
+                offset += 1
             }
             return (bytes.count, false)
         }
@@ -110,12 +110,12 @@ struct MultipartReader {
     private mutating func skipBoundary() throws(RequestFault) -> Bool {
         guard bytes.count - start >= 2 else { return false }
         switch (bytes[start], bytes[start + 1]) {
-        case (UInt8(ascii: "-"), UInt8(ascii: "-")): place = .epilogue
+        case (UInt8(ascii: "-"), UInt8(ascii: "-")): state = .epilogue
         case (13, 10):
             start += 2
             parts += 1
             guard parts <= Limits.webFormParts else { throw .formTooLarge }
-            (place, part, headBytes) = (.head, nil, 0)
+            (state, part, headBytes) = (.head, nil, 0)
         // Blanks may follow the boundary.
         case (0x20, _), (0x09, _): start += 1
         default: throw .invalid("behind a form's boundary a line must end, with CR and LF")
@@ -126,10 +126,10 @@ struct MultipartReader {
     /// Where the next CR LF is. Goes on where the last search ended, so that small blocks cost no more than large ones.
     private mutating func lineEnd() -> Int? {
         while start + searched + 1 < bytes.count {
-            let place = start + searched
-            if bytes[place] == 13, bytes[place + 1] == 10 {
+            let offset = start + searched
+            if bytes[offset] == 13, bytes[offset + 1] == 10 {
                 searched = 0
-                return place
+                return offset
             }
             searched += 1
         }

@@ -20,7 +20,7 @@ package final class BodyReader: Sendable {
 /// A body of which pieces wait for their reader, or the reader for them. Used on its connection's event loop only.
 struct IncomingBody {
     /// The budget in which the body's bytes count until they are read.
-    private let room: BodyBytes
+    private let budget: BodyBytes
     /// The bytes that have arrived and are unread.
     private var bytes = ByteBuffer()
     private var reader: EventLoopPromise<ByteBuffer?>?
@@ -34,7 +34,7 @@ struct IncomingBody {
     private var stepMilliseconds = 0.0
     private var asked = MonotonicTime.now()
 
-    init(in room: BodyBytes) { self.room = room }
+    init(in budget: BodyBytes) { self.budget = budget }
 
     /// Whether the reader waits.
     var isAwaited: Bool { reader != nil }
@@ -51,7 +51,7 @@ struct IncomingBody {
 
     mutating func add(_ part: inout ByteBuffer) {
         guard end == nil else { return }
-        guard room.add(part.readableBytes) else { return finish(.failure(.noRoom)) }
+        guard budget.add(part.readableBytes) else { return finish(.failure(.overBudget)) }
         stepBytes += part.readableBytes
         if bytes.readableBytes == 0 { bytes = part } else { bytes.writeBuffer(&part) }
         deliver()
@@ -66,7 +66,7 @@ struct IncomingBody {
 
     /// Discards the body, which nobody reads any more.
     mutating func abandon() {
-        room.remove(bytes.readableBytes)
+        budget.remove(bytes.readableBytes)
         bytes = ByteBuffer()
         finish(.failure(Problem(.cancelled)))
     }
@@ -76,7 +76,7 @@ struct IncomingBody {
         stepMilliseconds = milliseconds
         self.reader = nil
         if bytes.readableBytes > 0 {
-            room.remove(bytes.readableBytes)
+            budget.remove(bytes.readableBytes)
             reader.succeed(bytes)
             bytes = ByteBuffer()
         } else if case let .failure(problem)? = end {

@@ -96,7 +96,7 @@ final class HTTPConnection: ChannelDuplexHandler {
                 return
             }
             guard body.readableBytes + part.readableBytes <= Limits.webBodyBytes else { return refuse(.bodyTooLarge) }
-            guard settings.bodies.add(part.readableBytes) else { return refuse(.noRoom) }
+            guard settings.bodies.add(part.readableBytes) else { return refuse(.overBudget) }
             // A sender that makes progress has the whole time for each step.
             if counted % Limits.webStepBytes + part.readableBytes >= Limits.webStepBytes { since = .now() }
             counted += part.readableBytes
@@ -214,7 +214,7 @@ final class HTTPConnection: ChannelDuplexHandler {
         guard phase == .answering, let context else { return }
         forgetBody()
         if case let .bytes(bytes) = response.body, bytes.readableBytes > Self.smallBytes {
-            guard settings.bodies.add(bytes.readableBytes) else { return refuse(.noRoom) }
+            guard settings.bodies.add(bytes.readableBytes) else { return refuse(.overBudget) }
             counted = bytes.readableBytes
         }
         var head = HTTPResponseHead(version: .http1_1, status: response.status, headers: response.headers)
@@ -339,8 +339,8 @@ final class HTTPConnection: ChannelDuplexHandler {
         let own = NIOLoopBound(self, eventLoop: context.eventLoop)
         let hasGone = context.eventLoop.makePromise(of: Void.self)
         hasGone.futureResult.whenComplete { _ in
-            let patience = own.value.settings.patience
-            own.eventLoop.scheduleTask(in: .milliseconds(Int64(patience.closingMilliseconds))) { own.value.close() }
+            let timeouts = own.value.settings.timeouts
+            own.eventLoop.scheduleTask(in: .milliseconds(Int64(timeouts.closingMilliseconds))) { own.value.close() }
         }
         context.close(mode: .output, promise: hasGone)
     }
@@ -357,13 +357,13 @@ final class HTTPConnection: ChannelDuplexHandler {
     private func arm() {
         guard let context else { return }
         let own = NIOLoopBound(self, eventLoop: context.eventLoop)
-        tick = context.eventLoop.scheduleTask(in: .milliseconds(settings.patience.tickMilliseconds)) {
-            own.value.look()
+        tick = context.eventLoop.scheduleTask(in: .milliseconds(settings.timeouts.tickMilliseconds)) {
+            own.value.checkTimeouts()
         }
     }
 
     /// Ends what takes too long.
-    private func look() {
+    private func checkTimeouts() {
         guard let context else { return }
         let silent = MonotonicTime.now().milliseconds(since: since)
         let latest = ReaderProgress(of: context.channel)
@@ -371,7 +371,7 @@ final class HTTPConnection: ChannelDuplexHandler {
             // The reader has time as long as it takes something.
             if latest != progress {
                 since = .now()
-            } else if silent > Double(settings.patience.stallMilliseconds) {
+            } else if silent > Double(settings.timeouts.stallMilliseconds) {
                 return abandon()
             }
             progress = latest
@@ -379,11 +379,11 @@ final class HTTPConnection: ChannelDuplexHandler {
         }
         switch phase {
         case .idle:
-            let most = headCame != nil ? settings.patience.idleMilliseconds : settings.patience.requestMilliseconds
+            let most = headCame != nil ? settings.timeouts.idleMilliseconds : settings.timeouts.requestMilliseconds
             if silent > Double(most) { return close() }
         case .receiving:
             let waited = incoming?.milliseconds ?? silent
-            if waited > Double(settings.patience.requestMilliseconds) { refuse(.tooSlow) }
+            if waited > Double(settings.timeouts.requestMilliseconds) { refuse(.tooSlow) }
         case .answering, .closing: break
         }
         arm()

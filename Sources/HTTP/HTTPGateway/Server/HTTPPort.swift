@@ -8,7 +8,7 @@ import Synchronization
 import Transport
 
 /// The timeouts of connections and requests.
-package struct Patience: Sendable, Equatable {
+package struct HTTPTimeouts: Sendable, Equatable {
     /// The time for a request to come.
     package var requestMilliseconds = Limits.webRequestSeconds * 1_000
     /// The wait for the next request of a connection.
@@ -56,12 +56,12 @@ final class BodyBytes: Sendable {
 
 /// What the connections of a port have in common.
 final class PortSettings: Sendable {
-    let patience: Patience
+    let timeouts: HTTPTimeouts
     let bodies: BodyBytes
     private let stops = Atomic(false)
 
-    init(patience: Patience, bodyBytes: Int) {
-        self.patience = patience
+    init(timeouts: HTTPTimeouts, bodyBytes: Int) {
+        self.timeouts = timeouts
         bodies = BodyBytes(most: bodyBytes)
     }
 
@@ -84,12 +84,12 @@ package final class HTTPPort: Sendable {
     ///   - tls: nil for plain HTTP.
     ///   - bodyBytes: of bodies and answers that are held for all connections.
     package init(
-        tls: RenewableContext?, patience: Patience = Patience(), bodyBytes: Int = Limits.webBodyBytesInAll,
+        tls: RenewableContext?, timeouts: HTTPTimeouts = HTTPTimeouts(), bodyBytes: Int = Limits.webBodyBytesInAll,
         responder: any Responder
     ) {
         self.tls = tls
         self.responder = responder
-        settings = PortSettings(patience: patience, bodyBytes: bodyBytes)
+        settings = PortSettings(timeouts: timeouts, bodyBytes: bodyBytes)
     }
 
     /// Listens, and returns the port, which is the system's choice if 0 was asked for.

@@ -31,7 +31,7 @@ extension Problem {
             "the URL has more than \(Limits.webURLBytes) bytes; POST /v1/datasets/{dataset}/query takes long conditions"
     )
     static let bodyTooLarge = Problem(.tooLarge, detail: "the body has more than \(Limits.webBodyBytes) bytes")
-    static let noRoom = Problem(
+    static let overBudget = Problem(
         .throttled, status: .serviceUnavailable, detail: "too much is coming and going at a time")
     static let tooSlow = Problem(.tooSlow, status: .requestTimeout, detail: "the request did not come within the time")
 }

@@ -18,11 +18,11 @@ package final class Caller: Sendable {
     let load: PrincipalLoad
     /// The gate that the caller's counts and its scans with a condition or an order pass. Only the anonymous caller has
     /// one.
-    let gate: QuestionGate?
+    let gate: QueryLimiter?
     private let views = Mutex<[String: DatasetView]>([:])
     private let over = Atomic(false)
 
-    init(kind: Kind, client: KhoClient, principal: String, load: PrincipalLoad, gate: QuestionGate? = nil) {
+    init(kind: Kind, client: KhoClient, principal: String, load: PrincipalLoad, gate: QueryLimiter? = nil) {
         self.kind = kind
         self.client = client
         self.principal = principal

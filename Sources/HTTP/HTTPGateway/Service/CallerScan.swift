@@ -67,7 +67,7 @@ struct CallerScan {
 extension Caller {
     /// One step of a count. It passes the caller's gate, if it has one.
     ///
-    /// - Parameter hasBegun: as `QuestionGate.pass` takes it.
+    /// - Parameter hasBegun: as `QueryLimiter.pass` takes it.
     func countStep(
         _ dataset: DatasetID, _ selection: Selection, group: String, _ token: [UInt8], _ options: ReadOptions,
         hasBegun: Bool = false

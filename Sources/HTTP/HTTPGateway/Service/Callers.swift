@@ -39,7 +39,7 @@ package final class Callers: Sendable {
     private let strangers = PrincipalLoad(requestsMax: Limits.webRequestsAnonymous, filesMax: 0)
 
     /// - Parameter gate: for the queries of all anonymous callers.
-    init(client: KhoClient, header: String?, gate: QuestionGate = QuestionGate()) {
+    init(client: KhoClient, header: String?, gate: QueryLimiter = QueryLimiter()) {
         self.client = client
         self.header = header
         anonymous = Caller(

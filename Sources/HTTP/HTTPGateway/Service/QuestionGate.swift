@@ -6,7 +6,7 @@ import Wire
 /// Lets a few steps of costly queries run at a time. Others wait in the order of their arrival, up to a bound.
 ///
 /// A step is one request to a node. Each step waits anew, so a long query does not keep short ones waiting.
-final class QuestionGate: Sendable {
+final class QueryLimiter: Sendable {
     private struct State {
         var running = 0
         var waiting: [CheckedContinuation<Bool, Never>] = []
@@ -32,7 +32,7 @@ final class QuestionGate: Sendable {
     ///   that would waste the earlier ones, or cut a file short.
     func pass<Answer>(hasBegun: Bool, _ step: () async throws(KhoError) -> Answer) async throws(KhoError) -> Answer {
         let arrival = MonotonicTime.now()
-        guard await enter(hasBegun: hasBegun) else { throw .node(.tooManyQuestions) }
+        guard await enter(hasBegun: hasBegun) else { throw .node(.tooManyQueries) }
         defer { leave() }
         guard hasBegun || MonotonicTime.now().milliseconds(since: arrival) < waitMillisecondsMax else {
             throw .timedOut
@@ -64,6 +64,6 @@ final class QuestionGate: Sendable {
 
 extension WireError {
     /// The gate's refusal.
-    static let tooManyQuestions = WireError(
+    static let tooManyQueries = WireError(
         .throttled, detail: "too many searches and counts at a time; send the request again after Retry-After")
 }

@@ -8,7 +8,7 @@ extension WebService {
         let query = try PageQuery(request, known: ["where", "prefix", "by"])
         let count = try await caller.count(
             code, query.selection, by: query.group, context: try request.context(),
-            until: request.began.adding(milliseconds: UInt64(patience.pageMilliseconds)))
+            until: request.began.adding(milliseconds: UInt64(timeouts.pageMilliseconds)))
         return try WebResponse.json { json in
             json.begin()
             json.member("count", Int(clamping: count.records))

@@ -12,7 +12,7 @@ extension WebService {
         let query = try PageQuery(request, known: known)
         let context = try request.context()
         let now = WallClock.now()
-        let current = try await caller.tagNow(of: code, kind, query, now, patience)
+        let current = try await caller.tagNow(of: code, kind, query, now, timeouts)
         if let tag = current, request.method != .POST, request.knows(tag.text) {
             var response = WebResponse(status: .notModified)
             response.headers.add(name: "ETag", value: tag.text)
@@ -25,7 +25,7 @@ extension WebService {
         let (view, download) = try await caller.consistent(code) { view throws(Problem) in
             try await FileDownload.begin(query, view, caller, context, isDownload: request.method != .HEAD)
         }
-        let end = request.began.adding(milliseconds: UInt64(patience.pageMilliseconds))
+        let end = request.began.adding(milliseconds: UInt64(timeouts.pageMilliseconds))
         if kind == .xlsx, view.description.actions.contains(.count), request.method != .HEAD {
             let count = try await caller.lasting.count(code, query.selection, context: context, until: end).records
             guard count <= WorkbookLimits.records else {
@@ -45,7 +45,7 @@ extension WebService {
         response.headers.add(
             name: "Content-Disposition", value: #"attachment; filename="\#(view.description.code).\#(kind.rawValue)""#)
         // Records that change from here on are in the file, and the tag is of the state before: no later state has it.
-        if let tag = FileTag(kind, query, view, now, restMilliseconds: patience.restMilliseconds) {
+        if let tag = FileTag(kind, query, view, now, restMilliseconds: timeouts.restMilliseconds) {
             response.headers.add(name: "ETag", value: tag.text)
         }
         response.permit = permit
@@ -68,10 +68,10 @@ extension Caller {
 
     /// The tag that the file has now. Costs a query to the cluster, if there can be one.
     fileprivate func tagNow(
-        of code: String, _ kind: Route.FileKind, _ query: PageQuery, _ now: Int64, _ patience: Patience
+        of code: String, _ kind: Route.FileKind, _ query: PageQuery, _ now: Int64, _ timeouts: HTTPTimeouts
     ) async throws(Problem) -> FileTag? {
         guard kind != .xlsx, try await view(code).description.summary?.figures != nil else { return nil }
-        return FileTag(kind, query, try await freshView(code), now, restMilliseconds: patience.restMilliseconds)
+        return FileTag(kind, query, try await freshView(code), now, restMilliseconds: timeouts.restMilliseconds)
     }
 }
 

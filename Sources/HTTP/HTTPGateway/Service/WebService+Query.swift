@@ -14,7 +14,7 @@ extension WebService {
             }
             let (records, disclosure) = try await caller.records(
                 of: code, keys, fields: try body.texts("fields"), context: context,
-                until: request.began.adding(milliseconds: UInt64(patience.pageMilliseconds)))
+                until: request.began.adding(milliseconds: UInt64(timeouts.pageMilliseconds)))
             return try WebResponse.json { json in
                 json.begin()
                 json.name("records")
@@ -24,7 +24,7 @@ extension WebService {
         }
         let query = try PageQuery(body)
         let page = try await caller.page(
-            of: code, query, context: context, began: request.began, within: patience.pageMilliseconds)
+            of: code, query, context: context, began: request.began, within: timeouts.pageMilliseconds)
         return try WebResponse.json { json in
             json.begin()
             json.name("records")

@@ -23,8 +23,8 @@ extension WebService {
             return (isShown ? view.policy : answer.info.policyIndex, (answer: answer, fields: fields))
         }
         let disclosure = found.answer.info.disclosure
-        guard let place = found.answer.place else { throw Problem(.notFound).disclosing(disclosure) }
-        let record = found.answer.body.span.bytes.extracting(place)
+        guard let range = found.answer.range else { throw Problem(.notFound).disclosing(disclosure) }
+        let record = found.answer.body.span.bytes.extracting(range)
         var json = JSONText(.http, capacity: 1_024)
         do throws(RecordError) {
             try RecordText(view, fields: found.fields).write(key: bytes.span.bytes, record: record, into: &json)
@@ -41,7 +41,7 @@ extension WebService {
     func records(_ code: String, _ request: WebRequest, _ caller: Caller) async throws(Problem) -> WebResponse {
         let query = try PageQuery(request)
         let page = try await caller.page(
-            of: code, query, context: try request.context(), began: request.began, within: patience.pageMilliseconds)
+            of: code, query, context: try request.context(), began: request.began, within: timeouts.pageMilliseconds)
         return try WebResponse.json { json in
             json.begin()
             json.name("records")
@@ -52,10 +52,10 @@ extension WebService {
     }
 
     /// The same query for the next page. It is relative, since proxies have other paths.
-    private static func next(_ request: WebRequest, after place: String) -> String {
+    private static func next(_ request: WebRequest, after cursor: String) -> String {
         let kept = request.query.filter { $0.name != "after" }.map {
             "\($0.name)=\(PercentEncoding.encoded($0.value))"
         }
-        return "?" + (kept + ["after=\(PercentEncoding.encoded(place))"]).joined(separator: "&")
+        return "?" + (kept + ["after=\(PercentEncoding.encoded(cursor))"]).joined(separator: "&")
     }
 }

@@ -87,19 +87,19 @@ extension WebService {
         var views: [String: DatasetView] = [:]
         var operations: [WriteOperation] = []
         operations.reserveCapacity(given.count)
-        var places: [[UInt8]: Int] = [:]
-        for (place, document) in given.enumerated() {
+        var indexes: [[UInt8]: Int] = [:]
+        for (index, document) in given.enumerated() {
             do throws(Problem) {
                 let step = try BatchStep(document)
                 if views[step.dataset] == nil { views[step.dataset] = try await caller.freshView(step.dataset) }
                 guard let view = views[step.dataset] else { throw .noDataset }
-                if let first = places.updateValue(place, forKey: Array("\(step.dataset)/\(step.key)".utf8)) {
-                    throw .invalid("operations \(first) and \(place) name the same record: make one operation of them")
+                if let first = indexes.updateValue(index, forKey: Array("\(step.dataset)/\(step.key)".utf8)) {
+                    throw .invalid("operations \(first) and \(index) name the same record: make one operation of them")
                 }
                 operations.append(try step.operation(view))
             } catch {
                 var problem = error
-                problem.operation = place
+                problem.operation = index
                 throw problem
             }
         }
@@ -110,10 +110,10 @@ extension WebService {
             index = try await caller.client.batch(operations, options).value
         } catch {
             // The field that an error names is one of the operation's dataset.
-            guard case let .node(refusal) = error, let place = refusal.operation, operations.indices.contains(place)
+            guard case let .node(refusal) = error, let index = refusal.operation, operations.indices.contains(index)
             else { throw caller.problem(error) }
-            var problem = caller.problem(error, views.values.first { $0.description.id == operations[place].dataset })
-            RecordKey.explain(&problem, key: operations[place].key)
+            var problem = caller.problem(error, views.values.first { $0.description.id == operations[index].dataset })
+            RecordKey.explain(&problem, key: operations[index].key)
             throw problem
         }
         return try WebResponse.json { json in

@@ -14,10 +14,10 @@ package final class WebService: Responder {
     let site: Site
     /// What everybody may see.
     let openData: OpenDataSource
-    let patience: Patience
-    let uploads: UploadRoom
+    let timeouts: HTTPTimeouts
+    let uploads: UploadResources
     let waits = Waits()
-    package let figures = GatewayMetrics()
+    package let metrics = GatewayMetrics()
     let log: RequestLog?
     /// The header field that brings tokens; nil where everybody is anonymous.
     let tokenHeader: String?
@@ -25,7 +25,8 @@ package final class WebService: Responder {
 
     /// - Parameter openData: another source than the cluster, for tests.
     package init(
-        url: String, callers: Callers, tokenHeader: String?, site: Site = Site(), patience: Patience = Patience(),
+        url: String, callers: Callers, tokenHeader: String?, site: Site = Site(),
+        timeouts: HTTPTimeouts = HTTPTimeouts(),
         fileBytes: Int = Limits.webFileBytes, log: RequestLog? = nil, openData: OpenDataSource? = nil,
         probe: ClusterProbe? = nil
     ) {
@@ -36,8 +37,8 @@ package final class WebService: Responder {
         base = BasePath(of: url)
         self.callers = callers
         self.tokenHeader = tokenHeader
-        self.patience = patience
-        uploads = UploadRoom(fileBytes: fileBytes)
+        self.timeouts = timeouts
+        uploads = UploadResources(fileBytes: fileBytes)
         self.log = log
     }
 
@@ -90,7 +91,7 @@ package final class WebService: Responder {
     package func ended(_ answer: EndedAnswer) {
         // The probe logs why.
         if answer.status == HTTPResponseStatus.serviceUnavailable.code { probe?.ask() }
-        figures.count(answer)
+        metrics.count(answer)
         log?.write(answer)
     }
 

@@ -121,11 +121,11 @@ extension Problem {
             self.written = written
             return
         }
-        let places = [refusal.column, refusal.line > 0 ? "line \(refusal.line)" : nil].compactMap { $0 }
+        let location = [refusal.column, refusal.line > 0 ? "line \(refusal.line)" : nil].compactMap { $0 }
         let done = written > 0 ? "the records before it are written" : "nothing was written"
         self.init(
             .refused,
-            detail: (places.isEmpty ? "" : places.joined(separator: ", ") + ": ") + refusal.message + "; " + done)
+            detail: (location.isEmpty ? "" : location.joined(separator: ", ") + ": ") + refusal.message + "; " + done)
         column = refusal.column
         line = refusal.line > 0 ? refusal.line : nil
         remedy = refusal.remedy?.form

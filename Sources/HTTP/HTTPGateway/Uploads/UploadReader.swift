@@ -7,7 +7,7 @@ import Tabular
 /// form with a part `file`, or the file itself; options are in the URL, and in the form's other parts.
 struct UploadReader {
     private(set) var arguments = ImportArguments()
-    private let room: UploadRoom
+    private let resources: UploadResources
     /// The form's parser; nil where the body is the file.
     private var form: MultipartReader?
     private var part: MultipartReader.Part?
@@ -18,8 +18,8 @@ struct UploadReader {
     private var bytes = 0
 
     /// Reads the request's head alone.
-    init(_ request: WebRequest, in room: UploadRoom) throws(Problem) {
-        self.room = room
+    init(_ request: WebRequest, in resources: UploadResources) throws(Problem) {
+        self.resources = resources
         for option in request.query { try set(option.name, option.value, isBare: option.isBare) }
         let field = try request.header("Content-Type") ?? ""
         let type = try Problem.parsing { () throws(RequestFault) in try HeaderParameters(field.utf8) }
@@ -34,8 +34,8 @@ struct UploadReader {
     }
 
     private func check(_ bytes: Int) throws(Problem) {
-        let most = room.fileBytes + (form == nil ? 0 : Limits.webFormBytes)
-        guard bytes <= most else { throw .fileTooLarge(room.fileBytes) }
+        let most = resources.fileBytes + (form == nil ? 0 : Limits.webFormBytes)
+        guard bytes <= most else { throw .fileTooLarge(resources.fileBytes) }
     }
 
     /// Reads the whole body. The file is there as long as the caller keeps it.
@@ -56,7 +56,7 @@ struct UploadReader {
     }
 
     private mutating func write(_ bytes: [UInt8]) throws(Problem) {
-        if file == nil { file = try UploadedFile(in: room) }
+        if file == nil { file = try UploadedFile(in: resources) }
         try file?.write(bytes)
     }
 

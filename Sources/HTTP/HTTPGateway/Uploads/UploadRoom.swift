@@ -3,12 +3,12 @@ import NIOPosix
 import Synchronization
 
 /// What all uploads share: disk space, and the slots in which files are read and imported.
-final class UploadRoom: Sendable {
+final class UploadResources: Sendable {
     /// Bytes that a file may have.
     let fileBytes: Int
     /// Bytes of all files.
     let disk: BodyBytes
-    let places = UploadPlaces(Limits.webUploadsInWork)
+    let slots = UploadSlots(Limits.webUploadsInWork)
 
     init(fileBytes: Int) {
         self.fileBytes = fileBytes
@@ -17,7 +17,7 @@ final class UploadRoom: Sendable {
 }
 
 /// A semaphore that admits waiting uploads in their order.
-final class UploadPlaces: Sendable {
+final class UploadSlots: Sendable {
     private struct State {
         var free: Int
         var waiting: [CheckedContinuation<Void, Never>] = []

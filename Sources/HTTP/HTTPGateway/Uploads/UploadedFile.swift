@@ -4,23 +4,23 @@ import Tabular
 
 /// An uploaded file, kept in a nameless temporary file for as long as this object lives. Owned by one task.
 final class UploadedFile {
-    private let room: UploadRoom
+    private let resources: UploadResources
     private let descriptor: Int32
     private var size = 0
 
-    init(in room: UploadRoom) throws(Problem) {
-        self.room = room
+    init(in resources: UploadResources) throws(Problem) {
+        self.resources = resources
         do throws(FileRefusal) { descriptor = try InputFile.unnamedFile() } catch { throw .noDisk(error.message) }
     }
 
     deinit {
         close(descriptor)
-        room.disk.remove(size)
+        resources.disk.remove(size)
     }
 
     func write(_ bytes: [UInt8]) throws(Problem) {
-        guard size + bytes.count <= room.fileBytes else { throw .fileTooLarge(room.fileBytes) }
-        guard room.disk.add(bytes.count) else { throw .noRoom }
+        guard size + bytes.count <= resources.fileBytes else { throw .fileTooLarge(resources.fileBytes) }
+        guard resources.disk.add(bytes.count) else { throw .overBudget }
         size += bytes.count
         do throws(FileError) { try FileAccess.writeAll(bytes, to: descriptor, path: "a temporary file") } catch {
             throw .noDisk("\(error)")

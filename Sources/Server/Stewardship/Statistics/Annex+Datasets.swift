@@ -5,7 +5,7 @@ import Records
 
 extension Annex {
     /// The page of the scope's listed datasets whose codes follow `after`.
-    init(of scope: FigureScope, after: String?, bytesMax: Int) {
+    init(of scope: ReportScope, after: String?, bytesMax: Int) {
         self.init()
         let all = scope.datasets
         if !scope.isPublished, after == nil { unlisted = all.filter { !$0.listed }.map(\.code) }
@@ -16,7 +16,7 @@ extension Annex {
 }
 
 extension Annex.Entry {
-    fileprivate init(_ dataset: Dataset, in scope: FigureScope) {
+    fileprivate init(_ dataset: Dataset, in scope: ReportScope) {
         self.init()
         let about = dataset.about
         (code, name, nameEnglish, reach) = (dataset.code, dataset.name, about?.nameEnglish, dataset.reach)

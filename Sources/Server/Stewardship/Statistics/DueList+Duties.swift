@@ -8,7 +8,7 @@ extension DueList {
     /// - Parameters:
     ///   - changes: when each dataset was last changed, where that is kept.
     ///   - within: days before its end from which a term is listed.
-    init(of scope: FigureScope, at time: LogTime, changes: [DatasetID: LogTime], within: Int64) {
+    init(of scope: ReportScope, at time: LogTime, changes: [DatasetID: LogTime], within: Int64) {
         self.init()
         self.time = time.milliseconds
         guard let rules = scope.catalogue.rules else { return }

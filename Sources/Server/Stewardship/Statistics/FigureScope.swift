@@ -4,7 +4,7 @@ import Catalogue
 import Core
 
 /// The datasets that a report is about, and whether it is for the public. Every statistic is taken through it.
-struct FigureScope {
+struct ReportScope {
     let catalogue: Catalogue
     /// The agency that owns the datasets; nil for the datasets of all agencies.
     private let owner: Agency?
@@ -37,12 +37,12 @@ struct FigureScope {
     /// The scope of a report that administrators get whole and the anonymous caller as it is published.
     static func of(
         _ page: Rules.Publication, for asker: Asker, agency: String?, in catalogue: Catalogue
-    ) throws(StewardError) -> FigureScope {
+    ) throws(StewardError) -> ReportScope {
         guard case .anonymous = asker else {
-            return try FigureScope(asker, agency: agency, forStewards: false, in: catalogue)
+            return try ReportScope(asker, agency: agency, forStewards: false, in: catalogue)
         }
         // The statistics of one agency would show which of them is "another agency".
-        guard agency == nil, let scope = FigureScope(publishing: page, in: catalogue) else { throw .denied }
+        guard agency == nil, let scope = ReportScope(publishing: page, in: catalogue) else { throw .denied }
         return scope
     }
 

@@ -10,7 +10,7 @@ extension SharingStatistics {
     ///
     /// - Parameter usage: all sums of a month, in or outside the scope.
     init<Failure>(
-        of scope: FigureScope, in month: CalendarMonth, at time: LogTime,
+        of scope: ReportScope, in month: CalendarMonth, at time: LogTime,
         usage: (CalendarMonth) throws(Failure) -> MonthlyUsage
     ) throws(Failure) {
         self.init()
@@ -47,13 +47,13 @@ private struct SharingSums {
         var row = SharingStatistics.Party()
     }
 
-    private let scope: FigureScope
+    private let scope: ReportScope
     private let datasets: [Dataset]
     private(set) var owners: [Party: Sum] = [:]
     private(set) var consumers: [Party: Sum] = [:]
     private var byDataset: [String: ReadCounts] = [:]
 
-    init(_ scope: FigureScope) { (self.scope, datasets) = (scope, scope.datasets) }
+    init(_ scope: ReportScope) { (self.scope, datasets) = (scope, scope.datasets) }
 
     private func party(_ code: String) -> Party { scope.names(agency: code) ? .agency(code: code) : .unnamed }
 

@@ -8,7 +8,7 @@ import Wire
 extension StewardQueries {
     static func due(_ request: DueRequest, for asker: Asker, _ view: borrowing ReadView) throws(StewardError) -> DueList
     {
-        let scope = try FigureScope(asker, agency: request.agency, forStewards: true, in: view.catalogue)
+        let scope = try ReportScope(asker, agency: request.agency, forStewards: true, in: view.catalogue)
         let within = request.within ?? Limits.termWarningDays
         guard (0...Limits.termWarningDaysMax).contains(within) else {
             throw .invalid("within", "expected 0 to \(Limits.termWarningDaysMax) days")
@@ -25,7 +25,7 @@ extension StewardQueries {
     static func usage(
         _ request: MonthRequest, for asker: Asker, _ view: borrowing ReadView
     ) throws(StewardError) -> UsageList {
-        let counts = try FigureScope(asker, agency: request.agency, forStewards: true, in: view.catalogue).usageFilter()
+        let counts = try ReportScope(asker, agency: request.agency, forStewards: true, in: view.catalogue).usageFilter()
         let month = CalendarMonth(text: request.month)
         guard let months = month.map({ [$0] }) ?? CalendarMonth(text: request.month + "-12")?.last(12) else {
             throw .invalid("month", "expected a month such as 2026-11, or a year")
@@ -43,7 +43,7 @@ extension StewardQueries {
     static func annex(
         _ request: AnnexRequest, for asker: Asker, bytesMax: Int, _ view: borrowing ReadView
     ) throws(StewardError) -> Annex {
-        let scope = try FigureScope.of(.catalogue, for: asker, agency: request.agency, in: view.catalogue)
+        let scope = try ReportScope.of(.catalogue, for: asker, agency: request.agency, in: view.catalogue)
         var annex = Annex(of: scope, after: request.after, bytesMax: bytesMax)
         // The index counts the writes to all datasets.
         (annex.time, annex.index) = (scope.told(view.state.time), scope.isPublished ? nil : view.appliedIndex)
@@ -53,26 +53,26 @@ extension StewardQueries {
     static func sharing(
         _ request: MonthRequest, for asker: Asker, _ view: borrowing ReadView
     ) throws(StewardError) -> SharingStatistics {
-        let scope = try FigureScope.of(.statistics, for: asker, agency: request.agency, in: view.catalogue)
+        let scope = try ReportScope.of(.statistics, for: asker, agency: request.agency, in: view.catalogue)
         guard let month = CalendarMonth(text: request.month) else {
             throw .invalid("month", "expected a month such as 2026-11")
         }
         let time = view.state.time
         guard !scope.isPublished || closedMonths(at: time).contains(month) else { throw .denied }
         try requireLog(view.catalogue)
-        var figures = try SharingStatistics(of: scope, in: month, at: time) { month throws(StewardError) in
+        var statistics = try SharingStatistics(of: scope, in: month, at: time) { month throws(StewardError) in
             try view.usage(in: month)
         }
-        figures.index = scope.isPublished ? nil : view.appliedIndex
-        do throws(StoreError) { figures.marks = try view.hashOfMarks(in: month.times) } catch { throw .store(error) }
-        return figures
+        statistics.index = scope.isPublished ? nil : view.appliedIndex
+        do throws(StoreError) { statistics.marks = try view.hashOfMarks(in: month.times) } catch { throw .store(error) }
+        return statistics
     }
 
     /// The months begin with the first in which a published dataset was read: earlier ones may be from before the log.
     static func published(_ view: borrowing ReadView) throws(StewardError) -> Publication {
         var publication = Publication()
-        publication.hasCatalogue = FigureScope(publishing: .catalogue, in: view.catalogue) != nil
-        guard let counts = FigureScope(publishing: .statistics, in: view.catalogue)?.usageFilter() else {
+        publication.hasCatalogue = ReportScope(publishing: .catalogue, in: view.catalogue) != nil
+        guard let counts = ReportScope(publishing: .statistics, in: view.catalogue)?.usageFilter() else {
             return publication
         }
         var months = closedMonths(at: view.state.time)[...]

@@ -23,10 +23,10 @@ extension WireError {
     }
 
     private static func fits(_ rows: [some AdminValue], _ bytesMax: Int) -> Bool {
-        var room = bytesMax - Page.surroundingBytes
+        var bytesLeft = bytesMax - Page.surroundingBytes
         return rows.allSatisfy { row in
-            room -= row.document.encoded().count
-            return room >= 0
+            bytesLeft -= row.document.encoded().count
+            return bytesLeft >= 0
         }
     }
 }

@@ -211,7 +211,7 @@ final class Applier {
     /// No act changes a dataset's description or records, so none moves the time of its last change.
     private func perform(_ act: StewardCommand, by actor: PrincipalID, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) -> CommandOutcome {
         var changed = catalogue
-        let done: ActResult
+        let done: StewardCommandResult
         do throws(StewardCommandError) { done = try changed.perform(act, by: actor, at: entry.index, time: entry.time) } catch { return .rejected(Rejection(of: error)) }
         try store(changed, done.results, at: entry, &transaction)
         return .catalogueChanged(done.answer)
