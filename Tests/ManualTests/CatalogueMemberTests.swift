@@ -7,9 +7,10 @@ import Testing
 @Suite struct CatalogueMemberTests {
     /// The files of Sources/Model/Catalogue with such readers, and the headings under which the page has their members.
     private static let readers = [
-        ("CatalogueChange.swift", ["Agency", "Principal"]), ("Catalogue+Datasets.swift", ["Dataset", "Field"]),
-        ("Catalogue+About.swift", ["About"]), ("Catalogue+Agreements.swift", ["Agreement"]),
-        ("Catalogue+Rules.swift", ["Rules"]),
+        ("Changes/CatalogueChange.swift", ["Agency", "Principal"]),
+        ("Datasets/Catalogue+Datasets.swift", ["Dataset", "Field"]),
+        ("Datasets/Catalogue+About.swift", ["About"]), ("Sharing/Catalogue+Agreements.swift", ["Agreement"]),
+        ("Sharing/Catalogue+Rules.swift", ["Rules"]),
     ]
 
     @Test(arguments: readers)

@@ -105,9 +105,9 @@ extension WebService {
         }
         var options = WriteOptions(context: context, deadline: attempts.timeLeft)
         options.describedAt = views.values.map(\.policy).min() ?? LogIndex(0)
-        let index: LogIndex
+        let version: LogIndex
         do throws(KhoError) {
-            index = try await caller.client.batch(operations, options).value
+            version = try await caller.client.batch(operations, options).value
         } catch {
             // The field that an error names is one of the operation's dataset.
             guard case let .node(refusal) = error, let index = refusal.operation, operations.indices.contains(index)
@@ -118,7 +118,7 @@ extension WebService {
         }
         return try WebResponse.json { json in
             json.begin()
-            json.member("version", Int(clamping: index.rawValue))
+            json.member("version", Int(clamping: version.rawValue))
             json.end()
         }
     }
