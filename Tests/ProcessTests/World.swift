@@ -96,7 +96,7 @@ enum Mounting {
                 let folder = path.split(separator: "/", omittingEmptySubsequences: false).dropLast().joined(separator: "/")
                 if Files.exists(folder + "/khod"), Files.exists(folder + "/kho") { return folder }
             }
-            throw Failure("kho and khod are not beside the tests; swift build --build-tests makes them")
+            throw Failure("kho and khod are not beside the tests; Tests/build makes them")
         }
     }
 

@@ -47,7 +47,7 @@ import Testing
                     if ["kho", "khod"].allSatisfy({ Files.exists(candidate.path + "/" + $0) }) { return candidate.path }
                 }
             }
-            throw ScenarioFailure("kho and khod are not beside the tests; swift build --build-tests makes them")
+            throw ScenarioFailure("kho and khod are not beside the tests; Tests/build makes them")
         }
     }
 
