@@ -11,6 +11,13 @@ struct LongCommand {
         LongCommand(command: command, short: short, reason: reason)
     }
 
+    /// A command that runs tests. They have their own stage, so it is enough that the pattern matches one.
+    private static func choosing(_ pattern: String, after variables: String = "") -> LongCommand {
+        LongCommand(
+            command: "\(variables)Tests/run --filter \(pattern)",
+            short: "\(runner) --list-tests --filter \(pattern) | grep -E \(pattern)", reason: "no test runs twice")
+    }
+
     /// A command that is not run.
     private static func read(_ command: String, since reason: String) -> LongCommand {
         LongCommand(command: command, short: nil, reason: reason)
@@ -30,37 +37,26 @@ struct LongCommand {
             "Cluster/Packages/test ../last-release/.build-release/release",
             since: "needs the programs of another checkout"),
         .read("Tests/run", since: "it runs this test"),
-        .read("Tests/run --filter CoreTests", since: "it runs this test"),
-        .read("swift build --build-tests --scratch-path .build", since: "it has built this test"),
+        .read("Tests/run --all", since: "it runs this test"),
+        .read("Tests/build", since: "it has built this test"),
         .read("Cluster/build kho-sim", since: release),
         .read("Cluster/build kho-counts", since: release),
         .read(
             "Cluster/build kho khod kho-http kho-steps kho-sim kho-search kho-crash kho-scenario kho-check",
             since: release),
+        .choosing("ShortenedTests", after: "KHO_TESTS=CoreTests "),
+        .choosing("'aClockThatIsBehind|anUnknownKeyIsAnAlarm'", after: "KHO_SLOW_ALARMS=1 "),
+        .choosing("ReferenceTests"),
+        .choosing("NonInterferenceTests"),
+        .choosing("DecisionTests"),
         .shortened(
-            "swift test --scratch-path .build --filter CoreTests.ShortenedTests",
-            to: "swift test --scratch-path .build --filter CoreTests.ShortenedTests --skip-build", since: built),
-        .read(
-            "KHO_SLOW_ALARMS=1 swift test --scratch-path .build --filter 'aClockThatIsBehind|anUnknownKeyIsAnAlarm'",
-            since: "waits a quarter of an hour for alarms to end"),
-        .read("KHO_TESTS=CoreTests swift test --scratch-path .build", since: "links the tests anew"),
-        .shortened(
-            "swift test --scratch-path .build --filter ReferenceTests",
-            to: "swift test --scratch-path .build --filter ReferenceTests --skip-build", since: built),
-        .shortened(
-            "swift test --scratch-path .build --filter NonInterferenceTests",
-            to: "swift test --scratch-path .build --filter NonInterferenceTests --skip-build", since: built),
-        .shortened(
-            "swift test --scratch-path .build --filter DecisionTests",
-            to: "swift test --scratch-path .build --filter DecisionTests --skip-build", since: built),
-        .shortened(
-            "KHO_FUZZ_WRITE_SEEDS=1 swift test --scratch-path .build --filter FuzzTests",
-            to: "KHO_FUZZ_WRITE_SEEDS=1 swift test --scratch-path .build --filter FuzzTests --skip-build", since: built),
+            "KHO_FUZZ_WRITE_SEEDS=1 Tests/run --filter FuzzTests",
+            to: "KHO_FUZZ_WRITE_SEEDS=1 \(runner) --filter FuzzTests", since: "the tests are built"),
         .read("Tests/Released/make COMMIT", since: "builds a release"),
         .read("Tests/Released/mixed ../last-release/.build/debug", since: "needs the programs of another release"),
     ]
 
-    private static let built = "the tests are built"
+    private static let runner: String = "khoPackageTests.xctest --testing-library swift-testing"
 
     private static let verifying: [LongCommand] = [
         .read("Cluster/verify", since: release),

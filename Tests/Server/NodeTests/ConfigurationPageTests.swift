@@ -80,7 +80,7 @@ import Testing
         }
         #expect(
             try String(contentsOf: path, encoding: .utf8) == page,
-            "KHO_REWRITE=1 swift test --filter ConfigurationPageTests")
+            "KHO_REWRITE=1 Tests/run --filter ConfigurationPageTests")
     }
 
     private var page: String {
@@ -88,7 +88,7 @@ import Testing
         # Configuration
 
         <!-- Generated from Tests/Server/NodeTests/ConfigurationKey.swift by
-             KHO_REWRITE=1 swift test --filter ConfigurationPageTests -->
+             KHO_REWRITE=1 Tests/run --filter ConfigurationPageTests -->
 
         [`khod`](#khod) and [`kho-http`](#kho-http) each read one TOML file when they start. An unknown key or an
         invalid value is an error that names its line.

@@ -80,7 +80,7 @@ import Testing
         }
         #expect(
             try String(contentsOf: path, encoding: .utf8) == Self.page,
-            "docs/reference/errors.md differs from Sources/Formats/Localization/Errors: KHO_REWRITE=1 swift test --filter ErrorGuideTests"
+            "docs/reference/errors.md differs from Sources/Formats/Localization/Errors: KHO_REWRITE=1 Tests/run --filter ErrorGuideTests"
         )
     }
 
