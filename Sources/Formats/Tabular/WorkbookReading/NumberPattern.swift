@@ -28,9 +28,9 @@ struct NumberPattern: Equatable, Sendable {
 }
 
 /// The text of a cell of the kind `formattedNumber`: the number, a unit separator, and what the cell shows.
-package struct FormattedNumber {
+@usableFromInline package struct FormattedNumber {
     /// The ASCII unit separator.
-    package static let separator: UInt8 = 0x1F
+    @inlinable package static var separator: UInt8 { 0x1F }
     /// The message for such a cell in a text field.
     package static let notText =
         "expected text, not a number in a format such as 15% or 1/2: format the cell as text and type it again"
