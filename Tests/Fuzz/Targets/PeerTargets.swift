@@ -46,7 +46,7 @@ let peerTargets = [
 ]
 
 private let mark = DisclosureMark(
-    log: 7, node: "q1", previous: .init(file: 1, bytes: 10), place: .init(file: 1, bytes: 900),
+    log: 7, node: "q1", previous: .init(file: 1, bytes: 10), position: .init(file: 1, bytes: 900),
     hash: [UInt8](repeating: 5, count: DisclosureMark.hashBytes),
     usage: [.init(day: LocalDay(rawValue: 20_000), key: UsageKey(owner: "a", dataset: "d", principal: "anonymous"), counts: ReadCounts(requests: 1))],
     agreements: [.init(day: LocalDay(rawValue: 20_000), agreement: "g", records: 2)])
