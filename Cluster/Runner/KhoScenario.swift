@@ -98,7 +98,7 @@ import Scenarios
         let own = String(decoding: buffer.prefix(max(0, count)).map { UInt8(bitPattern: $0) }, as: UTF8.self)
         let folder = own.lastIndex(of: "/").map { String(own[..<$0]) } ?? "."
         for program in ["kho", "khod"] where !Files.exists("\(folder)/\(program)") {
-            throw ScenarioFailure("\(folder)/\(program) is not there; swift build --product \(program) makes it")
+            throw ScenarioFailure("\(folder)/\(program) is not there; Cluster/build \(program) makes it")
         }
         return folder
     }

@@ -102,7 +102,7 @@ struct HistoryJudge {
     init(_ path: String, programs: String) {
         let program = programs + "/kho-check"
         guard Files.exists(program) else {
-            violations = ["\(program) is not there, so the history is not judged; swift build --product kho-check makes it"]
+            violations = ["\(program) is not there, so the history is not judged; Cluster/build kho-check makes it"]
             return
         }
         do throws(ProcessError) {

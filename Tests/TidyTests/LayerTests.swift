@@ -25,7 +25,8 @@ import Testing
     @Test func modulesImportOnlyModulesBelowThem() throws {
         let names = package.modules.map(\.name)
         try forEachImport { module, imported, location in
-            guard names.contains(imported) else { return }
+            // Tools and tests are above every module.
+            guard package.targets.contains(where: { $0.name == imported }) else { return }
             let isBelow = names.drop { $0 != module.name }.contains(imported)
             #expect(isBelow, "\(location): \(module.name) imports \(imported), which is not below it")
         }
