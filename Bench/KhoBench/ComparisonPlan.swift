@@ -56,10 +56,11 @@ struct ComparisonPlan: Sendable {
 
     /// Gives the earlier build each run of `kho`, next to it. Near aims then get no more rounds, since each build is to
     /// be the first one started for half of them.
-    /// It gets no logged reads, which it may not know.
-    mutating func addEarlierBuild() {
+    /// Releases before 0.4.0 log no reads, so it gets logged reads only on request.
+    mutating func addEarlierBuild(withLoggedReads: Bool = false) {
         lines = lines.flatMap { line in
-            line.target == "kho" && line.workload != Self.logged ? [line, Line(target: Self.earlier, workload: line.workload, shape: line.shape)] : [line]
+            line.target == "kho" && (withLoggedReads || line.workload != Self.logged)
+                ? [line, Line(target: Self.earlier, workload: line.workload, shape: line.shape)] : [line]
         }
         near = []
     }

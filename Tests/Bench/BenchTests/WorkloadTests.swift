@@ -46,6 +46,12 @@ import Testing
         #expect(plan.lines.filter { $0.target == "kho-before" }.map(\.workload) == Array(repeating: "lgsp-lookup", count: 3))
     }
 
+    @Test func anEarlierBuildGetsLoggedReadsOnRequest() throws {
+        var plan = ComparisonPlan(targets: ["kho"], workloads: ["logged-lookup"], shapes: [try LoadShape("16x16")])
+        plan.addEarlierBuild(withLoggedReads: true)
+        #expect(plan.lines.map(\.target) == ["kho", "kho-before"])
+    }
+
     /// No run always follows the same one, each round has every run once, and what makes the data grow comes last.
     @Test func roundsGoThroughTheTableInOrdersOfTheirOwn() {
         let plan = ComparisonPlan.table, rounds = (1...5).map { plan.lines(inRound: $0, of: 5) }
