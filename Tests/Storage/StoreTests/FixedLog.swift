@@ -256,7 +256,7 @@ struct FixedLog {
         var log: String, state: String, answers: String
     }
 
-    func digests(in store: StateStore) throws -> Digests {
+    static func digests(of entries: [LogEntry], in store: StateStore) throws -> Digests {
         let log = SHA256(), answers = SHA256()
         var outcomes: [CommandOutcome?] = []
         // How they are batched makes no difference but for the disk.

@@ -1,5 +1,6 @@
 import Catalogue
 import Core
+import Cryptography
 import Records
 import Testing
 
@@ -37,11 +38,34 @@ import Testing
                     state: "b7880f73393ef0c2db08eee0698d62380224dfa3b49c5dcc740cd7bcd972c526",
                     answers: "635d85b8f9615023d7cc5a32ab9491ab809c58816af8a731e14fa2c20640ffe1")
             ),
+            (
+                .three,
+                .init(
+                    log: "760f98f900b914ab0f6b8fcdcf93bb08dd64b0abbd7c20c0fc09e58e4533741f",
+                    state: "10168ddba57ae3ae1242f7af85a5d86518ae3cda53014457b545c0ca61ca3c7c",
+                    answers: "635d85b8f9615023d7cc5a32ab9491ab809c58816af8a731e14fa2c20640ffe1")
+            ),
         ]
         for (level, digests) in released {
-            let made = try FixedLog(count: 10_000, level: level).digests(in: try Fixture().store)
+            let made = try FixedLog.digests(of: FixedLog(count: 10_000, level: level).entries, in: try Fixture().store)
             #expect(made == digests, "level \(level): \(made)")
         }
+    }
+
+    /// The state is hashed every 250 entries, since later entries drop indexes, end pauses and remove changes.
+    @Test func whatLevel3AddedMakesWhatItMade() throws {
+        let entries: [LogEntry] = FixedLogOfLevel3(count: 6_000).entries
+        let world = try Fixture()
+        let log = SHA256(), states = SHA256(), answers = SHA256()
+        for start in stride(from: 0, to: 6_000, by: 250) {
+            let made = try FixedLog.digests(of: Array(entries[start..<start + 250]), in: world.store)
+            log.update(Array(made.log.utf8))
+            states.update(Array(made.state.utf8))
+            answers.update(Array(made.answers.utf8))
+        }
+        #expect("\(log.finish())" == "fb96380e24703f3dfc9495242655402eea8bd70b5284f7f0af5c81957ec84669")
+        #expect("\(states.finish())" == "ee4ba5dc330884cd98a4675f1e569de42206cbb79d339a5247ca9556df64935c")
+        #expect("\(answers.finish())" == "afb8860dd62145c65962219eef8a268ef2a66ea0f4c2fba84594bcb1ce7d25ee")
     }
 
     // MARK: Raising
