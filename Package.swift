@@ -286,7 +286,9 @@ let testTargets: [Target] = [
         ], exclude: ["kho-steps"]),
     tests(
         "Tests/ReleasedTests",
-        uses: ["kho", "Console", "kho-http", "Tabular", "khod", "JSON", "Core", "Harness"], exclude: ["Clients"]),
+        uses: [
+            "kho", "Console", "kho-http", "Tabular", "khod", "JSON", "Core", "kho-bench", "Harness",
+        ], exclude: ["Clients"]),
     tests(
         "Tests/ReleasedTests/Clients", named: "ClientReleasedTests",
         uses: ["KhoClient", "Wire", "Records", "Core"], packageAccess: false),

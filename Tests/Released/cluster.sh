@@ -12,14 +12,18 @@ failed() {
     exit 1
 }
 
+# extend_authority FOLDER: signs the CA's certificate again before its ten years end. Key, name and extensions stay.
+extend_authority() {
+    if ! openssl x509 -in "$1/ca.crt" -noout -checkend $((400 * 86400)) >/dev/null; then
+        openssl x509 -in "$1/ca.crt" -key "$1/ca.key" -days 3650 -out "$scratch/ca.crt"
+        mv "$scratch/ca.crt" "$1"
+    fi
+}
+
 # renew KHO: issues the certificates again with this program, since those of an archive expire a year after the release.
 renew() {
     local files
-    # The authority's own lasts ten years. It keeps its key, its name and its extensions.
-    if ! openssl x509 -in certificates/ca.crt -noout -checkend $((400 * 86400)) >/dev/null; then
-        openssl x509 -in certificates/ca.crt -key certificates/ca.key -days 3650 -out "$scratch/ca.crt"
-        mv "$scratch/ca.crt" certificates
-    fi
+    extend_authority certificates
     mapfile -t files < <(basename -s .crt certificates/*.crt | grep -vx ca)
     "$1" cert renew "${files[@]}" >"$scratch/last" 2>&1 || failed "the certificates cannot be issued"
 }

@@ -38,7 +38,7 @@ import Testing
     }
 
     private static let programs = Result {
-        try ["kho", "khod", "kho-http"].reduce(into: [String: Command]()) { $0[$1] = try today($1) }
+        try ["kho", "khod", "kho-http", "kho-bench"].reduce(into: [String: Command]()) { $0[$1] = try today($1) }
     }
 
     @Test(arguments: ReleasedData.releases) func everyCommandKnowsItsFlags(_ release: String) throws {

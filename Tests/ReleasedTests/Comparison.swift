@@ -12,6 +12,8 @@ enum Comparison: String {
     case among
     /// As `same`, but for log indexes, which grow with every start.
     case log
+    /// As `same`, but times, log indexes and explanations for people as `kinds`, for what says when it was made.
+    case report
     /// The same members with values of the same kinds, for what is different each time.
     case kinds
     /// The answer begins with the same lines. More may follow: what was being written when the nodes were killed.
@@ -66,6 +68,8 @@ enum Comparison: String {
         case (.fields, "fields"): .exact
         // It depends on who has connected since the start, and certificates are renewed for each run.
         case (.same, "certificateEnd"): .kinds
+        case (.report, _) where ["index", "time", "at", "because", "detail", "summary", "warnings"].contains(name):
+            .kinds
         default: self
         }
     }

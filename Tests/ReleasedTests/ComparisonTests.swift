@@ -19,6 +19,12 @@ import Testing
         #expect(finds(.exact, new) && finds(.same, new) && !finds(.log, new) && !finds(.kinds, new))
     }
 
+    @Test func aReportMayBeMadeLaterButSaysTheSame() {
+        let report: Document = ["time": 1, "index": 7, "records": 2]
+        #expect(Comparison.report.differences(from: report, to: ["time": 5, "index": 8, "records": 2]).isEmpty)
+        #expect(Comparison.report.differences(from: report, to: ["time": "5", "records": 3]).count == 3)
+    }
+
     @Test func aCertificateMayEndAtAnotherTime() {
         let principal: Document = ["certificateEnd": "2027-01-01T00:00:00Z"]
         #expect(Comparison.same.differences(from: principal, to: ["certificateEnd": .null]).isEmpty)
@@ -27,7 +33,7 @@ import Testing
 
     @Test func aMissingMemberIsAlwaysADifference() {
         let new: Document = ["index": 7, "rows": [["code": "a", "size": 1], ["name": "b"]]]
-        for comparison in [Comparison.exact, .same, .fields, .among, .log, .kinds, .begins] {
+        for comparison in [Comparison.exact, .same, .fields, .among, .log, .report, .kinds, .begins] {
             #expect(finds(comparison, new))
         }
     }

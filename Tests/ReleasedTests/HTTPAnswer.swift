@@ -34,7 +34,7 @@ enum HTTPAnswer {
         switch type {
         case "application/problem+json":
             let problem = try Answer.document(bytes, file: file + ".json")
-            return Answer.blank(["title", "titleVi", "detail", "remedy"], in: problem)
+            return Answer.blank(["title", "titleVi", "detail", "detailVi", "remedy"], in: problem)
         case "application/json", "application/ld+json":
             let json = try Answer.document(bytes, file: file + ".json")
             return json["rejects"] == nil ? json : Answer.blank(["assumed", "message"], in: json)

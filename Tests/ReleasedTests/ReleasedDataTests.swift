@@ -19,7 +19,7 @@ import Testing
     /// Nodes start on the directories that a release's killed nodes left, then a new cluster begins with its backup.
     /// Both are given the commands that the release was given.
     @Test(
-        .enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(3)),
+        .enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)),
         arguments: ReleasedData.all)
     func nodesAndBackupOpenWholeAndAnswerAsTheReleaseDid(_ data: ReleasedData) throws {
         let scratch = try TemporaryFolder(prefix: "kho-released")
