@@ -137,7 +137,7 @@ let product: [Target] = [
     module(
         "Sources/Server/QueryService",
         uses: [
-            "Stewardship", "Reads", "Replica", "Disclosures", "Store", "Wire", "TLSServer", "ServerSockets",
+            "Stewardship", "Gate", "Reads", "Replica", "Disclosures", "Store", "Wire", "TLSServer", "ServerSockets",
             "Transport", "Tokens", "Access", "Catalogue", "Records", "Cryptography", "Core", nio,
         ]),
     module(
@@ -146,6 +146,9 @@ let product: [Target] = [
             "Replica", "Disclosures", "Store", "AdminWire", "Wire", "Access", "Catalogue", "Records", "Cryptography",
             "Core",
         ]),
+    module(
+        "Sources/Server/Gate",
+        uses: ["Reads", "Disclosures", "Store", "Wire", "Access", "Catalogue", "Records", "Cryptography", "Core"]),
     module("Sources/Server/Reads", uses: ["Store", "Wire", "Access", "Records", "Core"]),
 
     // Consensus: replication.
@@ -211,7 +214,7 @@ let tools: [Target] = [
     program("Bench/Counts", named: "kho-counts", uses: ["Core", "BenchEngine", "CKhoCounters", "Harness"]),
     module(
         "Bench/Engine", named: "BenchEngine",
-        uses: ["Reads", "Store", "LMDB", "Wire", "Access", "Catalogue", "Records", "Core"]),
+        uses: ["Gate", "Reads", "Store", "LMDB", "Wire", "Access", "Catalogue", "Records", "Core"]),
     module(
         "Bench/Targets", named: "BenchTargets",
         uses: [
@@ -295,8 +298,8 @@ let testTargets: [Target] = [
     tests(
         "Tests/Fuzz", named: "FuzzTests",
         uses: [
-            "HTTPGateway", "Inference", "Tabular", "QueryService", "Stewardship", "Peers", "Admission", "Replica",
-            "Raft", "Backup", "SegmentLog", "Store", "LMDB", "AdminWire", "Wire", "Tokens", "Catalogue", "Records",
+            "HTTPGateway", "Inference", "Tabular", "Stewardship", "Gate", "Peers", "Admission", "Replica", "Raft",
+            "Backup", "SegmentLog", "Store", "LMDB", "AdminWire", "Wire", "Tokens", "Catalogue", "Records",
             "Configuration", "JSON", "Core", "Checks",
         ], exclude: ["README.md", "run", "Driver", "Cases"]),
 
@@ -350,10 +353,11 @@ let testTargets: [Target] = [
     tests(
         "Tests/Server/QueryServiceTests",
         uses: [
-            "QueryService", "Reads", "Replica", "Disclosures", "SegmentLog", "Store", "AdminWire", "KhoClient", "Wire",
-            "TLSServer", "Transport", "Tokens", "Catalogue", "Records", "Cryptography", "Core", "TestTLS",
+            "QueryService", "Gate", "Reads", "Replica", "Disclosures", "SegmentLog", "Store", "AdminWire", "KhoClient",
+            "Wire", "TLSServer", "Transport", "Tokens", "Catalogue", "Records", "Cryptography", "Core", "TestTLS",
             "TestSupport", nio,
         ]),
+    tests("Tests/Server/GateTests", uses: ["Gate"]),
     tests(
         "Tests/Server/StewardshipTests",
         uses: ["Stewardship", "Store", "AdminWire", "Wire", "Catalogue", "Records", "Cryptography", "Core"]),

@@ -1,5 +1,6 @@
 import Access
 import Core
+import Gate
 import LMDB
 import Reads
 import Records
@@ -121,12 +122,12 @@ package struct EngineRun {
     /// As a query node's loop does it: all frames of a read are taken apart, then the records of some are fetched from memory together, then they are answered.
     func gets(_ principal: PrincipalID, _ frames: [[UInt8]], _ meter: Meter) throws -> Double {
         var plans = PlanCache()
-        var out = ByteWriter(capacity: 64 << 10)
+        let outbox = Outbox()
         let ahead = RecordsAhead()
         var gathered = GetBatch.Gathered()
         var requests = RequestMetrics()
         return try measure(meter) { batch in
-            out.bytes.removeAll(keepingCapacity: true)
+            outbox.send { _ in }
             let bytes = frames[batch]
             var splitter = FrameSplitter()
             while let frame = try splitter.next(in: bytes.span.bytes) {
@@ -151,16 +152,14 @@ package struct EngineRun {
                             plans.lastPlan(principal: principal, dataset: get.dataset, policyIndex: view.state.policyIndex, at: view.state.time)
                             ?? plans.plan(principal: principal, dataset: get.dataset, in: view.catalogue, at: view.state.time)
                         guard let plan else { throw StoreError.corrupt(path: "", what: "no plan") }
-                        if plan.showsPersonalData, let personal = plan.personal, personal.isShown(by: get.fields) {
-                            throw StoreError.corrupt(path: "", what: "a read that would be logged")
-                        }
                         let info = ReplyInfo(
                             appliedIndex: view.state.position.index, policyIndex: view.state.policyIndex, schemaVersion: plan.schema.version)
-                        _ = try out.writeRecordFrame(
+                        let outcome = try outbox.appendPlainRecord(
                             stream: get.stream, info: info, keys.span.bytes.extracting(get.key), at: ahead[number], fields: get.fields, through: plan, view)
+                        if case .needsLog = outcome { throw StoreError.corrupt(path: "", what: "a read that would be logged") }
                     }
                     requests.endGets(Self.ahead, since: MonotonicTime(nanoseconds: 0))
-                    requests.look(MonotonicTime(nanoseconds: 100_000))
+                    requests.recordLatencies(at: MonotonicTime(nanoseconds: 100_000))
                 }
             }
             return Self.batch

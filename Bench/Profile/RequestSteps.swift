@@ -3,7 +3,7 @@ enum RequestSteps {
     /// Of who is called, the innermost that any of these names decides: `Type`, `Type.function`, or a module with a dot behind it.
     static let own: [(step: String, functions: [String])] = [
         ("frames found and checked, requests gathered", [
-            "ClientConnection.takeFrames", "ClientConnection.take", "ClientConnection.gather", "ClientConnection.received", "FrameSplitter", "ServerConnectionState",
+            "RequestReader", "ClientConnection.accept", "ClientConnection.received", "FrameSplitter", "ServerConnectionState",
         ]),
         ("keys put together for the way down", ["LoopWorker.takeUpcoming", "RecordsAhead", "Lookahead.append"]),
         ("the way down LMDB's tree, waiting for its pages", ["PageTree", "Lookahead.fetch"]),
@@ -12,8 +12,8 @@ enum RequestSteps {
         ("structure of the record", ["RecordView"]),
         ("rights and condition", ["Access.", "PlanCache", "Condition"]),
         ("the record looked up", ["ReadView", "ReadTransaction"]),
-        ("frame of the answer", ["ByteWriter"]),
-        ("one request after the other", ["LoopWorker.answer", "LoopWorker.serve", "Answering", "GetBatch"]),
+        ("frame of the answer", ["ByteWriter", "Outbox.appendPlainRecord"]),
+        ("one request after the other", ["LoopWorker.answer", "LoopWorker.serve", "Exchange", "GetHandler", "GetBatch"]),
     ]
     /// What calls BoringSSL, whose own frames may be missing from a call chain.
     static let tls = [(step: opening, function: "TLSSocket.decrypt"), (step: sealing, function: "TLSSocket.send")]

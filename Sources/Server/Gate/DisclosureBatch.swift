@@ -6,14 +6,14 @@ import Store
 import Wire
 
 /// The lines of the disclosure log that one turn of an event loop makes, and the daily limits that they count against.
-/// Owned by that loop.
+/// Owned by that loop's `DisclosureGate`.
 ///
 /// Each call that adds a line returns false if a limit forbids it. Then nothing was added or charged.
-final class TurnLines {
+final class DisclosureBatch {
     /// Records share a line if this is the same.
     private struct Key: Hashable {
         let origin: LoggedRead.Origin
-        /// Of the request; 0 for GETs, which share lines with each other.
+        /// The request's id; 0 for GETs, which share lines with each other.
         let id: UInt64
         let fields: FieldMask
         let rights: [Int]
@@ -35,16 +35,15 @@ final class TurnLines {
             }
         }
 
-        /// One that is complete, and was not charged yet.
+        /// Wraps a complete line that was not charged yet.
         init(_ text: DisclosureLine) { (self.text, fields, rights, unlimited) = (text, .none, [], text.agreements) }
     }
 
     private var lines: [Line] = []
-    private var places: [Key: Line] = [:]
-    /// That of the last GET of this turn, if the request said no context, and whose it was: a handle of a connection, or
-    /// nil for a certificate's own principal.
-    @exclusivity(unchecked) var lastGet: (read: LoggedRead, connection: ClientConnection?, handle: UInt32)?
-    /// Roughly those that the lines will have in the file.
+    private var linesByKey: [Key: Line] = [:]
+    /// The last GET of this turn without a context of its own. Outbox and handle are nil for a certificate's principal.
+    @exclusivity(unchecked) var lastGet: (read: LoggedRead, outbox: Outbox?, handle: UInt32?)?
+    /// An estimate of the bytes that the lines will have in the file.
     @exclusivity(unchecked) private(set) var bytes = 0
     /// The grants of the record at hand; kept for its memory.
     @exclusivity(unchecked) private var rights: [Int] = []
@@ -64,7 +63,7 @@ final class TurnLines {
 
     private var today: LocalDay { LocalDay(at: wallClock()) }
 
-    /// Ends the turn.
+    /// Returns the lines, and empties the batch.
     func take() -> [DisclosureLine] {
         if !chargedElsewhere.isEmpty { chargedElsewhere = [:] }
         lastGet = nil
@@ -78,15 +77,15 @@ final class TurnLines {
         defer {
             bytes = 0
             lines.removeAll(keepingCapacity: true)
-            places.removeAll(keepingCapacity: true)
+            linesByKey.removeAll(keepingCapacity: true)
         }
         return lines.map(\.text)
     }
 
     // MARK: Lines
 
-    /// A record is in the answer. It gets a line if it shows personal data.
-    func show(_ record: borrowing MaskedRecord, key: RawSpan, in read: LoggedRead) -> Bool {
+    /// Logs a record of the answer, if it shows personal data.
+    func logRead(_ record: borrowing MaskedRecord, key: RawSpan, in read: LoggedRead) -> Bool {
         guard let fields = record.personalFields(among: read.asked, for: read.action, rights: &rights) else {
             return true
         }
@@ -103,8 +102,8 @@ final class TurnLines {
         return true
     }
 
-    /// A key is absent or hidden. It gets a line if keys are personal and a record could have it.
-    func miss(_ key: RawSpan, in read: LoggedRead) -> Bool {
+    /// Logs an absent or hidden key, if keys are personal and a record could have it.
+    func logMiss(_ key: RawSpan, in read: LoggedRead) -> Bool {
         guard read.personal.hasKeys, key.byteCount > 0,
             TextRules.isPlain(key) || key.withUnsafeBytes({ String(validating: $0, as: UTF8.self) != nil })
         else { return true }
@@ -120,12 +119,14 @@ final class TurnLines {
         return true
     }
 
-    /// Records are selected by personal data.
+    /// Logs that records are selected by personal data.
     ///
     /// - Parameters:
     ///   - arrangement: the order of a scan or the group of a count.
     ///   - fields: the personal fields that it and the filter name.
-    func ask(_ selection: Selection, arrangement: String = "", about fields: FieldMask, in read: LoggedRead) -> Bool {
+    func logQuery(_ selection: Selection, arrangement: String = "", about fields: FieldMask, in read: LoggedRead)
+        -> Bool
+    {
         guard chargeWholePlan(read, about: fields, andKeys: read.personal.hasKeys && selection.hasKeys) else {
             return false
         }
@@ -147,15 +148,15 @@ final class TurnLines {
 
     /// A writer is told that a value is taken. The line counts against its agreements, but no limit refuses it: that
     /// refusal would tell the same.
-    func probe(_ text: DisclosureLine) {
+    func logProbe(_ text: DisclosureLine) {
         var text = text
         text.id = newID()
         lines.append(Line(text))
         bytes += text.selection.reduce(Self.headBytes) { $0 + $1.value.utf8.count }
     }
 
-    /// Whether a question about personal keys could be charged. Charges nothing.
-    func mayAsk(_ read: LoggedRead) -> Bool {
+    /// Whether a query about personal keys could be charged. Charges nothing.
+    func mayQuery(_ read: LoggedRead) -> Bool {
         chargeWholePlan(read, about: read.asked.intersection(read.personal.fields), andKeys: true, records: 0)
     }
 
@@ -170,13 +171,13 @@ final class TurnLines {
         let key = Key(
             origin: read.origin, id: isShared ? 0 : read.id, fields: fields, rights: rights, isNotFound: isNotFound)
         let line: Line
-        if let known = places[key] {
+        if let known = linesByKey[key] {
             line = known
         } else {
             var text = read.line(.read, id: isShared ? newID() : read.id, fields: fields, rights: rights)
             text.isNotFound = isNotFound
             line = add(text, fields: fields, of: read)
-            places[key] = line
+            linesByKey[key] = line
         }
         (read.id, read.hasLines, read.last) = (line.text.id, true, line)
         return line
@@ -190,7 +191,7 @@ final class TurnLines {
         return line
     }
 
-    /// From the kernel: with a generator whose state a client can work out, ids would tell how much others read.
+    /// Ids come from the kernel. With a predictable generator they would tell how much others read.
     private func newID() -> UInt64 {
         if randomBytes.isEmpty { randomBytes = SystemRandom.bytes(4_096) }
         let id = randomBytes.suffix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) } >> 1
@@ -200,7 +201,7 @@ final class TurnLines {
 
     // MARK: Limits
 
-    /// For `LoggedRead.allowances`.
+    /// Computes `LoggedRead.allowances`.
     func allowances(_ personal: PersonalData, _ view: borrowing ReadView) throws(StoreError) -> [UInt64?] {
         guard personal.isLimited else { return [] }
         var allowances: [UInt64?] = []
@@ -221,7 +222,7 @@ final class TurnLines {
         return try view.charges(toAgreement: code, on: today).reduce(0) { own.contains($1.log) ? $0 : $0 &+ $1.records }
     }
 
-    /// The same, and what this node has.
+    /// What all nodes, this one included, have charged to the agreement today.
     func charged(to code: String, _ view: borrowing ReadView) throws(StoreError) -> UInt64 {
         var own: UInt64 = 0
         _ = charges.update(on: today) { records in
@@ -244,21 +245,21 @@ final class TurnLines {
         -> Bool
     {
         guard !read.allowances.isEmpty else { return true }
-        func code(_ place: Int) -> String { read.personal.rights[place].agreement ?? "" }
+        func code(_ grant: Int) -> String { read.personal.rights[grant].agreement ?? "" }
         return charges.update(on: today) { records in
-            let spent = rights.filter { place in read.allowances[place].map { records[code(place)] ?? 0 >= $0 } ?? false
+            let spent = rights.filter { grant in read.allowances[grant].map { records[code(grant)] ?? 0 >= $0 } ?? false
             }
             if !spent.isEmpty {
                 rights.removeAll(where: spent.contains)
                 guard isEnough(rights, spent) else { return false }
             }
-            for place in rights where read.allowances[place] != nil { records[code(place), default: 0] += count }
+            for grant in rights where read.allowances[grant] != nil { records[code(grant), default: 0] += count }
             return true
         }
     }
 }
 
 extension Selection {
-    /// It has a prefix or a bound.
-    var hasKeys: Bool { !prefix.isEmpty || !from.isEmpty || to != nil }
+    /// Whether the selection has a prefix or a bound.
+    package var hasKeys: Bool { !prefix.isEmpty || !from.isEmpty || to != nil }
 }

@@ -1,100 +1,198 @@
+import Access
 import Core
 import Disclosures
-import NIOCore
+import Records
+import Store
+import Wire
 
-/// The lines of an event loop that are not durable yet, and who waits for them.
-struct UnsyncedLines {
-    /// Of the lines that the turn at hand makes.
-    fileprivate(set) var ticket: UInt64 = 1
-    /// The lines of this ticket and all earlier ones are durable.
-    fileprivate(set) var durable: UInt64 = 0
-    /// Of the lines that the log has and that are not durable.
-    fileprivate var bytes = 0
-    /// This loop's share of `Limits.disclosureBacklogBytes`.
-    fileprivate let bytesMax: Int
-    /// Connections with held answers.
-    fileprivate var holding: [ClientConnection] = []
-    /// Requests that wait for the backlog to shrink.
-    fileprivate var waiting: [LoopWorker.Item] = []
-    /// The log's condition, asked for once a turn.
-    fileprivate var condition: DisclosureLog.Condition?
-    fileprivate var hasFailed = false
-
-    init(bytesMax: Int) { self.bytesMax = bytesMax }
+/// Why the gate has not answered a read.
+package enum ReadRefusal: Error {
+    /// Too many lines wait for the disk. Try again in `DisclosureGate.afterBacklog`.
+    case backlog
+    /// The request ends with this error.
+    case error(WireError)
+    /// The state could not be read.
+    case store(StoreError)
 }
 
-/// No personal data without its line: answers wait until the log has synced the lines of their turn.
-extension LoopWorker {
-    /// Whether the turn at hand can add lines.
-    var canLog: Bool {
-        if unsynced.condition == nil { unsynced.condition = disclosures.condition }
-        return unsynced.condition == .ready && !unsynced.hasFailed
+/// The lines that a request has so far.
+struct Receipt {
+    /// The value of `disclosure` in its answers; 0 without a line.
+    var id: UInt64 = 0
+    /// The ticket of its last line; 0 without a line.
+    var ticket: UInt64 = 0
+}
+
+/// The owner of one event loop's lines, charges, tickets and held answers. An answer with a line leaves only after the
+/// log has synced that line.
+///
+/// `@unchecked Sendable` because it is used on its event loop only; the log's thread comes back through `execute`.
+package final class DisclosureGate: @unchecked Sendable {
+    /// Runs a closure on the gate's event loop.
+    package typealias Executor = @Sendable (@escaping @Sendable () -> Void) -> Void
+
+    let batch: DisclosureBatch
+    /// An empty buffer that one scan's batch passes on to the next, so that it need not grow again.
+    var spareRows: ByteWriter = ByteWriter()
+    private let log: DisclosureLog
+    private let wallClock: @Sendable () -> Int64
+    private let execute: Executor
+    private let backlogBytesMax: Int
+    /// The ticket of `batch`.
+    @exclusivity(unchecked) private var openTicket: UInt64 = 1
+    /// The lines of this ticket and all earlier ones are durable.
+    @exclusivity(unchecked) private var durableTicket: UInt64 = 0
+    /// Bytes of lines that the log has and that are not durable.
+    @exclusivity(unchecked) private var unsyncedBytes: Int = 0
+    /// The outboxes with held answers.
+    @exclusivity(unchecked) private var holding: [Outbox] = []
+    /// The retries of requests that wait for the backlog to shrink.
+    private var retries: [() -> Void] = []
+    /// The log's condition, read once for each batch.
+    @exclusivity(unchecked) private var condition: DisclosureLog.Condition?
+    @exclusivity(unchecked) private var hasFailed: Bool = false
+
+    /// - Parameter backlogBytesMax: this loop's share of `Limits.disclosureBacklogBytes`.
+    package init(
+        log: DisclosureLog, charges: DailyCharges, backlogBytesMax: Int, wallClock: @escaping @Sendable () -> Int64,
+        execute: @escaping Executor
+    ) {
+        batch = DisclosureBatch(log: log, charges: charges, wallClock: wallClock)
+        (self.log, self.backlogBytesMax, self.wallClock, self.execute) = (log, backlogBytesMax, wallClock, execute)
     }
 
-    /// The same outside a turn, for a line that a write may need later.
-    var canLogProbes: Bool { disclosures.condition == .ready && !unsynced.hasFailed }
+    // MARK: Admission
 
-    /// So many lines wait for the disk that requests have to wait too.
-    var hasBacklog: Bool { unsynced.bytes + turnLines.bytes >= unsynced.bytesMax }
+    /// Whether the log works now. A write that may need a line later is refused otherwise.
+    package var isLogReady: Bool { log.condition == .ready && !hasFailed }
 
-    func waitForBacklog(_ item: Item) { unsynced.waiting.append(item) }
+    /// Whether `batch` can take lines. It must be called before one is added.
+    func openBatch() -> Bool {
+        if condition == nil { condition = log.condition }
+        return condition == .ready && !hasFailed
+    }
 
-    /// Keeps the frames of the connection from `start` on until the lines of the ticket are durable.
-    func hold(from start: Int, of connection: ClientConnection, until ticket: UInt64) {
+    /// Whether so many lines wait for the disk that requests have to wait too.
+    var hasBacklog: Bool { unsyncedBytes + batch.bytes >= backlogBytesMax }
+
+    /// Calls `retry` when the backlog has shrunk or the log has failed.
+    package func afterBacklog(_ retry: @escaping () -> Void) { retries.append(retry) }
+
+    /// The error at a daily limit, with the time until midnight.
+    package var limitReached: WireError {
+        let now: Int64 = wallClock()
+        var error: WireError = .limitReached
+        error.retryAfterMilliseconds = UInt32(clamping: LocalDay(at: now).end - now)
+        return error
+    }
+
+    // MARK: Writes
+
+    /// Whether, for some field, every agreement by which a write could learn of its value has reached its daily limit.
+    /// Call it before the write is tried: afterwards that refusal would tell that the value is taken.
+    package func isAtLimit(probingBy agreements: [[String]], _ view: borrowing ReadView) -> Bool {
+        fields: for codes in agreements {
+            for code in codes {
+                guard let limit = view.catalogue.agreement(code: code)?.recordsADay else { continue fields }
+                if let charged = try? batch.charged(to: code, view), charged < limit { continue fields }
+            }
+            return true
+        }
+        return false
+    }
+
+    /// Adds the line that `DUPLICATE` needs, if any, and makes the stream's error wait for it.
+    ///
+    /// - Returns: false if the log cannot take the line. The writer must not learn the outcome then.
+    package func logDuplicate(_ write: DuplicateWrite, on stream: UInt32, of outbox: Outbox, _ view: borrowing ReadView)
+        -> Bool
+    {
+        guard let line = write.line(view) else { return true }
+        guard openBatch() else { return false }
+        batch.logProbe(line)
+        outbox.errorTickets[stream] = openTicket
+        return true
+    }
+
+    // MARK: Holding
+
+    /// Appends the error that ends a request or the connection. It is held if it depends on a logged record, or follows
+    /// held batches of its scan.
+    package func append(_ error: WireError, on stream: UInt32, to outbox: Outbox) {
+        let start: Int = outbox.frames.count
+        // An error is small, whatever the client accepts.
+        try? outbox.frames.writeFrame(error, stream: stream)
+        guard let ticket = outbox.errorTickets.removeValue(forKey: stream) else { return }
+        hold(from: start, of: outbox, until: ticket)
+    }
+
+    /// Returns what an answer must wait for, after the lines of `read` and those of the request's earlier turns.
+    func receipt(of read: LoggedRead?, after earlier: Receipt = Receipt()) -> Receipt {
+        guard let read, read.hasLines else { return earlier }
+        return Receipt(id: read.id, ticket: openTicket)
+    }
+
+    /// Holds the frames from the offset `start` on until the lines of the ticket are durable.
+    func hold(from start: Int, of outbox: Outbox, until ticket: UInt64) {
         // Frames that wait already may be earlier ones of the same scan, which this one must not pass.
-        guard ticket > unsynced.durable || ticket > 0 && !connection.held.isEmpty else { return }
-        if connection.held.isEmpty { unsynced.holding.append(connection) }
-        connection.held.add(connection.out.bytes[start...], until: ticket)
-        connection.out.cancelFrame(at: start)
+        guard ticket > durableTicket || ticket > 0 && !outbox.held.isEmpty else { return }
+        if outbox.held.isEmpty { holding.append(outbox) }
+        outbox.held.add(outbox.frames.bytes[start...], until: ticket)
+        outbox.frames.cancelFrame(at: start)
     }
 
-    /// Gives the lines of the turn to the log. False if there are none.
-    func writeLines() -> Bool {
-        guard unsynced.condition != nil else { return false }
-        unsynced.condition = nil
-        let (ticket, bytes, lines) = (unsynced.ticket, turnLines.bytes, turnLines.take())
+    /// Hands the batch to the log, at the end of a snapshot's use. Returns whether it had lines.
+    @discardableResult
+    package func commit() -> Bool {
+        guard condition != nil else { return false }
+        condition = nil
+        let (ticket, bytes, lines) = (openTicket, batch.bytes, batch.take())
         guard !lines.isEmpty else { return false }
-        unsynced.ticket += 1
-        unsynced.bytes += bytes
-        disclosures.append(lines) { [self] isDurable in
-            eventLoop.execute { [self] in
-                unsynced.bytes -= bytes
-                guard isDurable, !unsynced.hasFailed else { return logFailed() }
-                unsynced.durable = ticket
+        openTicket += 1
+        unsyncedBytes += bytes
+        log.append(lines) { [self] isDurable in
+            execute { [self] in
+                unsyncedBytes -= bytes
+                guard isDurable, !hasFailed else { return logFailed() }
+                durableTicket = ticket
                 release()
             }
         }
         return true
     }
 
-    private func release() {
-        let holding = unsynced.holding
-        for connection in holding { connection.held.release(through: unsynced.durable, into: &connection.out.bytes) }
-        unsynced.holding.removeAll { $0.held.isEmpty }
-        for connection in holding { connection.sendReleased() }
-        if !hasBacklog { resumeWaiting() }
+    /// Hands the log what the plans have counted since the last call.
+    package func logCounts(of plans: inout PlanCache) {
+        let counts = plans.takeCounts()
+        if !counts.isEmpty { log.count(counts) }
     }
 
-    private func resumeWaiting() {
-        guard !unsynced.waiting.isEmpty else { return }
-        var waiting: [Item] = []
-        swap(&waiting, &unsynced.waiting)
-        for item in waiting where item.connection.isOpen { item.connection.submit(item.request) }
+    /// Notices a log that hangs.
+    package func checkLog() {
+        if unsyncedBytes > 0 || hasFailed, log.condition == .failed { logFailed() }
     }
+
+    private func release() {
+        let outboxes: [Outbox] = holding
+        for outbox in outboxes { outbox.held.release(through: durableTicket, into: &outbox.frames.bytes) }
+        holding.removeAll { $0.held.isEmpty }
+        for outbox in outboxes { outbox.delegate?.heldFramesReleased() }
+        if !hasBacklog { retryWaiting() }
+    }
+
+    private func retryWaiting() { for retry in exchange(&retries, with: []) { retry() } }
 
     /// Held answers never leave. Their connections end, so that clients ask another node.
     private func logFailed() {
-        unsynced.hasFailed = true
-        var holding: [ClientConnection] = []
-        swap(&holding, &unsynced.holding)
-        for connection in holding { connection.flushOutgoingAndClose() }
-        resumeWaiting()
+        hasFailed = true
+        for outbox in exchange(&holding, with: []) { outbox.delegate?.heldFramesLost() }
+        retryWaiting()
     }
+}
 
-    /// Notices a log that hangs, and hands it what was read since the last call.
-    func sweepDisclosures() {
-        if unsynced.bytes > 0 || unsynced.hasFailed, disclosures.condition == .failed { logFailed() }
-        let counts = plans.takeCounts()
-        if !counts.isEmpty { disclosures.count(counts) }
-    }
+extension WireError {
+    /// The error for a request that may need a line while the log does not work.
+    package static let noDisclosureLog = WireError(
+        .unavailable, retryAfterMilliseconds: 200,
+        detail: "the node cannot write its disclosure log, and shows no personal data until it can")
 }

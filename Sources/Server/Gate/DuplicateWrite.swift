@@ -6,59 +6,39 @@ import Records
 import Store
 import Wire
 
-/// A write that would have given a record the unique values of another.
-struct RefusedWrite {
-    /// The bytes of its `Command`.
-    let command: [UInt8]
-    /// Of its opcode.
-    let name: String
-    let writer: Writer
-    let rejection: Rejection
-}
+/// A write that would have given a record the unique values of another. `DUPLICATE` tells that a value is taken, so it
+/// may need an `asked` line (`AccessPlan.probed`).
+package struct DuplicateWrite {
+    private let command: [UInt8]
+    private let opcode: Opcode
+    private let rejection: Rejection
+    private let writer: PrincipalID
+    private let probes: Bool
+    private let attribution: Attribution
 
-/// `DUPLICATE` tells that a value is taken. It leaves after an `asked` line (`AccessPlan.probed`).
-extension LoopWorker {
-    /// Whether, for some field, every agreement by which the write could learn of its value has reached its daily limit.
-    /// Asked before the write is tried: afterwards that refusal would tell that the value is taken.
-    func isAtLimit(_ writer: Writer, _ view: borrowing ReadView) -> Bool {
-        fields: for codes in writer.probesBy {
-            for code in codes {
-                guard let limit = view.catalogue.agreement(code: code)?.recordsADay else { continue fields }
-                if let charged = try? turnLines.charged(to: code, view), charged < limit { continue fields }
-            }
-            return true
-        }
-        return false
+    /// - Parameters:
+    ///   - command: the bytes of its `Command`.
+    ///   - probes: whether it set a probed field by the rights under which it was proposed.
+    package init(
+        command: [UInt8], opcode: Opcode, rejection: Rejection, writer: PrincipalID, probes: Bool,
+        attribution: Attribution
+    ) {
+        (self.command, self.opcode, self.rejection) = (command, opcode, rejection)
+        (self.writer, self.probes, self.attribution) = (writer, probes, attribution)
     }
 
-    /// Answers the write. The caller hands the turn's lines to the log.
-    func refuse(_ write: RefusedWrite, on stream: UInt32, of connection: ClientConnection, _ view: borrowing ReadView) {
-        let error = WireError(write.rejection)
-        guard let line = line(of: write, on: stream, of: connection, view) else {
-            return connection.fail(stream, error)
-        }
-        // A retry gets the session's answer from a node that can write the line.
-        guard canLog else { return connection.fail(stream, WireError(.outcomeUnknown, retryAfterMilliseconds: 200)) }
-        turnLines.probe(line)
-        connection.fail(stream, error, after: unsynced.ticket)
-    }
-
-    /// Nil if the refusal needs none, and needed none when the write was sent.
-    private func line(
-        of write: RefusedWrite, on stream: UInt32, of connection: ClientConnection, _ view: borrowing ReadView
-    ) -> DisclosureLine? {
-        let (catalogue, writer) = (view.catalogue, write.writer)
-        let operation = write.rejection.refusedOperation(of: write.command)
-        guard let field = write.rejection.field, let id = write.rejection.dataset ?? operation?.dataset,
-            let dataset = catalogue.dataset(id), let principal = catalogue.principal(writer.principal)
+    /// Returns nil if the refusal needs no line, and needed none when the write was proposed.
+    func line(_ view: borrowing ReadView) -> DisclosureLine? {
+        let catalogue: Catalogue = view.catalogue
+        let operation = rejection.refusedOperation(of: command)
+        guard let field = rejection.field, let id = rejection.dataset ?? operation?.dataset,
+            let dataset = catalogue.dataset(id), let principal = catalogue.principal(writer)
         else { return nil }
         let plan = AccessPlan.compile(for: principal, dataset: dataset, in: catalogue, at: view.state.time)
-        guard writer.probes || plan.probed.union(plan.needsProbe).contains(field) else { return nil }
+        guard probes || plan.probed.union(plan.needsProbe).contains(field) else { return nil }
         var line = DisclosureLine(.asked, principal: plan.usageKey.principal)
-        (line.index, line.gateway) = (
-            view.state.position.index.rawValue, writer.party == nil ? "" : connection.principalText
-        )
-        (line.dataset, line.operation) = (dataset.code, write.name.uppercased())
+        (line.index, line.gateway) = (view.state.position.index.rawValue, attribution.gateway)
+        (line.dataset, line.operation) = (dataset.code, "\(opcode)".uppercased())
         var purposes: [String] = []
         for code in plan.agreementsProbing(FieldMask([field])) {
             line.right.append(DisclosureLine.right(ofAgreement: code))
@@ -82,8 +62,7 @@ extension LoopWorker {
             // Only the first attempt had the values, and its node may have stopped before it knew the outcome.
             line.selection = [.init("retry", "with other operations")]
         }
-        let signed = writer.party == nil ? nil : connection.presented?.context(of: writer.handle)
-        line.set(signed: signed ?? RequestContext(), said: connection.requestContexts[stream] ?? RequestContext())
+        line.set(signed: attribution.signed, said: attribution.said)
         if line.purpose.isEmpty { line.purpose = purposes.joined(separator: "; ") }
         return line
     }

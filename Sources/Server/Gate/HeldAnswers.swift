@@ -1,12 +1,10 @@
-import NIOCore
-
 /// Frames of one connection that wait until the lines about them are on the disk. A pure value.
 ///
 /// A *ticket* numbers the lines of one turn of the event loop. Tickets become durable in ascending order.
-struct HeldAnswers {
-    private var parts = CircularBuffer<(ticket: UInt64, frames: [UInt8])>(initialCapacity: 0)
-    /// Of all frames.
-    private(set) var bytes = 0
+@usableFromInline struct HeldAnswers {
+    private var parts: [(ticket: UInt64, frames: [UInt8])] = []
+    /// Bytes of all frames.
+    @usableFromInline private(set) var bytes: Int = 0
 
     var isEmpty: Bool { parts.isEmpty }
 
@@ -14,7 +12,7 @@ struct HeldAnswers {
     mutating func add(_ frames: ArraySlice<UInt8>, until ticket: UInt64) {
         bytes += frames.count
         if let last = parts.last?.ticket, last >= ticket {
-            parts.modify(parts.index(before: parts.endIndex)) { $0.frames += frames }
+            parts[parts.count - 1].frames += frames
         } else {
             parts.append((ticket, Array(frames)))
         }
@@ -22,10 +20,11 @@ struct HeldAnswers {
 
     /// Moves the frames to `out` whose lines are durable.
     mutating func release(through ticket: UInt64, into out: inout [UInt8]) {
-        while let first = parts.first, first.ticket <= ticket {
-            parts.removeFirst()
-            bytes -= first.frames.count
-            out += first.frames
+        let count: Int = parts.firstIndex { $0.ticket > ticket } ?? parts.count
+        for part in parts[..<count] {
+            bytes -= part.frames.count
+            out += part.frames
         }
+        parts.removeFirst(count)
     }
 }

@@ -1,143 +1,102 @@
 import Access
 import Core
-import Reads
 import Records
 import Store
 import Wire
 
-/// Reads that can show personal data. They differ from others in three things: the log must be able to take a line, a
-/// daily limit can refuse a record, and an answer with a line is held until that line is on the disk.
-extension Answering {
-    /// Nil if the request cannot be answered now: then it has its error, or waits.
+/// GET and MULTIGET.
+extension GatedRead {
+    private enum Lookup: Equatable {
+        case found, notFound
+        case omitted(Omission)
+    }
+
+    /// Answers a GET.
     ///
-    /// - Parameters:
-    ///   - asked: the fields that are requested or that the filter names; nil for all.
-    ///   - id: of the request's earlier lines.
-    func beginLogged(
-        _ operation: LoggedRead.Operation, _ plan: AccessPlan, _ personal: PersonalData, asked: FieldMask?,
-        id: UInt64 = 0, _ view: borrowing ReadView
-    ) -> LoggedRead? {
-        guard worker.canLog else {
-            connection.fail(stream, .noDisclosureLog)
-            return nil
+    /// - Parameter hasContext: whether the request itself says for whom or why it is made.
+    package func get(
+        _ key: RawSpan, at location: RecordLocation, fields: FieldMask?, hasContext: Bool, info: ReplyInfo,
+        through plan: AccessPlan, _ view: borrowing ReadView
+    ) throws(ReadRefusal) {
+        let read: LoggedRead? = try admitGet(plan, fields: fields, hasContext: hasContext, view)
+        let start: Int = outbox.frames.beginFrame(.record, stream: stream, info)
+        let lookup: Lookup = try append(key, at: location, fields: fields, toFrameAt: start, read, plan, view)
+        if case let .omitted(omission) = lookup {
+            outbox.frames.cancelFrame(at: start)
+            throw refusal(omission, gate.receipt(of: read))
         }
-        guard !worker.hasBacklog else {
-            worker.waitForBacklog(.init(connection: connection, request: postponed()))
-            return nil
-        }
-        let allowances: [UInt64?]
-        do throws(StoreError) { allowances = try worker.turnLines.allowances(personal, view) } catch {
-            connection.fail(stream, worker.found(error))
-            return nil
-        }
-        let origin = LoggedRead.Origin(
-            principal: principal, dataset: plan.dataset, operation: operation,
-            gateway: party == nil ? "" : connection.principalText,
-            signed: (party == nil ? nil : connection.presented?.context(of: handle)) ?? RequestContext(),
-            said: connection.requestContexts.isEmpty
-                ? RequestContext() : connection.requestContexts[stream] ?? RequestContext())
-        return LoggedRead(
-            origin: origin, plan: plan, personal: personal, asked: asked ?? .all, index: view.state.position.index,
-            allowances: allowances, id: id)
-    }
-
-    /// With the time until midnight.
-    var limitReached: WireError {
-        let now = settings.wallClock()
-        var error = WireError.limitReached
-        error.retryAfterMilliseconds = UInt32(clamping: LocalDay(at: now).end - now)
-        return error
-    }
-
-    /// What came of one key.
-    enum Lookup { case found, notFound, tooLarge, limitReached }
-
-    /// Appends `found` and the record to the answer. Appends nothing if it is too large or a limit is reached.
-    ///
-    /// - Parameters:
-    ///   - end: the most bytes that the connection's output may have afterwards.
-    ///   - read: nil if the request can show no personal data.
-    func writeRecord(
-        _ key: RawSpan, at place: RecordLocation = .unknown, fields: FieldMask?, through plan: AccessPlan, end: Int,
-        _ read: LoggedRead?, _ view: borrowing ReadView
-    ) throws(StoreError) -> Lookup {
-        let (connection, lines) = (connection, worker.turnLines)
-        let start = connection.out.count
-        let found: Lookup? = try view.get(key, at: place, through: plan) { record in
-            connection.out.write(found: record, fields: fields)
-            // Also for one that does not fit: that tells that it is there, and how large.
-            if let read, !lines.show(record, key: key, in: read) { return .limitReached }
-            return connection.out.count <= end ? .found : .tooLarge
-        }
-        if let found {
-            if found != .found { connection.out.cancelFrame(at: start) }
-            return found
-        }
-        guard start < end else { return .tooLarge }
-        if let read, !lines.miss(key, in: read) { return .limitReached }
-        connection.out.write(false)
-        return .notFound
-    }
-
-    /// Answers one GET.
-    @inline(never)
-    func answerLogged(
-        _ key: RawSpan, at place: RecordLocation, fields: FieldMask?, _ plan: AccessPlan, _ personal: PersonalData,
-        _ view: borrowing ReadView
-    ) {
-        guard let read = loggedGet(plan, personal, fields: fields, view) else { return }
-        let start = connection.out.beginFrame(.record, stream: stream, info(view, plan.schema.version))
-        let lookup: Lookup
-        do throws(StoreError) {
-            let end = start + connection.frameBytesMax
-            lookup = try writeRecord(key, at: place, fields: fields, through: plan, end: end, read, view)
-        } catch { return damaged(error, frame: start) }
-        guard lookup == .found || lookup == .notFound else { return refuse(lookup, frame: start, receipt(of: read)) }
         plan.countGet(isFound: lookup == .found)
-        end(frame: start, receipt(of: read))
+        try endFrame(at: start, gate.receipt(of: read))
     }
 
-    /// `beginLogged` for a GET, which mostly has everything in common with the one before.
-    private func loggedGet(
-        _ plan: AccessPlan, _ personal: PersonalData, fields: FieldMask?, _ view: borrowing ReadView
-    ) -> LoggedRead? {
-        let lines = worker.turnLines
-        let saysContext = !connection.requestContexts.isEmpty && connection.requestContexts[stream] != nil
-        let (gateway, handle) = party == nil ? (nil, 0) : (Optional(connection), handle)
-        if !saysContext, let last = lines.lastGet, last.read.plan === plan, last.read.asked == fields ?? .all,
-            last.connection === gateway, last.handle == handle, !worker.hasBacklog
+    /// Answers a MULTIGET with as many of its keys as the frame and the daily limits allow.
+    package func multiGet(
+        _ message: MultiGetBody, info: ReplyInfo, through plan: AccessPlan, _ view: borrowing ReadView
+    ) throws(ReadRefusal) {
+        let (fields, bytes) = (message.head.fields, message.bytes)
+        let read: LoggedRead? = try admit(.multiGet, plan, asked: fields, view)
+        let start: Int = outbox.frames.beginFrame(.records, stream: stream, info)
+        let countOffset: Int = outbox.frames.count
+        outbox.frames.write(UInt16(0))
+        var counts = ReadCounts(requests: 1)
+        var keys: MultiGetBody.Keys = message.keys
+        answering: while let key = keys.next() {
+            switch try append(bytes.span.bytes.extracting(key), fields: fields, toFrameAt: start, read, plan, view) {
+            case .found: counts.records += 1
+            case .notFound: counts.notFound += 1
+            case let .omitted(omission):
+                // The client asks again for the rest.
+                if counts.records + counts.notFound > 0 { break answering }
+                outbox.frames.cancelFrame(at: start)
+                throw refusal(omission, gate.receipt(of: read))
+            }
+        }
+        outbox.frames.overwrite(UInt16(counts.records + counts.notFound), at: countOffset)
+        plan.counts += counts
+        try endFrame(at: start, gate.receipt(of: read))
+    }
+
+    /// Admits a GET, which mostly has everything in common with the one before.
+    private func admitGet(
+        _ plan: AccessPlan, fields: FieldMask?, hasContext: Bool, _ view: borrowing ReadView
+    ) throws(ReadRefusal) -> LoggedRead? {
+        let gateway: Outbox? = handle == nil ? nil : outbox
+        if !hasContext, let last = gate.batch.lastGet, last.read.plan === plan, last.read.asked == fields ?? .all,
+            last.outbox === gateway, last.handle == handle, !gate.hasBacklog
         {
             (last.read.id, last.read.hasLines) = (0, false)
             return last.read
         }
-        let read = beginLogged(.get, plan, personal, asked: fields, view)
-        if let read, !saysContext { lines.lastGet = (read, gateway, handle) }
+        let read: LoggedRead? = try admit(.get, plan, asked: fields, view)
+        if let read, !hasContext { gate.batch.lastGet = (read, gateway, handle) }
         return read
     }
 
-    /// The error depends on a record, so it waits for the request's lines as an answer does.
-    func refuse(_ lookup: Lookup, frame start: Int, _ receipt: Receipt) {
-        connection.out.cancelFrame(at: start)
-        connection.fail(stream, lookup == .limitReached ? limitReached : WireError(.tooLarge), after: receipt.ticket)
+    /// Appends `found` and the record to the open frame, and logs it. Cancels the whole frame if it throws.
+    private func append(
+        _ key: RawSpan, at location: RecordLocation = .unknown, fields: FieldMask?, toFrameAt frame: Int,
+        _ read: LoggedRead?, _ plan: AccessPlan, _ view: borrowing ReadView
+    ) throws(ReadRefusal) -> Lookup {
+        let (start, end) = (outbox.frames.count, frame + outbox.frameBytesMax)
+        let found: Lookup?
+        do throws(StoreError) {
+            found = try view.get(key, at: location, through: plan) { record in
+                outbox.frames.write(found: record, fields: fields)
+                // A record that does not fit is logged too: the error tells that it exists, and how large it is.
+                if let read, !gate.batch.logRead(record, key: key, in: read) { return .omitted(.limitReached) }
+                return outbox.frames.count <= end ? .found : .omitted(.tooLarge)
+            }
+        } catch {
+            outbox.frames.cancelFrame(at: frame)
+            throw .store(error)
+        }
+        if let found {
+            if found != .found { outbox.frames.cancelFrame(at: start) }
+            return found
+        }
+        guard start < end else { return .omitted(.tooLarge) }
+        if let read, !gate.batch.logMiss(key, in: read) { return .omitted(.limitReached) }
+        outbox.frames.write(false)
+        return .notFound
     }
-
-    /// What the answer has to wait for, after the lines of `read` and those of the request's earlier turns.
-    func receipt(of read: LoggedRead?, after earlier: Receipt = Receipt()) -> Receipt {
-        guard let read, read.hasLines else { return earlier }
-        return Receipt(id: read.id, ticket: worker.unsynced.ticket)
-    }
-}
-
-extension WireError {
-    static let noDisclosureLog = WireError(
-        .unavailable, retryAfterMilliseconds: 200,
-        detail: "the node cannot write its disclosure log, and shows no personal data until it can")
-}
-
-/// The lines of a request so far.
-struct Receipt {
-    /// `disclosure` in its answers; 0 without a line.
-    var id: UInt64 = 0
-    /// Of its last line; 0 without one.
-    var ticket: UInt64 = 0
 }

@@ -5,6 +5,21 @@ import Disclosures
 import Records
 import Wire
 
+/// Through whom, for whom and why a request is made.
+package struct Attribution: Hashable {
+    let gateway: String
+    let signed: RequestContext
+    let said: RequestContext
+
+    /// - Parameters:
+    ///   - gateway: empty if the certificate's own principal asks.
+    ///   - signed: what the caller's token says.
+    ///   - said: what the request says.
+    package init(gateway: String, signed: RequestContext, said: RequestContext) {
+        (self.gateway, self.signed, self.said) = (gateway, signed, said)
+    }
+}
+
 /// A request that can show personal data, while one turn answers it: what all of its lines have in common. The GETs
 /// of a turn that have all this in common share one.
 final class LoggedRead {
@@ -29,11 +44,7 @@ final class LoggedRead {
         let principal: PrincipalID
         let dataset: DatasetID
         let operation: Operation
-        /// Empty if the certificate's own principal asks.
-        let gateway: String
-        /// What the token says, and what the request says.
-        let signed: RequestContext
-        let said: RequestContext
+        let attribution: Attribution
     }
 
     let origin: Origin
@@ -46,12 +57,12 @@ final class LoggedRead {
     let index: LogIndex
     /// By grant: the agreement's `recordsADay`, less what other nodes have marked. Empty if the plan has no limit.
     let allowances: [UInt64?]
-    /// `disclosure` in the answer; 0 before the first line.
+    /// The value of `disclosure` in the answer; 0 before the first line.
     @exclusivity(unchecked) var id: UInt64
     /// A line was added in this turn.
     @exclusivity(unchecked) var hasLines = false
     /// The line of the record before, which most records go into too.
-    @exclusivity(unchecked) var last: TurnLines.Line?
+    @exclusivity(unchecked) var last: DisclosureBatch.Line?
 
     init(
         origin: Origin, plan: AccessPlan, personal: PersonalData, asked: FieldMask, index: LogIndex,
@@ -61,18 +72,18 @@ final class LoggedRead {
         (self.asked, self.index, self.allowances, self.id) = (asked, index, allowances, id)
     }
 
-    /// A line without keys.
+    /// Returns a line without keys.
     ///
-    /// - Parameter rights: places of the plan's grants.
+    /// - Parameter rights: indices of the plan's grants.
     func line(_ event: DisclosureLine.Event, id: UInt64, fields: FieldMask, rights: [Int]) -> DisclosureLine {
         var line = DisclosureLine(event, principal: plan.usageKey.principal)
-        (line.id, line.index, line.gateway) = (id, index.rawValue, origin.gateway)
+        (line.id, line.index, line.gateway) = (id, index.rawValue, origin.attribution.gateway)
         (line.dataset, line.operation) = (plan.usageKey.dataset, origin.operation.rawValue)
         line.right = rights.map {
             personal.rights[$0].agreement.map(DisclosureLine.right(ofAgreement:)) ?? DisclosureLine.ownerRight
         }
         line.fields = plan.schema.fields.compactMap { fields.contains($0.id) ? $0.name : nil }
-        line.set(signed: origin.signed, said: origin.said)
+        line.set(signed: origin.attribution.signed, said: origin.attribution.said)
         if line.purpose.isEmpty {
             line.purpose = rights.map { personal.rights[$0].purpose }.filter { !$0.isEmpty }.joined(separator: "; ")
         }

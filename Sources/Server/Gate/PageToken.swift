@@ -33,7 +33,7 @@ struct PageToken: Equatable {
 
     // Two forms, of the same length. Selection and fields are bound as associated bytes in both.
     //
-    // With a plan's rights: salt, 10 bytes | what AES-GCM makes, under a key of the cluster's and the salt, of: use u8, rights
+    // With a plan's rights: a `SaltedSeal` of: use u8, rights
     // u64, place u16 (the key's bytes, and in the highest bit whether it goes on behind the key), key, zeros. Principal and
     // dataset are bound as associated bytes.
     //
@@ -42,8 +42,7 @@ struct PageToken: Equatable {
     // (NIST SP 800-38D, 8.3), and this one is never changed.
 
     private static let firstPlainBytes = 21 + Limits.recordKeyBytes
-    private static let plainBytes = 11 + Limits.recordKeyBytes
-    private static let saltBytes = firstPlainBytes - plainBytes
+    private static let salted = SaltedSeal(label: "kho page token", bytes: bytes)
     private static let behind: UInt16 = 1 << 15
 
     /// - Parameters:
@@ -58,23 +57,13 @@ struct PageToken: Equatable {
             case let .at(key): (false, key)
             case let .after(key): (true, key)
             }
-            var out = ByteWriter(capacity: Self.plainBytes)
+            var out = ByteWriter(capacity: Self.salted.plainBytes)
             out.write(use.rawValue)
             out.write(rights)
             out.write(UInt16(place.count) | (isBehind ? Self.behind : 0))
             out.write(raw: place)
-            out.write(raw: [UInt8](repeating: 0, count: max(0, Self.plainBytes - out.count)))
-            let salt = SystemRandom.bytes(Self.saltBytes)
-            return salt
-                + AESGCM.seal(
-                    out.bytes, key: Self.derived(key, salt), nonce: SystemRandom.bytes(AESGCM.nonceBytes),
-                    associated: Self.bound(principal, dataset) + bound)
+            return Self.salted.seal(out.bytes, key: key, associated: Self.bound(principal, dataset) + bound)
         }
-    }
-
-    /// The key of the few tokens that have this salt.
-    private static func derived(_ key: [UInt8], _ salt: [UInt8]) -> [UInt8] {
-        HMACSHA256.authenticate(Array("kho page token".utf8) + salt, key: key)
     }
 
     private func sealedAsFirst(_ index: LogIndex, key: [UInt8], _ bound: [UInt8]) -> [UInt8] {
@@ -103,9 +92,8 @@ struct PageToken: Equatable {
     ) {
         guard key.count == AESGCM.keyBytes, sealed.count == Self.bytes else { return nil }
         let bound = Self.bound(selection, fields, arrangement)
-        let (salt, rest) = (Array(sealed[..<Self.saltBytes]), Array(sealed[Self.saltBytes...]))
         let token: PageToken?
-        if let plain = AESGCM.open(rest, key: Self.derived(key, salt), associated: Self.bound(principal, dataset) + bound) {
+        if let plain = Self.salted.open(sealed, key: key, associated: Self.bound(principal, dataset) + bound) {
             token = Self.token(plain, principal, dataset)
         } else {
             token = AESGCM.open(sealed, key: key, associated: bound).flatMap(Self.firstToken)

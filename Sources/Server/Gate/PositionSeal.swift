@@ -5,25 +5,23 @@ import Records
 import Store
 import Wire
 
-/// Seals positions under the cluster's key. A position holds a key and a place in the log that its bearer may not see, and
-/// is good for one principal, dataset, prefix and choice of fields.
+/// Seals the positions of WATCH. A position holds a key and a log index that its bearer may not see, and is good for
+/// one principal, dataset, prefix and choice of fields. It is a `SaltedSeal` of:
 ///
-///     salt, 10 bytes | AES-GCM under a key of the cluster's and the salt, of:
 ///     cluster id, 16 bytes | rights u64 | hash of the fields u64 | index u64 | part u16 | change u16 | time i64 |
 ///     records u8 | key bytes16 | zeros
 ///
 /// `records`: 0 the copy has been through them, 1 it goes on at the key, 2 after the key.
-struct PositionSeal {
+package struct PositionSeal {
     private let key: [UInt8]
     private let cluster: ClusterID
     private let bound: [UInt8]
     private let fields: UInt64
 
-    private static let saltBytes = 10
-    private static let plainBytes = Limits.positionBytes - saltBytes - AESGCM.nonceBytes - AESGCM.tagBytes
+    private static let salted = SaltedSeal(label: "kho position", bytes: Limits.positionBytes)
 
     /// - Parameter dataset: its code, so that a copy of one that was deleted and made again begins anew.
-    init(key: [UInt8], cluster: ClusterID, principal: PrincipalID, dataset: String, _ message: Watch) {
+    package init(key: [UInt8], cluster: ClusterID, principal: PrincipalID, dataset: String, _ message: Watch) {
         (self.key, self.cluster) = (key, cluster)
         var out = ByteWriter()
         out.write(principal.rawValue)
@@ -37,12 +35,8 @@ struct PositionSeal {
         fields = UInt64(truncatingIfNeeded: XXH3.hash(out.bytes.span.bytes, none.span.bytes))
     }
 
-    private func key(with salt: [UInt8]) -> [UInt8] {
-        HMACSHA256.authenticate(Array("kho position".utf8) + salt, key: key)
-    }
-
     func seal(_ position: FeedPosition) -> [UInt8] {
-        var out = ByteWriter(capacity: Self.plainBytes)
+        var out = ByteWriter(capacity: Self.salted.plainBytes)
         out.write(cluster.high)
         out.write(cluster.low)
         out.write(position.rights)
@@ -59,29 +53,25 @@ struct PositionSeal {
             }
         out.write(records)
         out.write16(next)
-        out.write(raw: [UInt8](repeating: 0, count: Self.plainBytes - out.count))
-        let random = SystemRandom.bytes(Self.saltBytes + AESGCM.nonceBytes)
-        let (salt, nonce) = (Array(random[..<Self.saltBytes]), Array(random[Self.saltBytes...]))
-        return salt + AESGCM.seal(out.bytes, key: key(with: salt), nonce: nonce, associated: bound)
+        return Self.salted.seal(out.bytes, key: key, associated: bound)
     }
 
     /// What came with a request.
-    enum Opened: Equatable {
+    package enum Opened: Equatable {
         case position(FeedPosition)
-        /// None, or one that a new copy takes the place of.
+        /// The request has no position, or one that a new copy replaces.
         case nothing
         case invalid
     }
 
+    /// Opens a request's position.
+    ///
     /// - Parameter rightsNow: `AccessPlan.rights`.
-    func open(_ sealed: [UInt8], rightsNow: @autoclosure () -> UInt64) -> Opened {
+    package func open(_ sealed: [UInt8], rightsNow: @autoclosure () -> UInt64) -> Opened {
         if sealed.isEmpty { return .nothing }
-        guard sealed.count == Limits.positionBytes,
-            let plain = AESGCM.open(
-                Array(sealed[Self.saltBytes...]), key: key(with: Array(sealed[..<Self.saltBytes])), associated: bound)
-        else { return .invalid }
+        guard let plain = Self.salted.open(sealed, key: key, associated: bound) else { return .invalid }
         let opened: Opened? = try? plain.reading { reader throws(DecodingError) in
-            // Of the cluster that this one was restored or recovered from.
+            // Another id is that of the cluster that this one was restored or recovered from.
             guard ClusterID(high: try reader.readUInt64(), low: try reader.readUInt64()) == cluster else {
                 return .nothing
             }

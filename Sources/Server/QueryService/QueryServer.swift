@@ -1,6 +1,7 @@
 import Access
 import Core
 import Disclosures
+import Gate
 import NIOConcurrencyHelpers
 import NIOCore
 import NIOPosix
@@ -44,17 +45,21 @@ package final class QueryServer: Sendable {
         let certificateEnds = certificateEnds
         let charges = DailyCharges(earlier: disclosures.chargedAtOpening)
         let backlogBytes = settings.disclosureBacklogBytes / Array(group.makeIterator()).count
-        let desk = StewardService(store: store, replica: replica, clock: settings.clock)
+        let service = StewardService(store: store, replica: replica, clock: settings.clock)
         let tell: @Sendable (QueryEvent) async -> Bool = { event in
             if let auditDurably { return await auditDurably(event) }
             audit(event)
             return true
         }
-        workers = group.makeIterator().enumerated().map {
-            LoopWorker(
-                eventLoop: $1, number: $0, replica: replica, store: store, settings: settings, occupancy: occupancy,
-                certificateEnds: certificateEnds, disclosures: disclosures, charges: charges, backlogBytes: backlogBytes, desk: desk, audit: audit,
-                auditDurably: tell)
+        let steward = StewardHandler(service: service, auditDurably: tell)
+        workers = group.makeIterator().enumerated().map { number, eventLoop in
+            let gate = DisclosureGate(
+                log: disclosures, charges: charges, backlogBytesMax: backlogBytes, wallClock: settings.wallClock,
+                execute: { eventLoop.execute($0) })
+            let loop = LoopContext(
+                eventLoop: eventLoop, replica: replica, store: store, settings: settings, gate: gate,
+                occupancy: occupancy, certificateEnds: certificateEnds, audit: audit)
+            return LoopWorker(loop, number: number, steward: steward)
         }
     }
 
@@ -89,12 +94,12 @@ package final class QueryServer: Sendable {
     package func drain() async {
         let channel = listener.withLock { $0.take() }
         try? await channel?.close()
-        for worker in workers { worker.eventLoop.execute { worker.isDrained = true; worker.drainAll(.goingAway) } }
+        for worker in workers { worker.eventLoop.execute { worker.connections.isDrained = true; worker.connections.drainAll(.goingAway) } }
     }
 
     /// Takes clients again after `drain`. Throws if it cannot listen.
     package func resume() async throws {
-        for worker in workers { worker.eventLoop.execute { worker.isDrained = false } }
+        for worker in workers { worker.eventLoop.execute { worker.connections.isDrained = false } }
         guard listener.withLock({ $0 == nil }), let place = place.withLock({ $0 }) else { return }
         _ = try await start(host: place.host, port: place.port, identity: place.identity)
     }
@@ -106,7 +111,7 @@ package final class QueryServer: Sendable {
             let socket = try TLSSocket(channel, context: context, buffers: worker.buffers)
             let connection = ClientConnection(worker: worker, socket: socket, remote: channel.remoteAddress, trust: trust)
             try socket.start(connection)
-            worker.add(connection)
+            worker.connections.add(connection)
             worker.polling.watch(channel)
         }
     }
@@ -123,41 +128,41 @@ package final class QueryServer: Sendable {
     /// What the event loops have done in their turns.
     package func turns() async -> [TurnMetrics] {
         // All are asked before the first is waited for: each answers between two of its turns.
-        let asked = workers.map { worker in worker.eventLoop.submit { worker.figures } }
+        let asked = workers.map { worker in worker.eventLoop.submit { worker.loop.turnMetrics } }
         var all: [TurnMetrics] = []
-        for figures in asked { if let figures = try? await figures.get() { all.append(figures) } }
+        for metrics in asked { if let metrics = try? await metrics.get() { all.append(metrics) } }
         return all
     }
 
     /// What the event loops have answered since the start.
     package func requests() async -> RequestMetrics {
-        let asked = workers.map { worker in worker.eventLoop.submit { worker.requests } }
+        let asked = workers.map { worker in worker.eventLoop.submit { worker.loop.requestMetrics } }
         var sum = RequestMetrics()
-        for figures in asked { if let figures = try? await figures.get() { sum.add(figures) } }
+        for metrics in asked { if let metrics = try? await metrics.get() { sum.add(metrics) } }
         return sum
     }
 
     /// The requests that each index has served since the start, by its number.
     package func indexUses() async -> [UInt32: UInt64] {
-        await questions().reduce(into: [:]) { $0.merge($1.uses, uniquingKeysWith: +) }
+        await queries().reduce(into: [:]) { $0.merge($1.uses, uniquingKeysWith: +) }
     }
 
-    /// The questions that no index has served since the start, the costliest first; at most 256.
-    package func costlyShapes() async -> [QueryShape] { QueryMetrics.costliest(await questions().flatMap(\.all)) }
+    /// The queries that no index has served since the start, the costliest first; at most 256.
+    package func costlyShapes() async -> [QueryShape] { QueryMetrics.costliest(await queries().flatMap(\.all)) }
 
-    private func questions() async -> [QueryMetrics] {
-        let asked = workers.map { worker in worker.eventLoop.submit { worker.questions } }
+    private func queries() async -> [QueryMetrics] {
+        let asked = workers.map { worker in worker.eventLoop.submit { worker.loop.queryMetrics } }
         var all: [QueryMetrics] = []
-        for figures in asked { if let figures = try? await figures.get() { all.append(figures) } }
+        for metrics in asked { if let metrics = try? await metrics.get() { all.append(metrics) } }
         return all
     }
 
     /// WATCH requests that wait for a change.
-    package var waitingWatches: Int { workers.first?.occupancy.waitingWatches ?? 0 }
+    package var waitingWatches: Int { workers.first?.loop.occupancy.waitingWatches ?? 0 }
 
     /// Hands the disclosure log what was read until now, as otherwise once a second.
     package func flushCounts() async {
-        for worker in workers { try? await worker.eventLoop.submit { worker.sweepDisclosures() }.get() }
+        for worker in workers { try? await worker.eventLoop.submit { worker.loop.sweepDisclosures() }.get() }
     }
 
     /// Closes what is too slow now, as otherwise once a second.
@@ -169,11 +174,11 @@ package final class QueryServer: Sendable {
         let channel = listener.withLock { $0.take() }
         try? await channel?.close()
         for task in sweeps.withLock({ $0 }) { task.cancel() }
-        for worker in workers { worker.eventLoop.execute { worker.drainAll(.shuttingDown) } }
+        for worker in workers { worker.eventLoop.execute { worker.connections.drainAll(.shuttingDown) } }
         let end = MonotonicTime.now().adding(milliseconds: UInt64(limit))
         while connections > 0, MonotonicTime.now() < end { try? await Task.sleep(for: .milliseconds(5)) }
         for worker in workers {
-            worker.eventLoop.execute { worker.closeAll() }
+            worker.eventLoop.execute { worker.connections.closeAll() }
             worker.polling.close()
         }
         await flushCounts()

@@ -19,9 +19,9 @@ package struct FeedPosition: Equatable, Sendable {
 
 /// The rows of one answer to WATCH, found in steps. Each step may have a snapshot of its own.
 ///
-/// A new copy notes the log's index, goes through the records, and then through the changes since that index. A record is
-/// always told as the step's snapshot has it. So a copy that has reached the end of a snapshot's changes equals a SCAN
-/// of that snapshot: whatever changed after a record was told has a later change.
+/// A new copy notes the log's index, goes through the records, and then through the changes since that index. A record
+/// is always told as the step's snapshot has it. So a copy that has reached the end of a snapshot's changes equals a
+/// SCAN of that snapshot: whatever changed after a record was told has a later change.
 package struct Feed: Sendable {
     /// Why a step has ended.
     package enum End: Sendable {
@@ -36,7 +36,7 @@ package struct Feed: Sendable {
     package let prefix: [UInt8]
     package let fields: FieldMask?
     private let fromNow: Bool
-    /// After the rows so far. Nil until `beginAnewIfBroken`, if the consumer has none.
+    /// The position after the rows so far. It is nil until `beginAnewIfBroken`, if the consumer has none.
     package private(set) var position: FeedPosition?
     /// The answer starts a new copy.
     package private(set) var begins = false
@@ -64,7 +64,7 @@ package struct Feed: Sendable {
         return true
     }
 
-    /// Goes on from there: the changes up to the cursor were found to hold nothing for this consumer.
+    /// Skips the changes up to the cursor, which were found to hold nothing for this consumer.
     package mutating func skip(to cursor: ChangeCursor) {
         if let own = position?.cursor, own < cursor { position?.cursor = cursor }
     }

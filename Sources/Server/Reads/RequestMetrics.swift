@@ -7,7 +7,7 @@ package struct RequestMetrics: Sendable {
     package enum Operation: UInt8, Sendable, CaseIterable {
         case get, multiGet, scan, count, describe, bind, openSession, put, update, delete, batch, watch, steward
 
-        /// Nil for what is no request of a client.
+        /// Returns nil for an opcode that is no request of a client.
         package init?(_ opcode: Opcode) {
             switch opcode {
             case .get: self = .get
@@ -32,7 +32,7 @@ package struct RequestMetrics: Sendable {
     package enum Failure: Int, Sendable, CaseIterable {
         /// The caller is nobody, or has no right.
         case denied
-        /// For what it asks: it is malformed, breaks a rule or a condition, or names what is not there.
+        /// The request is malformed, breaks a rule or a condition, or names what is not there.
         case refused
         /// The client asks for too much at a time.
         case throttled
@@ -54,47 +54,47 @@ package struct RequestMetrics: Sendable {
         }
     }
 
-    /// By operation: all that were answered, also with an error.
+    /// The answered requests by operation, errors included.
     private var answers = InlineArray<13, Int>(repeating: 0)
-    /// By operation and failure.
+    /// The errors by operation and failure.
     private var failures = [Int](repeating: 0, count: Operation.allCases.count * Failure.allCases.count)
 
-    /// Of GETs and MULTIGETs, and of writes.
+    /// The latencies of GETs and MULTIGETs, and of writes.
     package private(set) var reads = TimeHistogram(), writes = TimeHistogram()
-    /// Of counts, and of each batch of a scan, and of each WATCH without its wait.
+    /// The latencies of counts, of each batch of a scan, and of each WATCH without its wait.
     package var scans = TimeHistogram()
-    /// GETs that came together, and were answered since the time was looked at.
+    /// GETs that came together, and were answered since the clock was read.
     private struct Together {
         var since = MonotonicTime(nanoseconds: 0)
         var count = 0
     }
 
-    /// The first `recentCount` of them count. In place, since an array costs more than the rest.
+    /// The first `recentCount` elements are in use. They are inline, since an array costs more than the rest.
     private var recentGets = InlineArray<16, Together>(repeating: Together())
     private var recentCount = 0
-    /// Of the GETs that are looked at: those that are answered later, and those that were answered with an error.
+    /// The GETs since `beginGets` that were postponed, and those that failed.
     private var postponedGets = 0, failedGets = 0
 
     package init() {}
 
-    /// Another request than a GET was answered, perhaps with an error.
+    /// Counts a request other than a GET that was answered, perhaps with an error.
     package mutating func answered(_ operation: Operation) { answers[Int(operation.rawValue)] += 1 }
 
-    /// A request is answered with an error. Where it is no GET, `answered` counts it too.
+    /// Counts an error. Where it is no GET, `answered` counts it too.
     package mutating func failed(_ operation: Operation, _ failure: Failure) {
-        failures[place(operation, failure)] += 1
+        failures[index(operation, failure)] += 1
         guard operation == .get else { return }
         answers[Int(operation.rawValue)] += 1
         failedGets += 1
     }
 
-    /// One that was not taken at all.
+    /// Counts a request that was not accepted.
     package mutating func refused(_ operation: Operation, _ code: ErrorCode?) {
         if operation != .get { answered(operation) }
         failed(operation, Failure(code))
     }
 
-    private func place(_ operation: Operation, _ failure: Failure) -> Int {
+    private func index(_ operation: Operation, _ failure: Failure) -> Int {
         Int(operation.rawValue) * Failure.allCases.count + failure.rawValue
     }
 
@@ -102,27 +102,27 @@ package struct RequestMetrics: Sendable {
 
     package mutating func beginGets() { (postponedGets, failedGets) = (0, 0) }
 
-    /// The GET that was looked at last waits for something else.
+    /// Notes that the current GET is answered later.
     package mutating func postponedGet() { postponedGets += 1 }
 
-    /// So many GETs are answered with an error without being looked at: `endGets` does not count them.
+    /// Notes GETs that fail without being handled, so that `endGets` does not count them.
     package mutating func leaveGetsOut(_ count: Int) { failedGets -= count }
 
-    /// So many GETs were looked at since `beginGets`. They came together; their time ends with the next `look`.
+    /// Counts the GETs that were handled since `beginGets`. Their latency ends with the next `recordLatencies`.
     package mutating func endGets(_ count: Int, since: MonotonicTime) {
         let answered = count - postponedGets
         answers[Int(Operation.get.rawValue)] += answered - failedGets
         guard answered > 0 else { return }
-        // A loop looks before there are more.
+        // A loop reads the clock before there are more.
         if recentCount == recentGets.count { return recentGets[recentCount - 1].count += answered }
         recentGets[recentCount] = Together(since: since, count: answered)
         recentCount += 1
     }
 
-    /// The time, which is looked at for other reasons too: a GET costs no look of its own.
-    @discardableResult package mutating func look(_ now: MonotonicTime) -> MonotonicTime {
-        for place in 0..<recentCount {
-            reads.add(nanoseconds: now.nanoseconds(since: recentGets[place].since), count: recentGets[place].count)
+    /// Ends the latencies of the recent GETs, and returns `now`. So a GET needs no clock read of its own.
+    @discardableResult package mutating func recordLatencies(at now: MonotonicTime) -> MonotonicTime {
+        for index in 0..<recentCount {
+            reads.add(nanoseconds: now.nanoseconds(since: recentGets[index].since), count: recentGets[index].count)
         }
         recentCount = 0
         return now
@@ -130,7 +130,7 @@ package struct RequestMetrics: Sendable {
 
     // MARK: Others
 
-    /// Another request than a GET was answered.
+    /// Records the latency of a request other than a GET.
     package mutating func took(nanoseconds: UInt64, _ operation: Operation) {
         switch operation {
         case .multiGet: reads.add(nanoseconds: nanoseconds)
@@ -144,16 +144,16 @@ package struct RequestMetrics: Sendable {
     // MARK: Sums
 
     package mutating func add(_ other: RequestMetrics) {
-        for place in answers.indices { answers[place] += other.answers[place] }
-        for place in failures.indices { failures[place] += other.failures[place] }
+        for index in answers.indices { answers[index] += other.answers[index] }
+        for index in failures.indices { failures[index] += other.failures[index] }
         reads.add(other.reads)
         scans.add(other.scans)
         writes.add(other.writes)
     }
 
-    package func failures(_ operation: Operation, _ failure: Failure) -> Int { failures[place(operation, failure)] }
+    package func failures(_ operation: Operation, _ failure: Failure) -> Int { failures[index(operation, failure)] }
 
-    /// Those that were answered with what they asked for.
+    /// Returns the number of requests that were answered with what they asked for.
     package func successes(_ operation: Operation) -> Int {
         Failure.allCases.reduce(answers[Int(operation.rawValue)]) { $0 - failures(operation, $1) }
     }

@@ -1,5 +1,5 @@
 import Core
-@testable import QueryService
+@testable import Gate
 import JSON
 import Records
 @testable import Tokens

@@ -47,7 +47,7 @@ import Testing
         requests.leaveGetsOut(1)
         requests.failed(.get, .unavailable)
         requests.endGets(5, since: MonotonicTime(nanoseconds: 1_000_000))
-        requests.look(MonotonicTime(nanoseconds: 3_000_000))
+        requests.recordLatencies(at: MonotonicTime(nanoseconds: 3_000_000))
         var log = DisclosureLog.Metrics()
         (log.records, log.freeBytes, log.syncs) = (15, 16, syncs)
         var index = IndexStatistics()

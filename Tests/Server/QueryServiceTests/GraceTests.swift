@@ -24,7 +24,7 @@ import Wire
         let graced = try await client.bind(token, 1, grace: .max).get()
         let plain = try await client.bind(token, 2).get()
         #expect(graced.handle != plain.handle && graced.principal == plain.principal)
-        #expect(graced.endsAt == clock.wallMilliseconds + Answering.graceHandleMilliseconds)
+        #expect(graced.endsAt == clock.wallMilliseconds + BindHandler.graceHandleMilliseconds)
         #expect(try await client.bind(token, 3, grace: Bind.graceMillisecondsMax).get() == graced)
         client.close()
 

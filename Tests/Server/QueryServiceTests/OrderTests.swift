@@ -6,6 +6,7 @@ import TestSupport
 import Testing
 import Wire
 
+@testable import Gate
 @testable import QueryService
 
 /// Scans by indexes, with and without an order.

@@ -5,6 +5,7 @@ import Records
 import Testing
 import Wire
 
+@testable import Gate
 @testable import QueryService
 
 /// The values that a connection decides with.

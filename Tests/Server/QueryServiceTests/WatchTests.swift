@@ -7,6 +7,7 @@ import TestSupport
 import Testing
 import Wire
 
+@testable import Gate
 @testable import QueryService
 
 /// What WATCH tells, and when a copy begins anew.

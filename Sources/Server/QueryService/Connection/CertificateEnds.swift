@@ -9,7 +9,7 @@ package final class CertificateEnds: Sendable {
     package struct Presented: Sendable {
         package let peer: TLSPeer
         package let der: [UInt8]
-        /// When, in milliseconds since 1970.
+        /// When it was presented, in milliseconds since 1970.
         package let time: Int64
     }
 
@@ -17,7 +17,7 @@ package final class CertificateEnds: Sendable {
     package struct Client: Sendable {
         /// The certificate that was issued last.
         package var newest: Presented
-        /// That of its latest connection.
+        /// The certificate of its latest connection.
         package var last: Presented
 
         fileprivate func merged(with other: Client) -> Client {

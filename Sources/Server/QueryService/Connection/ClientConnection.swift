@@ -1,272 +1,262 @@
 import Core
+import Gate
 import NIOCore
 import Reads
 import TLSServer
 import Transport
 import Wire
 
-/// One client's connection: bytes in, requests to the loop's worker, answers out in one write for all that were answered together.
-/// Used on its event loop only.
-final class ClientConnection: TLSSocketDelegate {
-    let worker: LoopWorker
-    let socket: TLSSocket
-    let remote: String
-    /// Nil before the handshake.
-    private(set) var certificate: CertificateName?
-    private(set) var certificateEndsAt: Int64 = .max
-    /// Seconds since 1970.
-    private(set) var certificateBegan: Int64 = 0
-    var trust: PeerTrust
+/// One client's connection and its requests in flight. Used on its event loop only. The socket is private, and gets no
+/// bytes but those that the `Outbox` releases.
+final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
+    let identity: ClientIdentity
+    let outbox: Outbox = Outbox()
+    private let socket: TLSSocket
+    private let reader: RequestReader
+    private let worker: LoopWorker
+    private let loop: LoopContext
 
-    // What is marked as unchecked here is a value that calls nothing while it changes, so nothing can come back to it: that is not checked for each request.
-    @exclusivity(unchecked) var state = ServerConnectionState(port: .client)
-    @exclusivity(unchecked) private var splitter = FrameSplitter(frameBytesMax: Limits.greetingFrameBytes)
+    // Nothing calls back while these change, so exclusivity is not checked for each request.
+    @exclusivity(unchecked) private var state: ServerConnectionState = ServerConnectionState(port: .client)
     @exclusivity(unchecked) private var patience: Patience
-    /// What has come of a frame that is not complete.
-    @exclusivity(unchecked) var inbound: [UInt8] = []
-    /// Those of them that are counted among the bytes that all connections hold.
-    @exclusivity(unchecked) var heldBytes = 0
-    /// Counted among its principal's connections.
-    private var hasPlace = false
-    /// The principals that the handles 1, 2, … stand for.
-    @exclusivity(unchecked) var principals: [PrincipalID] = []
-    /// What was presented with BIND; nil before the first.
-    @exclusivity(unchecked) var presented: PresentedHandles?
-    /// Those of the certificate's principals that an older state has named.
-    @exclusivity(unchecked) var unconfirmed: Set<PrincipalID> = []
-    /// For whom and why requests under way are made, by their streams, of those that say it.
-    @exclusivity(unchecked) var requestContexts: [UInt32: RequestContext] = [:]
-    /// Scans under way by their streams.
-    @exclusivity(unchecked) var scans: [UInt32: ScanState] = [:]
-    /// An index answered its last scan at once, so the next one begins with a brief step.
-    var expectsLookups = false
-    /// WATCH requests that wait or have waited, by their streams, each with its next step.
-    var watches: [UInt32: (watch: WatchState, request: Request)] = [:]
-    /// GETs that were decoded and not passed on yet.
-    @exclusivity(unchecked) var gathered = GetBatch.Gathered()
-    /// Requests that the worker does not have yet.
-    var queue = RequestQueue()
-    /// Requests that the worker is to answer: the short ones, and those that may take long.
-    @exclusivity(unchecked) var shortLane = FairLane<LoopWorker.Item>()
-    @exclusivity(unchecked) var longLane = FairLane<LoopWorker.Item>()
-    /// The worker's turn in which one was answered last.
-    var lastTurn = 0
+    @exclusivity(unchecked) private var memory: MemoryAccount
     /// Streams whose answers are no longer wanted.
-    @exclusivity(unchecked) var cancelled: Set<UInt32> = []
-    /// What the requests under way occupy, and how much of it is counted among the bytes that all connections hold.
-    @exclusivity(unchecked) var requestBytes = RequestBytes()
-    @exclusivity(unchecked) var reservedBytes = 0
-    /// Frames that wait to be written.
-    @exclusivity(unchecked) var out = ByteWriter()
-    /// Frames that wait for the disclosure log.
-    @exclusivity(unchecked) var held = HeldAnswers()
-    /// Bytes of the largest frame that the client takes.
-    private(set) var frameBytesMax = Limits.frameBytes
-    private(set) var isOpen = true
-    /// Closes as soon as the system has taken what was written.
-    private var isFinishing = false
-    private var isFlushScheduled = false
-    private var traffic = Traffic()
+    @exclusivity(unchecked) private var cancelled: Set<UInt32> = []
+    /// The scans in flight, by stream.
+    @exclusivity(unchecked) private(set) var scans: [UInt32: ScanState] = [:]
+    @exclusivity(unchecked) private(set) var isOpen: Bool = true
+    @exclusivity(unchecked) var lanes: LoopWorker.Lanes = LoopWorker.Lanes()
+    /// An index answered the last scan at once, so the next one begins with a brief step.
+    var expectsLookups: Bool = false
+    /// Requests that the worker does not have yet.
+    private var queue: RequestQueue = RequestQueue()
+    /// The connection closes as soon as the system has taken what was written.
+    private var isFinishing: Bool = false
+    private var isFlushScheduled: Bool = false
+    private var traffic: Traffic = Traffic()
     /// Bytes that may wait to be written.
-    private(set) var outgoingBytesMax: Int
+    private var outgoingBytesMax: Int
 
     init(worker: LoopWorker, socket: TLSSocket, remote: SocketAddress?, trust: PeerTrust) {
-        self.worker = worker
-        self.socket = socket
-        self.remote = remote.map { "\($0.ipAddress ?? "?"):\($0.port ?? 0)" } ?? "?"
-        self.trust = trust
-        let settings = worker.settings
+        (self.worker, self.socket, loop, reader) = (worker, socket, worker.loop, RequestReader(worker: worker))
+        let address: String = remote.map { "\($0.ipAddress ?? "?"):\($0.port ?? 0)" } ?? "?"
+        identity = ClientIdentity(remote: address, trust: trust, loop: loop)
+        let settings: QuerySettings = loop.settings
+        memory = MemoryAccount(occupancy: loop.occupancy, requestBytesMax: settings.requestBytesMax)
         outgoingBytesMax = settings.outgoingBytesMax
         patience = Patience(
-            milliseconds: settings.patienceMilliseconds, stallMilliseconds: settings.stallMilliseconds, now: settings.clock())
+            milliseconds: settings.patienceMilliseconds, stallMilliseconds: settings.stallMilliseconds,
+            now: settings.clock())
     }
-
-    /// The certificate's name as auditors read it.
-    private(set) var principalText = "?"
 
     // MARK: The socket
 
     func closed() {
         guard isOpen else { return }
-        isOpen = false
-        scans = [:]
-        for stream in Array(watches.keys) { watchEnded(on: stream) }
-        gathered = GetBatch.Gathered()
+        (isOpen, scans) = (false, [:])
         queue.removeAll()
-        inbound = []
-        held = HeldAnswers()
-        giveEverythingBack()
-        worker.occupancy.handlesEnded(presented?.count ?? 0)
-        presented = nil
-        if hasPlace { worker.occupancy.leave(principalText) }
+        reader.close()
+        outbox.close()
+        memory.close()
+        identity.close()
         state.closed()
         worker.remove(self)
         traffic.ended(atBytes: socket.encryptedBytes)
     }
 
     func handshakeCompleted() {
-        guard socket.hasProtocol, let der = socket.peerCertificate, let peer = TLSPeer(certificate: der) else { return close() }
-        certificate = peer.name
-        principalText = "\(peer.name.role)/\(peer.name.agency)/\(peer.name.system)"
-        (certificateBegan, certificateEndsAt) = (peer.notBefore, peer.notAfter)
-        guard peer.name.cluster.utf8.elementsEqual(worker.settings.clusterName.utf8), peer.name.role != "node" else {
-            worker.audit(.unauthenticated(certificate: peer.name.description, remote: remote))
-            return fatal(WireError(.unauthenticated))
+        guard socket.hasProtocol, let der = socket.peerCertificate, let peer = TLSPeer(certificate: der) else {
+            return close()
         }
-        worker.certificateEnds.note(peer, der: der)
-        guard let number = worker.occupancy.enter(principalText) else {
-            return fatal(WireError(.throttled, retryAfterMilliseconds: 1_000))
-        }
-        hasPlace = true
-        outgoingBytesMax = worker.settings.outgoingBytesMax(ofConnection: number)
+        guard identity.accept(peer) else { return refuseCertificate(WireError(.unauthenticated)) }
+        loop.certificateEnds.note(peer, der: der)
+        guard let number = memory.enter(as: identity.principalText) else { return fatal(Self.overQuota) }
+        outbox.delegate = self
+        outgoingBytesMax = loop.settings.outgoingBytesMax(ofConnection: number)
         socket.limitBacklog(toBytes: outgoingBytesMax)
-        checkCertificateAtStart(worker.settings.wallClock())
+        // TLS checks no certificate when it resumes a session.
+        let now: Int64 = loop.settings.wallClock()
+        checkCertificate(at: now)
+        guard isOpen, socket.hasOutlivedItsChain(atSeconds: now / 1_000) else { return }
+        refuseCertificate(WireError(.unauthenticated, detail: PeerTrust.endedText))
     }
 
+    private static let overQuota: WireError = WireError(.throttled, retryAfterMilliseconds: 1_000)
+
     func writabilityChanged() {
-        guard socket.isWritable else { return patience.paused(now: worker.settings.clock()) }
-        patience.resumed(now: worker.settings.clock())
+        guard socket.isWritable else { return patience.paused(now: loop.settings.clock()) }
+        patience.resumed(now: loop.settings.clock())
         giveToWorker()
     }
 
-    // MARK: Frames in
-
     func received(_ bytes: RawSpan) {
-        if inbound.isEmpty {
-            let used = takeFrames(bytes)
-            if isOpen, used < bytes.byteCount { bytes.extracting(used...).withUnsafeBytes { inbound.append(contentsOf: $0) } }
-        } else {
-            var all = inbound
-            inbound = []
-            bytes.withUnsafeBytes { all.append(contentsOf: $0) }
-            let used = takeFrames(all.span.bytes)
-            all.removeSubrange(..<used)
-            if isOpen, !all.isEmpty || all.capacity <= Limits.receivedBytesFree { inbound = all }
-        }
-        hold()
+        let tookFrames: Bool = reader.read(bytes, of: self)
+        patience.received(tookFrames: tookFrames, isBetweenFrames: reader.pendingBytes == 0, now: loop.settings.clock())
+        // The start of a frame is worth nothing without the rest, so the connection ends.
+        if !memory.setInbound(bytes: reader.pendingBytes) { fatal(Self.overQuota) }
         flushOutgoing()
     }
 
-    /// Takes every whole frame. Returns their bytes.
-    private func takeFrames(_ bytes: RawSpan) -> Int {
-        while isOpen {
-            do throws(FrameError) {
-                guard let frame = try splitter.next(in: bytes) else { break }
-                take(frame.header, ByteReader(bytes.extracting(frame.body)))
-            } catch { misbehaved(state.failed(error.code)) }
-        }
-        guard isOpen else { return bytes.byteCount }
-        submitGathered()
-        let used = splitter.offset
-        splitter.discardedConsumedBytes()
-        patience.received(tookFrames: used > 0, isBetweenFrames: used == bytes.byteCount, now: worker.settings.clock())
-        return used
-    }
+    // MARK: Requests
 
-    private func take(_ header: FrameHeader, _ body: consuming ByteReader) {
+    var features: UInt64 { state.features }
+    var acceptsRequests: Bool { state.phase == .open }
+
+    /// Returns the frame's opcode if its body is to be decoded. Otherwise the frame is ignored or refused.
+    @inline(__always)
+    func accept(_ header: FrameHeader) -> Opcode? {
         switch state.receive(header) {
-        case .ignore: return
+        case .ignore: break
         case let .refuse(error):
-            if let operation = header.opcode.flatMap(RequestMetrics.Operation.init) { worker.requests.refused(operation, error.code) }
-            write(error, on: header.stream)
+            if let operation = header.opcode.flatMap(RequestMetrics.Operation.init) {
+                loop.requestMetrics.refused(operation, error.code)
+            }
+            loop.gate.append(error, on: header.stream, to: outbox)
         case let .fatal(error): misbehaved(error)
         case let .accept(opcode):
-            guard admit(header, opcode) else { return fail(header.stream, WireError(.throttled, retryAfterMilliseconds: 50)) }
-            if let context = RequestContext(of: opcode, in: body) { requestContexts[header.stream] = context }
-            do throws(DecodingError) { try take(opcode, header.stream, flags: header.flags, &body) } catch {
-                if opcode == .hello || opcode == .ping { return misbehaved(state.failed(.badBody)) }
-                if state.isUnderWay(header.stream) { fail(header.stream, WireError(.badBody)) }
-            }
+            if memory.admit(header, opcode) { return opcode }
+            fail(header.stream, WireError(.throttled, retryAfterMilliseconds: 50))
         }
+        return nil
     }
 
-    func greet(_ hello: Hello) {
-        guard case .accept = state.greet(hello) else { return misbehaved(WireError(.unsupportedVersion)) }
-        splitter.frameBytesMax = state.frameBytesMax
-        frameBytesMax = min(Limits.frameBytes, max(Int(hello.frameBytes), Limits.greetingFrameBytes))
-        let settings = worker.settings
-        write(
-            Welcome(
-                features: state.features, handles: UInt32(handlesMax), node: settings.node, nodeVersion: settings.version,
-                clusterName: settings.clusterName, clusterID: settings.clusterID, time: WallClock.now(), queryNodes: worker.queryNodes),
-            on: 0)
+    /// Answers HELLO. Returns the bytes of the largest frame that may follow; nil if the client is refused.
+    func greet(_ hello: Hello) -> Int? {
+        guard case .accept = state.greet(hello) else {
+            misbehaved(WireError(.unsupportedVersion))
+            return nil
+        }
+        outbox.frameBytesMax = min(Limits.frameBytes, max(Int(hello.frameBytes), Limits.greetingFrameBytes))
+        let settings: QuerySettings = loop.settings
+        let welcome = Welcome(
+            features: state.features, handles: UInt32(identity.handlesMax), node: settings.node,
+            nodeVersion: settings.version, clusterName: settings.clusterName, clusterID: settings.clusterID,
+            time: WallClock.now(), queryNodes: loop.queryNodes)
+        announce(.welcome(welcome))
+        return state.frameBytesMax
     }
 
-    // MARK: Frames out
+    /// Returns a handle for the certificate's principal; nil if the connection has all that it may.
+    func bind(_ principal: PrincipalID, isConfirmed: Bool) -> UInt32? {
+        identity.bind(principal, isConfirmed: isConfirmed) { state.giveHandle() }
+    }
 
-    func isUnderWay(_ stream: UInt32) -> Bool { state.isUnderWay(stream) }
+    /// Returns who asks by the handle. If it is unknown, the request is refused.
+    func caller(_ handle: UInt32, on stream: UInt32) -> Caller? {
+        if let caller = identity.caller(handle) { return caller }
+        fail(stream, WireError(.unknownHandle))
+        return nil
+    }
 
-    /// The last frame of the stream's answer stands in `out`.
+    func submit(_ handle: UInt32, _ stream: UInt32, _ body: Request.Body) {
+        if let caller = caller(handle, on: stream) { submit(Request(stream: stream, caller: caller, body: body)) }
+    }
+
+    /// Whether so many bytes wait to be written that no more answers are made.
+    var isFull: Bool { !socket.isWritable || outbox.readyBytes &+ outbox.heldBytes >= outgoingBytesMax || !isOpen }
+
+    func submit(_ request: Request) {
+        if !request.isLong, queue.isWithoutShort, !isFull { return worker.submit(request, from: self) }
+        queue.add(request)
+        giveToWorker()
+    }
+
+    private func giveToWorker() {
+        guard isOpen, !queue.isEmpty else { return }
+        while !isFull, let request = queue.next() { worker.submit(request, from: self) }
+    }
+
+    /// The worker is done with this request, or with a step of it.
+    func done(_ request: Request) { queue.done(request) }
+
+    /// The worker found the connection full.
+    func putBack(_ request: Request) { if isOpen { queue.putBack(request) } }
+
+    func beginScan(_ message: Scan, on stream: UInt32, isDownload: Bool) {
+        guard let caller = caller(message.preamble.handle, on: stream) else { return }
+        scans[stream] = ScanState(message: message, caller: caller, isDownload: isDownload)
+        let body: Request.Body = expectsLookups && message.mayBeLookup ? .lookup(message) : .scan(message)
+        submit(Request(stream: stream, caller: caller, body: body))
+    }
+
+    /// Asks for the scan's next batch if there is credit.
+    func continueScan(_ stream: UInt32, granting batches: UInt16 = 0) {
+        guard let scan = scans[stream] else { return }
+        if let step = scan.nextStep(granting: batches, on: stream) { return submit(step) }
+        if !scan.isStepping, state.phase == .draining { fail(stream, WireError(state.drainReason)) }
+    }
+
+    /// Ends a scan that waits for credit or a waiting WATCH now, and any other request when its turn comes.
+    func cancel(_ stream: UInt32) {
+        let isWaiting: Bool = scans[stream]?.isStepping == false || worker.watches.isWaiting(stream, of: self)
+        if isWaiting { fail(stream, WireError(.cancelled)) } else { cancelled.insert(stream) }
+    }
+
+    func isCancelled(_ stream: UInt32) -> Bool { !cancelled.isEmpty && cancelled.contains(stream) }
+    func isInFlight(_ stream: UInt32) -> Bool { isOpen && state.isUnderWay(stream) }
+
+    // MARK: Answers
+
+    /// Ends a request whose last frame is in the outbox.
     func answered(_ stream: UInt32) {
         if !scans.isEmpty { scans[stream] = nil }
         if !cancelled.isEmpty { cancelled.remove(stream) }
-        if !requestContexts.isEmpty { requestContexts[stream] = nil }
-        let request = requestBytes.remove(stream)
-        if !request.isGet { ended(request, on: stream) }
-        if reservedBytes > 0 { giveBackReserved() }
+        identity.removeContext(on: stream)
+        let request: RequestBytes.Charge = memory.remove(stream)
+        if !request.isGet { ended(request.operation, on: stream) }
         state.answered(stream)
         if state.isDrained { finish() }
     }
 
-    func reply(_ message: some WireMessage, on stream: UInt32) {
-        guard isOpen, state.isUnderWay(stream) else { return }
-        do throws(FrameError) { try out.writeFrame(message, stream: stream, max: frameBytesMax) } catch { return fail(stream, WireError(.tooLarge)) }
+    @inline(never)
+    private func ended(_ operation: RequestMetrics.Operation, on stream: UInt32) {
+        if operation == .watch { worker.watches.end(stream, of: self) }
+        loop.requestMetrics.answered(operation)
+        loop.requestMetrics.took(nanoseconds: memory.requests.nanoseconds(since: stream), operation)
+    }
+
+    func reply(_ message: ControlMessage, on stream: UInt32) {
+        guard isInFlight(stream) else { return }
+        do throws(FrameError) { try outbox.append(message, on: stream, max: outbox.frameBytesMax) } catch {
+            return fail(stream, WireError(.tooLarge))
+        }
         answered(stream)
     }
 
-    /// Another request than a GET.
-    private func ended(_ request: RequestBytes.Charge, on stream: UInt32) {
-        if request.isLargeWrite { worker.occupancy.largeWritesWent(1) }
-        if request.operation == .watch { watchEnded(on: stream) }
-        worker.requests.answered(request.operation)
-        worker.requests.took(nanoseconds: requestBytes.nanoseconds(since: stream), request.operation)
-    }
-
-    /// - Parameter ticket: of lines of the disclosure log that must be durable before the error leaves.
-    func fail(_ stream: UInt32, _ error: WireError, after ticket: UInt64 = 0) {
-        guard isOpen, state.isUnderWay(stream) else { return }
-        worker.requests.failed(requestBytes.operation(of: stream), .init(error.code))
-        let start = out.count
-        write(error, on: stream)
-        // It must not pass batches that are held.
-        worker.hold(from: start, of: self, until: max(ticket, scans[stream]?.receipt.ticket ?? 0))
+    func fail(_ stream: UInt32, _ error: WireError) {
+        guard isInFlight(stream) else { return }
+        loop.requestMetrics.failed(memory.requests.operation(of: stream), .init(error.code))
+        loop.gate.append(error, on: stream, to: outbox)
         answered(stream)
     }
 
-    func write(_ message: some WireMessage, on stream: UInt32) {
-        // What is written here is small, whatever the client takes.
-        try? out.writeFrame(message, stream: stream)
+    /// Sends a message about the connection itself. It is small, whatever the client accepts.
+    func announce(_ message: ControlMessage) { try? outbox.append(message, on: 0) }
+
+    func attribution(of stream: UInt32, handle: UInt32?) -> Attribution {
+        identity.attribution(of: stream, handle: handle)
     }
 
-    /// Writes what waits, in one piece; then there may be room for more.
+    func heldFramesReleased() {
+        flushOutgoing()
+        if state.isDrained { finish() }
+    }
+
+    func heldFramesLost() { flushOutgoingAndClose() }
+
+    /// Writes the ready frames in one piece. More requests may then go to the worker.
     func flushOutgoing() {
         writeOutgoing()
         giveToWorker()
     }
 
-    /// Held frames have come to `out`.
-    func sendReleased() {
-        guard isOpen else { return }
-        flushOutgoing()
-        if state.isDrained { finish() }
-    }
-
-    private func writeOutgoing() {
-        guard !out.bytes.isEmpty else { return }
-        // Taken out first: the socket may call back.
-        var bytes: [UInt8] = []
-        swap(&bytes, &out.bytes)
-        bytes.withUnsafeBytes { socket.send($0) }
-        guard out.bytes.isEmpty, bytes.capacity <= 1 << 20 else { return }
-        bytes.removeAll(keepingCapacity: true)
-        swap(&bytes, &out.bytes)
-    }
+    private func writeOutgoing() { outbox.send { socket.send($0) } }
 
     /// Writes what waits at the end of this turn of the loop, with whatever else comes until then.
     func flushSoon() {
         guard !isFlushScheduled, isOpen else { return }
         isFlushScheduled = true
-        worker.eventLoop.assumeIsolated().execute { [self] in
+        loop.eventLoop.assumeIsolated().execute { [self] in
             isFlushScheduled = false
             flushOutgoing()
         }
@@ -274,68 +264,97 @@ final class ClientConnection: TLSSocketDelegate {
 
     // MARK: Ends
 
-    /// The client broke the protocol: it is told why, and the connection ends. Others are not concerned.
+    /// Closes a connection that has broken the protocol, and tells it why.
+    func violated(_ code: ErrorCode) { misbehaved(state.failed(code)) }
+
     private func misbehaved(_ error: WireError) {
-        worker.audit(.misbehaved(certificate: certificate?.description ?? "?", code: error.number, remote: remote))
+        loop.audit(
+            .misbehaved(
+                certificate: identity.certificate?.description ?? "?", code: error.number, remote: identity.remote))
         fatal(error)
     }
 
-    func fatal(_ error: WireError) {
+    /// Closes a connection whose certificate is not accepted, or no longer.
+    func refuseCertificate(_ error: WireError) {
+        guard isOpen else { return }
+        loop.audit(identity.refusal(of: nil))
+        fatal(error)
+    }
+
+    private func checkCertificate(at wallMilliseconds: Int64) {
+        if isOpen, let error = identity.expiry(of: socket.peerCertificate, at: wallMilliseconds) {
+            refuseCertificate(error)
+        }
+    }
+
+    private func fatal(_ error: WireError) {
         guard isOpen else { return }
         state.closed()
-        write(error, on: 0)
+        loop.gate.append(error, on: 0, to: outbox)
         flushOutgoingAndClose()
     }
 
-    func flushOutgoingAndClose() {
+    private func flushOutgoingAndClose() {
         flushOutgoing()
         close()
     }
 
     func close() { socket.close() }
 
-    /// Takes no new requests; closes when those under way are answered, and their answers delivered. A scan without credit ends
-    /// at once: its client goes on elsewhere, and may never grant more here.
+    /// Takes no new requests; closes when those in flight are answered, and their answers delivered. A scan without
+    /// credit ends at once: its client goes on elsewhere, and may never grant more here.
     func drain(_ reason: ErrorCode) {
         guard state.phase != .awaitingHello else { return close() }
         guard state.drain(reason) else { return }
-        write(GoAway(reason: reason), on: 0)
-        for (stream, scan) in scans where !scan.isStepping && scan.credit == 0 { fail(stream, WireError(reason)) }
-        endWaits()
+        announce(.goAway(GoAway(reason: reason)))
+        for (stream, scan) in scans where !scan.isStepping { fail(stream, WireError(reason)) }
+        worker.watches.wakeAll(of: self)
         flushOutgoing()
         if state.isDrained { finish() }
     }
 
-    /// Everything is answered. Closes once the system has taken all that was written, since a TLS connection that is closed has
-    /// only half a second left for what still waits. Whoever drains it bounds how long that may take.
+    /// Everything is answered. Closes once the system has taken all that was written, since a TLS connection that is
+    /// closed has only half a second left for what still waits. Whoever drains it bounds how long that may take.
     private func finish() {
-        guard isOpen, !isFinishing, held.isEmpty else { return }
+        guard isOpen, !isFinishing, outbox.heldBytes == 0 else { return }
         isFinishing = true
-        patience.paused(now: worker.settings.clock())
+        patience.paused(now: loop.settings.clock())
         writeOutgoing()
         socket.whenSent { [self] in flushOutgoingAndClose() }
     }
 
-    func checkPatience(_ now: MonotonicTime, wallMilliseconds: Int64) {
+    /// Applies the timeouts and expiries, once a second.
+    func sweep(_ now: MonotonicTime, wallMilliseconds: Int64) {
         let isOver = patience.isOver(
-            isGreeted: state.phase != .awaitingHello, receivedBytes: inbound.count, outgoingBytes: outgoingBytes, now: now)
-        if isOver { return misbehaved(state.failed(.tooSlow)) }
-        endIfExpiredOrUntrusted(wallMilliseconds)
-        dropEndedHandles(now: wallMilliseconds)
+            isGreeted: state.phase != .awaitingHello, receivedBytes: reader.pendingBytes, outgoingBytes: outgoingBytes,
+            now: now)
+        if isOver { return violated(.tooSlow) }
+        checkCertificate(at: wallMilliseconds)
+        identity.dropEndedHandles(now: wallMilliseconds)
         // The client goes on with another connection, and so with other keys.
-        if isOpen, state.phase == .open, socket.encryptedBytes > worker.settings.tlsKeyBytesMax { drain(.goingAway) }
+        if isOpen, state.phase == .open, socket.encryptedBytes > loop.settings.tlsKeyBytesMax { drain(.goingAway) }
         if isOpen, outgoingBytes == 0, traffic.hasFallenIdle(atBytes: socket.encryptedBytes) { shrink() }
     }
 
-    // MARK: Figures
+    /// Frees the buffers of an idle connection.
+    private func shrink() {
+        reader.shrink()
+        outbox.shrink()
+        identity.shrink()
+        lanes.shrink()
+        if queue.isEmpty { queue.removeAll() }
+        guard state.requestsInFlight == 0 else { return }
+        memory.shrink()
+        (scans, cancelled) = ([:], [])
+    }
 
     /// Bytes of answers that wait, here and in the channel.
-    private var outgoingBytes: Int { out.count + socket.backlogBytes }
+    private var outgoingBytes: Int { outbox.readyBytes + socket.backlogBytes }
 
     var load: QueryLoad {
         QueryLoad(
             connections: 1, requestsUnderWay: state.requestsInFlight, scans: scans.count, requestsKeptBack: queue.count,
-            receivedBytes: inbound.count, heldBytes: heldBytes + reservedBytes,
-            outgoingBytes: outgoingBytes + held.bytes, paused: socket.isWritable ? 0 : 1)
+            receivedBytes: reader.pendingBytes, heldBytes: memory.countedBytes,
+            outgoingBytes: outgoingBytes + outbox.heldBytes, paused: socket.isWritable ? 0 : 1)
     }
 }

@@ -3,8 +3,9 @@ import Core
 import Cryptography
 import Wire
 
-/// The handles of one connection for what was presented with BIND: signed tokens, and `anonymous`. Whom each stands for is found anew for every
-/// policy index, so that what was withdrawn ends with the first snapshot that has it. Owned by the connection's event loop.
+/// The handles of one connection for what was presented with BIND: signed tokens, and `anonymous`. Whom each stands for
+/// is found anew for every policy index, so that what was withdrawn ends with the first snapshot that has it. Owned by
+/// the connection's event loop.
 ///
 /// A handle takes some 80 bytes, and more if its token says for whom and why it asks. What tokens of one system have in
 /// common is there once.
@@ -16,13 +17,13 @@ final class PresentedHandles {
         case anonymous(by: PrincipalID)
     }
 
-    /// Who asks by handles of one ground.
+    /// The caller that all handles of one ground stand for.
     final class Party {
         let ground: Ground
         let principal: PrincipalID
         /// `role/agency/system`.
         let name: String
-        /// The policy by which it was looked at last, and whether the ground held.
+        /// The policy by which the party was last checked, and whether the ground held.
         fileprivate var policyIndex: LogIndex
         fileprivate var holds = true
         /// The issuer is as it was when the tokens were judged.
@@ -44,7 +45,7 @@ final class PresentedHandles {
         let issuer: UInt64
     }
 
-    /// Half of a token's SHA-256: who looks for another token with the same one tries 2^128.
+    /// Half of a token's SHA-256: a second token with the same key takes 2^128 tries.
     struct TokenKey: Hashable {
         private let high: UInt64
         private let low: UInt64
@@ -59,13 +60,13 @@ final class PresentedHandles {
     }
 
     private var handles: [UInt32: Handle] = [:]
-    /// What the tokens of some of them say of every request.
+    /// The contexts of the tokens that have one, by handle.
     private var contexts: [UInt32: RequestContext] = [:]
     private var tokens: [TokenKey: UInt32] = [:]
     private var parties: [PartyKey: Party] = [:]
-    /// Behind those of certificates. No number is given twice.
+    /// The next handle, after those of certificates. No number is given twice.
     private var next = UInt32(Limits.handlesPerConnection) + 1
-    /// When the first of them ends, or earlier.
+    /// When the first handle expires, or earlier.
     private var firstEnd = Int64.max
 
     var count: Int { handles.count }
@@ -79,7 +80,7 @@ final class PresentedHandles {
     }
 
     /// - Parameters:
-    ///   - name: of the principal; `role/agency/system`.
+    ///   - name: the principal's `role/agency/system`.
     ///   - context: what the token says of every request.
     ///   - policyIndex: by which the ground was found to hold.
     ///   - issuer: `Catalogue.version(of:)`; 0 without a token.
@@ -134,11 +135,11 @@ final class PresentedHandles {
             if case let .token(bearer) = party.ground, catalogue.version(of: bearer.issuer) != party.issuer {
                 party.isCurrent = false
             }
-            // The token may stand for another system by now: who binds anew is that one.
+            // The token may stand for another system by now: a new BIND gets that one.
             (party.policyIndex, party.holds) = (policyIndex, principal == party.principal)
         }
         guard party.holds else { return .refused(party) }
-        // Its other rules may refuse the token now, or name another system: who binds it again is told.
+        // Its other rules may refuse the token now, or name another system: a new BIND finds out.
         return party.isCurrent ? .party(party) : .unknown
     }
 
@@ -149,7 +150,7 @@ final class PresentedHandles {
         }
     }
 
-    /// Forgets the token's handle, which `party` does not know any longer. Whether there was one.
+    /// Forgets the token's handle, which `party` does not know any longer. Returns whether there was one.
     func drop(_ token: TokenKey) -> Bool {
         guard let number = tokens.removeValue(forKey: token), let handle = handles.removeValue(forKey: number) else {
             return false
@@ -162,7 +163,7 @@ final class PresentedHandles {
         return true
     }
 
-    /// Forgets the handles that have ended. How many they were.
+    /// Forgets the handles that have expired. Returns their number.
     func dropEnded(now: Int64) -> Int {
         guard firstEnd <= now else { return 0 }
         let before = handles.count

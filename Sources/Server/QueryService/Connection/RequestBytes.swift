@@ -4,10 +4,10 @@ import Wire
 
 /// What a connection's requests are and occupy until they are answered, by their streams. A pure value.
 ///
-/// A request costs no allocation: there is room for every stream up to the largest that the client has used.
+/// A request costs no allocation: there is a slot for every stream up to the largest that the client has used.
 struct RequestBytes {
-    /// What is kept of a request: its bytes in the lowest 25 bits, which a frame and its surroundings fit, its operation in
-    /// the next ones, and in the highest whether it is a large write.
+    /// What is kept of a request: its bytes in the lowest 25 bits, which a frame and its surroundings fit, its
+    /// operation in the next ones, and in the highest whether it is a large write.
     struct Charge {
         fileprivate var bits: UInt32 = 0
         var bytes: Int { Int(bits & 0x1FF_FFFF) }
@@ -15,15 +15,16 @@ struct RequestBytes {
             RequestMetrics.Operation(rawValue: UInt8(truncatingIfNeeded: bits >> 25 & 0x3F)) ?? .get
         }
         var isLargeWrite: Bool { bits & RequestBytes.largeWrite != 0 }
-        /// A small GET, which costs nothing more.
+        /// Whether it is a small GET, which costs nothing more.
         var isGet: Bool { bits >> 25 == 0 }
     }
 
-    /// By stream, from 1 on; 0: nothing is counted.
+    /// The charges by stream, from 1 on; 0 where nothing is counted.
     private var charges: [UInt32] = []
-    /// When requests came, by stream from 1 on, in microseconds that begin anew after 71 minutes. GETs have no time of their own.
+    /// When requests came, by stream from 1 on, in microseconds that begin anew after 71 minutes. GETs have no time of
+    /// their own.
     private var times: [UInt32] = []
-    /// Bytes of all of them.
+    /// Bytes of all requests.
     private(set) var sum = 0
 
     fileprivate static let largeWrite: UInt32 = 1 << 31
@@ -36,17 +37,17 @@ struct RequestBytes {
 
     /// Counts a request. `stream` has none that is counted.
     mutating func add(_ bytes: Int, _ operation: RequestMetrics.Operation, isLargeWrite: Bool, on stream: UInt32) {
-        let place = Int(stream) - 1
-        if place >= charges.count { Self.makeRoom(for: place, in: &charges) }
-        charges[place] = UInt32(bytes) | UInt32(operation.rawValue) << 25 | (isLargeWrite ? Self.largeWrite : 0)
+        let index = Int(stream) - 1
+        if index >= charges.count { Self.grow(for: index, in: &charges) }
+        charges[index] = UInt32(bytes) | UInt32(operation.rawValue) << 25 | (isLargeWrite ? Self.largeWrite : 0)
         sum += bytes
         guard operation != .get else { return }
-        if place >= times.count { Self.makeRoom(for: place, in: &times) }
-        times[place] = Self.microseconds(.now())
+        if index >= times.count { Self.grow(for: index, in: &times) }
+        times[index] = Self.microseconds(.now())
     }
 
-    private static func makeRoom(for place: Int, in list: inout [UInt32]) {
-        let count = max(64, place.nextPowerOfTwo)
+    private static func grow(for index: Int, in list: inout [UInt32]) {
+        let count = max(64, index.nextPowerOfTwo)
         list.append(contentsOf: repeatElement(0, count: count - list.count))
     }
 
@@ -54,29 +55,29 @@ struct RequestBytes {
         UInt32(truncatingIfNeeded: time.nanoseconds / 1_000)
     }
 
-    /// The stream's request is answered.
+    /// Stops counting a request that is answered.
     mutating func remove(_ stream: UInt32) -> Charge {
-        let place = Int(stream) - 1
-        guard place < charges.count else { return Charge() }
-        let charge = Charge(bits: charges[place])
-        charges[place] = 0
+        let index = Int(stream) - 1
+        guard index < charges.count else { return Charge() }
+        let charge = Charge(bits: charges[index])
+        charges[index] = 0
         sum -= charge.bytes
         return charge
     }
 
     /// What is asked on the stream.
     func operation(of stream: UInt32) -> RequestMetrics.Operation {
-        let place = Int(stream) - 1
-        return (place < charges.count ? Charge(bits: charges[place]) : Charge()).operation
+        let index = Int(stream) - 1
+        return (index < charges.count ? Charge(bits: charges[index]) : Charge()).operation
     }
 
     /// Nanoseconds since the stream's last request came that is no GET.
     func nanoseconds(since stream: UInt32) -> UInt64 {
-        let place = Int(stream) - 1
-        return place < times.count ? UInt64(Self.microseconds(.now()) &- times[place]) * 1_000 : 0
+        let index = Int(stream) - 1
+        return index < times.count ? UInt64(Self.microseconds(.now()) &- times[index]) * 1_000 : 0
     }
 
-    /// Large writes among them.
+    /// The number of large writes in flight.
     var largeWrites: Int { charges.count { $0 & Self.largeWrite != 0 } }
 }
 

@@ -1,97 +1,113 @@
 import Access
 import Catalogue
 import Core
+import Gate
 import Records
 import Store
 import Wire
 
-/// COUNT, step by step: by the entries of an index where they decide it, otherwise by records in key order.
-extension Answering {
-    /// - Parameter receipt: of a count that begins again.
-    func count(_ message: Count, receipt: Receipt = Receipt(), _ view: borrowing ReadView, _ plans: inout PlanCache) {
-        guard let plan = plan(message.preamble.dataset, for: .count, view, &plans),
-            let position = position(message.token, of: message.paging, plan, view)
-        else { return }
+/// A count between two of its steps. Only the whole, or what a stretch of time was enough for, is answered: the result
+/// of a step of so and so many records would tell how many of them are hidden.
+struct CountState {
+    let message: Count
+    /// The total so far; nil before the first step.
+    fileprivate var tally: Tally?
+    fileprivate var position: ReadView.Start
+    /// The rights that the total was counted under, and when a term or a pause ends them.
+    let policyIndex: LogIndex
+    let validUntil: LogTime?
+    let began: MonotonicTime
+    /// The basis of the oldest snapshot so far; nil before the first.
+    fileprivate var basis: Basis?
+    fileprivate var permit: CountPermit?
+    /// While it counts entries: how far it is, and the snapshot that it keeps.
+    fileprivate var entries: (count: EntryCount, view: KeptViews.Slot)?
+    fileprivate var progress = SearchProgress()
+}
+
+/// Answers COUNT step by step: by the entries of an index where they decide it, otherwise by records in key order.
+struct CountHandler {
+    let exchange: Exchange
+
+    /// - Parameter permit: the earlier permit of a count that begins again.
+    func begin(_ message: Count, permit: CountPermit? = nil, _ view: borrowing ReadView) throws(ReadRefusal) {
+        guard let plan = exchange.plan(message.preamble.dataset, for: .count, view) else { return }
         let state = CountState(
-            message: message, position: position, policyIndex: view.state.policyIndex, validUntil: plan.validUntil,
-            began: MonotonicTime.now(), receipt: receipt)
-        stepCount(state, view, &plans)
+            message: message, position: try message.paging.start(of: message.token, plan, view),
+            policyIndex: view.state.policyIndex, validUntil: plan.validUntil, began: MonotonicTime.now(), permit: permit
+        )
+        try step(state, view)
     }
 
-    func stepCount(_ state: CountState, _ view: borrowing ReadView, _ plans: inout PlanCache) {
+    func step(_ state: CountState, _ view: borrowing ReadView) throws(ReadRefusal) {
         var state = state
         let message = state.message
         // A total of two policies would be nobody's.
         let time = view.state.time
         guard state.policyIndex == view.state.policyIndex, state.validUntil.map({ time < $0 }) ?? true else {
             state.entries?.view.release()
-            return count(message, receipt: state.receipt, view, &plans)
+            return try begin(message, permit: state.permit, view)
         }
-        guard let plan = plan(message.preamble.dataset, for: .count, view, &plans),
-            let question = question(message.paging, plan, view, &plans)
+        guard
+            let step = QueryStep(
+                .count, on: message.preamble.dataset, message.selection, group: message.group, exchange, view)
         else { return }
-        if state.receipt.id == 0, let personal = plan.personal, personal.isAsked(by: message.selection, question) {
-            guard let read = beginLogged(.count, plan, personal, asked: question.fields, view),
-                ask(message.paging, question, in: read)
-            else { return }
-            state.receipt = receipt(of: read)
-        }
-        guard var search = search(question, plan, state.progress, view) else { return }
+        let plan: AccessPlan = step.plan
+        let permit: CountPermit = try exchange.gate.admit(message, step.query, after: state.permit, through: plan, view)
+        state.permit = permit
+        var search: QueryPlan = try step.search(state.progress, view)
+        let result: (tally: Tally, next: ReadView.Start?)?
+        do throws(StoreError) { result = try count(&state, by: &search, step, view) } catch { throw .store(error) }
+        guard let result else { return exchange.submit(.countStep(state), mustBeNewest: exchange.basis.isNewest) }
+        if message.token.isEmpty { plan.counts.requests += 1 }
+        let info: ReplyInfo = exchange.info(view, plan.schema.version, with: state.basis)
+        try exchange.gate.send(result.tally, permit: permit, next: result.next, info: info, through: plan, view)
+        exchange.finish()
+    }
+
+    /// Returns the total to answer, and where it goes on unless it is complete. Returns nil if another step follows.
+    private func count(
+        _ state: inout CountState, by search: inout QueryPlan, _ step: QueryStep, _ view: borrowing ReadView
+    ) throws(StoreError) -> (tally: Tally, next: ReadView.Start?)? {
+        let message: Count = state.message
         let began = MonotonicTime.now()
         let isFirstStep = state.tally == nil
-        // Room for the header, the info and a token.
-        let room = connection.frameBytesMax - Limits.pageTokenBytes - 128
-        var tally = state.tally ?? Tally(groupedBy: question.group.flatMap { plan.schema.field($0) }, bytesMax: room)
+        // The rest of the frame is for the header, the info and a token.
+        let bytesMax: Int = exchange.connection.outbox.frameBytesMax - Limits.pageTokenBytes - 128
+        var tally =
+            state.tally ?? Tally(groupedBy: step.query.group.flatMap { step.plan.schema.field($0) }, bytesMax: bytesMax)
         state.tally = tally
-        do throws(StoreError) {
-            var outcome = EntryOutcome.abandoned
-            // Entries are not in key order: they cannot go on from a key, and would all be read for a few keys.
-            if isFirstStep, message.token.isEmpty, !message.selection.hasKeys,
-                let count = try view.entryCount(&search, into: tally)
-            {
-                note(count.search, of: message.selection, plan, &state.progress, since: began, view)
-                outcome = try begin(count, &state, view)
-            } else if state.entries != nil {
-                outcome = try stepEntries(&state, plan)
-            }
-            if case .abandoned = outcome, state.entries.take() != nil { state.basis = nil }
-            state.basis = basis.older(of: state.basis)
-            switch outcome {
-            case .more: return goOn(state)
-            case let .complete(tally): return answer(tally, token: [], state, plan, view)
-            case .abandoned: state.tally = nil
-            }
-            var hasRoom = true
-            let selection = message.selection
-            let end = try view.find(
-                &search, from: ReadView.Start(state.position), keys: (selection.from, selection.to, selection.prefix),
-                examinedMax: settings.examinedInStep()
-            ) { _, record in
-                hasRoom = tally.add(record)
-                return hasRoom
-            }
-            note(search, of: selection, plan, &state.progress, since: began, view)
-            guard !end.isComplete, let last = end.lastKey else { return answer(tally, token: [], state, plan, view) }
-            (state.position, state.tally) = (hasRoom ? .after(last) : .at(last), tally)
-            if hasRoom, !isTimeOver(since: state.began, state.basis) { return goOn(state) }
-            answer(tally, token: token(state.position, of: message.paging, plan, view), state, plan, view)
-        } catch { connection.fail(stream, worker.found(error)) }
-    }
-
-    private func goOn(_ state: CountState) {
-        connection.submit(
-            Request(stream: stream, caller: request.caller, body: .countStep(state), mustBeNewest: basis.isNewest))
-    }
-
-    private func answer(
-        _ tally: Tally, token: [UInt8], _ state: CountState, _ plan: AccessPlan, _ view: borrowing ReadView
-    ) {
-        let info = info(view, plan.schema.version, with: state.basis)
-        if state.message.token.isEmpty { plan.counts.requests += 1 }
-        let groups = tally.groups.map { Counted.Group(value: $0.value, records: $0.records) }
-        let start = connection.out.beginFrame(.counted, stream: stream)
-        Counted(info: info, records: tally.records, token: token, groups: groups).encode(into: &connection.out)
-        end(frame: start, state.receipt)
+        var outcome = EntryOutcome.abandoned
+        // Entries are not in key order: they cannot go on from a key, and would all be read for a few keys.
+        if isFirstStep, message.token.isEmpty, !message.selection.hasKeys,
+            let count = try view.entryCount(&search, into: tally)
+        {
+            step.note(count.search, &state.progress, since: began, view)
+            outcome = try beginEntries(count, &state, view)
+        } else if state.entries != nil {
+            outcome = try stepEntries(&state, step)
+        }
+        if case .abandoned = outcome, state.entries.take() != nil { state.basis = nil }
+        state.basis = exchange.basis.older(of: state.basis)
+        switch outcome {
+        case .more: return nil
+        case let .complete(tally): return (tally, nil)
+        case .abandoned: state.tally = nil
+        }
+        var fits = true
+        let selection = message.selection
+        let end = try view.find(
+            &search, from: state.position, keys: (selection.from, selection.to, selection.prefix),
+            examinedMax: exchange.settings.examinedInStep()
+        ) { _, record in
+            fits = tally.add(record)
+            return fits
+        }
+        step.note(search, &state.progress, since: began, view)
+        guard !end.isComplete, let last = end.lastKey else { return (tally, nil) }
+        (state.position, state.tally) = (fits ? .after(last) : .at(last), tally)
+        if fits, !step.isTimeOver(since: state.began, state.basis) { return nil }
+        return (tally, state.position)
     }
 
     // MARK: Entries
@@ -104,40 +120,42 @@ extension Answering {
     }
 
     /// The first step reads the turn's snapshot. Only a count that needs more keeps one.
-    private func begin(
+    private func beginEntries(
         _ fresh: EntryCount, _ state: inout CountState, _ view: borrowing ReadView
     ) throws(StoreError) -> EntryOutcome {
         var count = fresh
-        switch try count.step(in: view, examinedMax: settings.examinedInStep()) {
+        switch try count.step(in: view, examinedMax: exchange.settings.examinedInStep()) {
         case .complete: return .complete(count.tally)
         case .tooManyGroups: return .abandoned
         case .more: break
         }
-        guard let place = try worker.keptViews.keep(worker.store, at: settings.clock()) else { return .abandoned }
+        guard let slot = try exchange.loop.keptViews.keep(exchange.loop.store, at: exchange.settings.clock()) else {
+            return .abandoned
+        }
         // It is newer than the turn's if a write came in between.
-        let resumed = try place.view?.withReadView { kept throws(StoreError) -> EntryCount? in
+        let resumed = try slot.view?.withReadView { kept throws(StoreError) -> EntryCount? in
             count.fits(kept) ? count : fresh.moved(to: kept)
         }
         guard let resumed = resumed ?? nil else { return .abandoned }
-        state.entries = (resumed, place)
+        state.entries = (resumed, slot)
         return .more
     }
 
-    private func stepEntries(_ state: inout CountState, _ plan: AccessPlan) throws(StoreError) -> EntryOutcome {
-        guard let (earlier, place) = state.entries else { return .abandoned }
+    private func stepEntries(_ state: inout CountState, _ step: QueryStep) throws(StoreError) -> EntryOutcome {
+        guard let (earlier, slot) = state.entries else { return .abandoned }
         var (count, outcome) = (earlier, EntryOutcome.abandoned)
         // Another plan of the same policy: a term has begun or ended.
-        if let kept = place.view, count.isBy(plan), !isTooOld(state.basis) {
+        if let kept = slot.view, count.isBy(step.plan), !step.isTooOld(state.basis) {
             let progress = try kept.withReadView { view throws(StoreError) in
-                try count.step(in: view, examinedMax: settings.examinedInStep())
+                try count.step(in: view, examinedMax: exchange.settings.examinedInStep())
             }
             if progress == .more {
-                state.entries = (count, place)
+                state.entries = (count, slot)
                 return .more
             }
             if progress == .complete { outcome = .complete(count.tally) }
         }
-        place.release()
+        slot.release()
         return outcome
     }
 }

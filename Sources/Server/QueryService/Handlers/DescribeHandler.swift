@@ -2,65 +2,76 @@ import Access
 import Catalogue
 import Core
 import Cryptography
+import Gate
 import Records
 import Store
 import Wire
 
-extension Answering {
-    /// The datasets of which the principal sees something, as it sees them. One that it sees nothing of is as if it were not there.
-    func describe(_ message: Describe, _ view: borrowing ReadView, _ plans: inout PlanCache) {
-        guard isAuthenticated(view) else { return }
+/// Answers DESCRIBE.
+struct DescribeHandler {
+    let exchange: Exchange
+
+    /// The datasets of which the principal sees something, as it sees them. One that it sees nothing of is as if it
+    /// were not there.
+    func describe(_ message: Describe, _ view: borrowing ReadView) {
+        guard exchange.isAuthenticated(view) else { return }
         if message.preamble.dataset != DatasetID(0) || !message.code.isEmpty {
             let asked =
                 message.preamble.dataset != DatasetID(0)
                 ? view.catalogue.dataset(message.preamble.dataset) : view.catalogue.dataset(code: message.code)
-            if !basis.isNewest {
-                // A schema that can be hidden again is shown behind a barrier only; so is that a dataset is not there.
-                guard let asked, isOpenToAll(asked, view, &plans) else { return again() }
-                guard isYoungEnough() else { return }
+            if !exchange.basis.isNewest {
+                // A schema that can be hidden again is shown after a barrier only; so is that a dataset is not there.
+                guard let asked, isOpenToAll(asked, view) else { return exchange.retryAfterBarrier() }
+                guard exchange.isYoungEnough() else { return }
             }
             var found: [DatasetDescription] = []
-            if let asked, let one = description(of: asked, view, &plans) { found.append(one) }
-            return connection.reply(Description(info: info(view, found.first?.schema.version ?? 0), datasets: found), on: stream)
+            if let asked, let one = description(of: asked, view) { found.append(one) }
+            return exchange.reply(
+                .description(Description(info: exchange.info(view, found.first?.schema.version ?? 0), datasets: found)))
         }
-        // Whoever asks without a name sees what is open in either state.
-        if !basis.isNewest {
-            guard principal == .anonymous else { return again() }
-            guard isYoungEnough() else { return }
+        // An anonymous caller sees what is open in either state.
+        if !exchange.basis.isNewest {
+            guard exchange.principal == .anonymous else { return exchange.retryAfterBarrier() }
+            guard exchange.isYoungEnough() else { return }
         }
         var all: [DatasetDescription] = []
         var more = false
         // As many as fit the frame, one at the least.
-        var room = connection.frameBytesMax - Limits.frameHeaderBytes - 64
+        var freeBytes = exchange.connection.outbox.frameBytesMax - Limits.frameHeaderBytes - 64
         for dataset in view.catalogue.datasets where dataset.id > message.after {
-            guard let one = description(of: dataset, view, &plans) else { continue }
-            room -= one.encodedBytes
-            guard all.count < Limits.describedDatasets, room >= 0 || all.isEmpty else {
+            guard let one = description(of: dataset, view) else { continue }
+            freeBytes -= one.encodedBytes
+            guard all.count < Limits.describedDatasets, freeBytes >= 0 || all.isEmpty else {
                 more = true
                 break
             }
             all.append(one)
         }
-        connection.reply(Description(info: info(view), datasets: all, more: more), on: stream)
+        exchange.reply(.description(Description(info: exchange.info(view), datasets: all, more: more)))
     }
 
-    /// Whether nothing in the dataset's description hangs on a right that can be revoked, the naming of code lists included.
-    private func isOpenToAll(_ dataset: Dataset, _ view: borrowing ReadView, _ plans: inout PlanCache) -> Bool {
-        guard plan(dataset.id, view, &plans)?.showsOnlyWhatIsOpen == true else { return false }
+    /// Whether nothing in the dataset's description hangs on a right that can be revoked, the naming of code lists
+    /// included.
+    private func isOpenToAll(_ dataset: Dataset, _ view: borrowing ReadView) -> Bool {
+        guard plan(dataset.id, view)?.showsOnlyWhatIsOpen == true else { return false }
         for field in dataset.schema.fields {
             guard let list = field.codeList else { continue }
-            guard plan(list, view, &plans)?.showsOnlyWhatIsOpen == true else { return false }
+            guard plan(list, view)?.showsOnlyWhatIsOpen == true else { return false }
         }
         return true
     }
 
     /// The rights by which the dataset is described, which a pause does not end.
-    private func plan(_ dataset: DatasetID, _ view: borrowing ReadView, _ plans: inout PlanCache) -> AccessPlan? {
-        plans.plan(principal: principal, dataset: dataset, in: view.catalogue, at: view.state.time)?.described
+    private func plan(_ dataset: DatasetID, _ view: borrowing ReadView) -> AccessPlan? {
+        exchange.loop.plans.plan(
+            principal: exchange.principal, dataset: dataset, in: view.catalogue, at: view.state.time)?.described
     }
 
-    private func description(of dataset: Dataset, _ view: borrowing ReadView, _ plans: inout PlanCache) -> DatasetDescription? {
-        guard let inForce = plans.plan(principal: principal, dataset: dataset.id, in: view.catalogue, at: view.state.time) else { return nil }
+    private func description(of dataset: Dataset, _ view: borrowing ReadView) -> DatasetDescription? {
+        guard
+            let inForce = exchange.loop.plans.plan(
+                principal: exchange.principal, dataset: dataset.id, in: view.catalogue, at: view.state.time)
+        else { return nil }
         let plan = inForce.described
         guard !plan.actions.isEmpty else { return nil }
         let sharing: SharingClass =
@@ -69,20 +80,22 @@ extension Answering {
             case .sharedByDefault: .sharedByDefault
             case .sharedOnRequest: .sharedOnRequest
             }
-        // Who may write a field must know that it is there, to write it.
+        // A principal that may write a field must know that it is there, to write it.
         let known = plan.visible.union(plan.writable)
         let fields = dataset.schema.fields.filter { known.contains($0.id) }.map { field in
             var field = field
             // A code list that the principal does not see is not named either, as one that there is no more.
-            if let list = field.codeList, self.plan(list, view, &plans)?.actions.isEmpty != false { field.codeList = nil }
+            if let list = field.codeList, self.plan(list, view)?.actions.isEmpty != false { field.codeList = nil }
             return field
         }
         var description = DatasetDescription(
-            id: dataset.id, code: dataset.code, name: dataset.name, owner: view.catalogue.agency(dataset.owner)?.code ?? "",
+            id: dataset.id, code: dataset.code, name: dataset.name,
+            owner: view.catalogue.agency(dataset.owner)?.code ?? "",
             keyName: dataset.keyName, sharing: sharing, actions: DatasetActions(rawValue: plan.actions.rawValue),
             // The plan's: no version where fields are hidden, which would tell that they change.
             schema: Schema(version: plan.schema.version, fields: fields),
-            writeOnly: fields.map(\.id).filter { !plan.visible.contains($0) }, summary: summary(of: dataset, inForce, view))
+            writeOnly: fields.map(\.id).filter { !plan.visible.contains($0) },
+            summary: summary(of: dataset, inForce, view))
         description.keyTitle = dataset.keyTitle
         return description
     }
@@ -107,24 +120,24 @@ extension Answering {
             else { continue }
             summary.orders.append(column.text(field.name))
         }
-        // Figures that cannot be read are not worth a refusal: the records will say what is wrong.
-        if inForce.hidesNothing, let figures = try? view.figures(of: dataset.id) {
+        // Statistics that cannot be read are not worth a refusal: the records will say what is wrong.
+        if inForce.hidesNothing, let statistics = try? view.figures(of: dataset.id) {
             summary.figures = .init(
-                records: figures.records, digest: digest(figures, of: dataset, view),
-                changedAt: figures.changedAt?.milliseconds)
+                records: statistics.records, digest: digest(statistics, of: dataset, view),
+                changedAt: statistics.changedAt?.milliseconds)
         }
         return summary
     }
 
     /// The same for the same records, and under a key: records keep values of fields that were deleted, and the digest
     /// itself would let a reader try which they are.
-    private func digest(_ figures: DatasetStatistics, of dataset: Dataset, _ view: borrowing ReadView) -> UInt128 {
+    private func digest(_ statistics: DatasetStatistics, of dataset: Dataset, _ view: borrowing ReadView) -> UInt128 {
         var message = ByteWriter(capacity: 32)
         message.write(raw: Array("digest".utf8))
         message.write(dataset.id.rawValue)
-        message.write(figures.records)
-        message.write(UInt64(truncatingIfNeeded: figures.digest.sum >> 64))
-        message.write(UInt64(truncatingIfNeeded: figures.digest.sum))
+        message.write(statistics.records)
+        message.write(UInt64(truncatingIfNeeded: statistics.digest.sum >> 64))
+        message.write(UInt64(truncatingIfNeeded: statistics.digest.sum))
         return HMACSHA256.authenticate(message.bytes, key: view.catalogue.tokenKey).prefix(16)
             .reduce(0) { $0 << 8 | UInt128($1) }
     }

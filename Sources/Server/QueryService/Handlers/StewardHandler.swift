@@ -1,4 +1,5 @@
 import Core
+import Gate
 import NIOCore
 import Stewardship
 import Store
@@ -16,14 +17,14 @@ package struct StewardLine: Hashable, Sendable {
     package var principal: String
     /// Who passed the request on, if it was not the principal itself.
     package var gateway: String?
-    /// Empty means not said.
+    /// The end user; empty if none was named.
     package var endUser = ""
     package var method: String
     /// A kind and a code; empty if the request names none.
     package var target = ""
     /// The error's number; nil after a success.
     package var error: UInt16?
-    /// Of the entry in the log; nil if none was written.
+    /// The index of the log entry; nil if none was written.
     package var index: Int64?
     package var remote = ""
     package var clusterID = ""
@@ -31,40 +32,47 @@ package struct StewardLine: Hashable, Sendable {
     package init(principal: String, method: String) { (self.principal, self.method) = (principal, method) }
 }
 
-extension Answering {
-    /// Hands the request to the desk, which works beside the event loops. True if it is answered later.
-    func steward(_ call: StewardCall, _ view: borrowing ReadView) -> Bool {
-        guard isAuthenticated(view) else { return false }
-        let named = party == nil ? "" : connection.presented?.context(of: handle).endUser ?? ""
+/// Passes STEWARD requests to `StewardService`, which works beside the event loops, and audits them.
+struct StewardHandler: Sendable {
+    let service: StewardService
+    /// Writes an audit line; false if it may not be on the disk.
+    let auditDurably: @Sendable (QueryEvent) async -> Bool
+
+    /// Returns true if the request is answered later.
+    func start(_ call: StewardCall, _ exchange: Exchange, _ view: borrowing ReadView) -> Bool {
+        guard exchange.isAuthenticated(view) else { return false }
+        let (identity, party) = (exchange.identity, exchange.party)
+        let named: String = identity.signedContext(of: exchange.presentedHandle).endUser
         let caller = StewardCaller(
-            client: principal, bearer: Writer(principal: principal, party: party).bearer,
-            endUser: named.isEmpty ? call.endUser : named)
-        var line = StewardLine(principal: party?.name ?? connection.principalText, method: call.method.rawValue)
-        line.gateway = party == nil ? nil : connection.principalText
-        (line.endUser, line.remote) = (caller.endUser, connection.remote)
-        line.clusterID = settings.clusterID.description
-        worker.consult(call, by: caller, line, for: LoopWorker.Item(connection: connection, request: request))
+            client: exchange.principal, bearer: exchange.writer.bearer, endUser: named.isEmpty ? call.endUser : named)
+        var line = StewardLine(principal: party?.name ?? identity.principalText, method: call.method.rawValue)
+        line.gateway = party == nil ? nil : identity.principalText
+        (line.endUser, line.remote) = (caller.endUser, identity.remote)
+        line.clusterID = exchange.settings.clusterID.description
+        consult(
+            call, by: caller, line, for: WorkItem(connection: exchange.connection, request: exchange.request),
+            on: exchange.loop)
         return true
     }
-}
 
-extension LoopWorker {
     /// `@unchecked Sendable` because the item goes to another thread and back without being looked at there.
-    private struct Away: @unchecked Sendable { let item: Item }
+    private struct Away: @unchecked Sendable { let item: WorkItem }
 
-    /// A reading method keeps its place among the connection's long requests until it is answered. That bounds the
+    /// A reading method counts among the connection's long requests until it is answered. That bounds the
     /// answers which a client can order and leave untaken.
-    fileprivate func consult(_ call: StewardCall, by caller: StewardCaller, _ line: StewardLine, for item: Item) {
-        let (away, bytesMax) = (Away(item: item), item.connection.frameBytesMax)
-        Task { [self] in
-            let result = await desk.answer(call.method, call.body, from: caller, bytesMax: bytesMax)
+    private func consult(
+        _ call: StewardCall, by caller: StewardCaller, _ line: StewardLine, for item: WorkItem, on loop: LoopContext
+    ) {
+        let (away, bytesMax) = (Away(item: item), item.connection.outbox.frameBytesMax)
+        Task {
+            let result = await service.answer(call.method, call.body, from: caller, bytesMax: bytesMax)
             let audited = await writeLine(line, of: call, result)
-            eventLoop.execute { [self] in
+            loop.eventLoop.execute {
                 let (connection, request) = (away.item.connection, away.item.request)
                 switch audited {
-                case .success(let body): connection.reply(StewardReply(body: body), on: request.stream)
+                case .success(let body): connection.reply(.steward(StewardReply(body: body)), on: request.stream)
                 case .failure(.refused(let error)): connection.fail(request.stream, error)
-                case .failure(.store(let error)): connection.fail(request.stream, found(error))
+                case .failure(.store(let error)): connection.fail(request.stream, loop.report(error))
                 }
                 connection.done(request)
                 connection.flushSoon()

@@ -4,9 +4,9 @@ import Store
 /// The snapshots that counts of entries keep on one event loop. They are few and short-lived, since LMDB cannot use
 /// pages again while an older snapshot shows them.
 struct KeptViews {
-    /// Owned by its count, so the snapshot ends with the request at the latest.
-    final class Place {
-        /// Nil once it was released, or taken away for its age.
+    /// A kept snapshot. Its count owns it, so the snapshot ends with the request at the latest.
+    final class Slot {
+        /// The snapshot; nil once it was released, or taken away for its age.
         private(set) var view: KeptView?
         fileprivate let since: MonotonicTime
 
@@ -16,30 +16,30 @@ struct KeptViews {
     }
 
     private struct Known {
-        weak var place: Place?
+        weak var slot: Slot?
     }
 
     private var known: [Known] = []
 
-    /// Snapshots at a time. Further counts read records.
+    /// The most snapshots at a time. Further counts read records.
     static let most = 4
-    /// Ten times what 10,000,000 entries take. It ends the snapshot of a client that does not take its answers.
+    /// A snapshot's greatest age, ten times what 10,000,000 entries take. Only a stalled client reaches it.
     static let millisecondsMax: Double = 5_000
 
-    /// The newest snapshot; nil if all places are taken.
-    mutating func keep(_ store: StateStore, at now: MonotonicTime) throws(StoreError) -> Place? {
+    /// Keeps the newest snapshot; nil if all slots are taken.
+    mutating func keep(_ store: StateStore, at now: MonotonicTime) throws(StoreError) -> Slot? {
         sweep(now)
         guard known.count < Self.most else { return nil }
-        let place = Place(try KeptView(of: store), since: now)
-        known.append(Known(place: place))
-        return place
+        let slot = Slot(try KeptView(of: store), since: now)
+        known.append(Known(slot: slot))
+        return slot
     }
 
     /// Ends the snapshots that are too old.
     mutating func sweep(_ now: MonotonicTime) {
-        for place in known.compactMap(\.place) where now.milliseconds(since: place.since) > Self.millisecondsMax {
-            place.release()
+        for slot in known.compactMap(\.slot) where now.milliseconds(since: slot.since) > Self.millisecondsMax {
+            slot.release()
         }
-        known.removeAll { $0.place?.view == nil }
+        known.removeAll { $0.slot?.view == nil }
     }
 }

@@ -1,134 +1,107 @@
-import Access
-import Catalogue
 import Core
-import Cryptography
-import Disclosures
+import Gate
 import NIOCore
 import Reads
 import Replica
 import ServerSockets
-import Stewardship
 import Store
 import TLSServer
-import Tokens
 import Wire
 
-/// What the connections of one event loop share: the requests that wait for a barrier, the access plans, one snapshot for all that are
-/// answered together.
-///
-/// `@unchecked Sendable` because it is used on its event loop only; other threads come back to it through `eventLoop.execute`.
-final class LoopWorker: @unchecked Sendable {
-    let eventLoop: any EventLoop
-    /// Of the loops for clients, from 0 on: that of its own lanes to the voters, if it has any.
-    let number: Int
-    let replica: Replica
-    let store: StateStore
-    let settings: QuerySettings
-    let audit: @Sendable (QueryEvent) -> Void
-    let auditDurably: @Sendable (QueryEvent) async -> Bool
-    let desk: StewardService
-    /// What all connections of the server occupy together.
-    let occupancy: Occupancy
-    // It calls nothing while it changes.
-    @exclusivity(unchecked) var plans = PlanCache()
-    let disclosures: DisclosureLog
-    let turnLines: TurnLines
-    @exclusivity(unchecked) var unsynced: UnsyncedLines
-    var watches = WaitingWatches()
-    /// Checks what gateways present.
-    var tokens = TokenVerifier(entriesMax: Limits.checkedTokens)
-    let tokenHash = SHA256()
-    private(set) var connections: [ObjectIdentifier: ClientConnection] = [:]
+/// A request and its connection.
+struct WorkItem {
+    let connection: ClientConnection
+    let request: Request
+}
 
-    /// A request and whose it is.
-    struct Item {
-        let connection: ClientConnection
-        let request: Request
+/// Schedules the requests of one event loop. They wait together for a barrier or a lease, and are then handed to their
+/// handlers in turns, with one snapshot for each turn.
+///
+/// `@unchecked Sendable` because it is used on its event loop only; other threads come back through
+/// `eventLoop.execute`.
+final class LoopWorker: @unchecked Sendable {
+    /// A connection's part of the worker's queues. The connection stores it, so that it needs no look-up.
+    struct Lanes {
+        fileprivate var short: FairLane<WorkItem> = FairLane()
+        fileprivate var long: FairLane<WorkItem> = FairLane()
+        /// The last turn that answered the connection.
+        fileprivate var lastTurn: Int = 0
+
+        mutating func shrink() {
+            if short.isEmpty { short = FairLane() }
+            if long.isEmpty { long = FairLane() }
+        }
     }
 
-    /// Came since the last barrier was asked for.
-    private var arriving: [Item] = []
+    let loop: LoopContext
+    let connections: ConnectionSet
+    let watches: WatchRegistry
+    let writes: WriteHandler
+    let largeWrites: LargeWriteQueue
+    let polling: BusyPolling
+    let buffers: LoopBuffers = LoopBuffers()
+    private let handlers: RequestHandlers
+    /// The loop's index among the client loops, which selects its lanes to the voters.
+    private let number: Int
+
+    /// The requests that came since the last barrier was asked for.
+    private var arriving: [WorkItem] = []
     private var isFlushScheduled = false
     private var barriersUnderWay = 0
     /// A barrier that travels while another is on its way serves those who came meanwhile sooner; more would not.
     private static let barriersMax = 2
-    /// Ready to be answered: what is short, and what may take long.
-    private var short = FairQueue<Item>()
-    private var long = FairQueue<Item>()
+    /// The requests that are ready: the short ones, and those that may take long.
+    private var short = FairQueue<WorkItem>()
+    private var long = FairQueue<WorkItem>()
     /// The next turn waits until sockets were read.
     private var isResting = false
-    /// Short requests that are answered before the time is looked at, and GETs of a connection before those of the next one.
+    /// Short requests that are answered before the clock is read, and GETs of a connection before those of the next
+    /// one.
     private static let shortAtOnce = 16, getsAtOnce = 16
     /// GETs whose records are fetched from memory together: a few of them fill the processor's nearest cache.
     private static let getsAhead = 32
     /// Bytes of answers that are worth a write of their own before the turn ends.
     private static let writtenAtOnce = 4_096
     /// Short requests that are answered next, and the records that they ask for. Empty between turns.
-    private var upcoming: [Item] = []
+    private var upcoming: [WorkItem] = []
     private let ahead = RecordsAhead()
-    /// Room for the connections that a turn has answered. Empty between turns.
-    private var answeredRoom: [ClientConnection] = []
-    var figures = TurnMetrics()
-    @exclusivity(unchecked) var requests = RequestMetrics()
-    var questions = QueryMetrics()
-    var keptViews = KeptViews()
-    var largeWrites: LargeWrites
-    /// Commands that this turn of the loop has read.
-    var proposing: [ProposedWrite] = []
-    let polling: BusyPolling
-    let buffers = LoopBuffers()
-    /// The newest revocation that the open connections were judged by.
-    var judgedBy = LogIndex(0)
-    /// Of all loops.
-    let certificateEnds: CertificateEnds
-    /// Clients are sent elsewhere, also those that were accepted a moment before.
-    var isDrained = false
-    /// The state is damaged: nobody is answered from it, behind a barrier or not.
-    private var isOutOfService = false
+    /// The memory for the list of connections that a turn has answered. Empty between turns.
+    private var spareAnswered: [ClientConnection] = []
 
-    init(
-        eventLoop: any EventLoop, number: Int, replica: Replica, store: StateStore, settings: QuerySettings, occupancy: Occupancy,
-        certificateEnds: CertificateEnds, disclosures: DisclosureLog, charges: DailyCharges, backlogBytes: Int,
-        desk: StewardService, audit: @escaping @Sendable (QueryEvent) -> Void, auditDurably: @escaping @Sendable (QueryEvent) async -> Bool
-    ) {
-        self.eventLoop = eventLoop
-        self.number = number
-        self.replica = replica
-        self.store = store
-        self.settings = settings
-        largeWrites = LargeWrites(pace: settings.writePace)
-        polling = BusyPolling(on: eventLoop, microseconds: settings.busyPollMicroseconds)
-        self.occupancy = occupancy
-        self.certificateEnds = certificateEnds
-        (self.desk, self.audit, self.auditDurably) = (desk, audit, auditDurably)
-        self.disclosures = disclosures
-        turnLines = TurnLines(log: disclosures, charges: charges, wallClock: settings.wallClock)
-        unsynced = UnsyncedLines(bytesMax: backlogBytes)
+    init(_ loop: LoopContext, number: Int, steward: StewardHandler) {
+        (self.loop, self.number) = (loop, number)
+        connections = ConnectionSet(loop)
+        watches = WatchRegistry(loop, connections)
+        writes = WriteHandler(loop, connections)
+        largeWrites = LargeWriteQueue(loop, writes)
+        polling = BusyPolling(on: loop.eventLoop, microseconds: loop.settings.busyPollMicroseconds)
+        handlers = RequestHandlers(writes: writes, steward: steward, watches: watches)
     }
 
-    // MARK: Connections
-
-    func add(_ connection: ClientConnection) { connections[ObjectIdentifier(connection)] = connection }
-    func remove(_ connection: ClientConnection) {
-        connections[ObjectIdentifier(connection)] = nil
-        dropLargeWrites(of: connection)
-    }
-    var isIdle: Bool { connections.isEmpty }
-
-    /// Where clients reach the cluster's query nodes, as many as a greeting has room for.
-    var queryNodes: [String] { Welcome.fitting(replica.membership.members.map(\.clientAddress).filter { !$0.isEmpty }) }
-
-    var load: QueryLoad { connections.values.reduce(QueryLoad(requestsKeptBack: largeWrites.held.count)) { $0 + $1.load } }
-    /// Reads have come and no snapshot was taken for them yet.
+    var eventLoop: any EventLoop { loop.eventLoop }
+    var load: QueryLoad { connections.load + QueryLoad(requestsKeptBack: largeWrites.count) }
+    /// Whether reads have come for which no snapshot was taken yet.
     var hasArriving: Bool { !arriving.isEmpty }
 
-    func drainAll(_ reason: ErrorCode) { for connection in Array(connections.values) { connection.drain(reason) } }
-    func closeAll() { for connection in Array(connections.values) { connection.close() } }
+    /// Forgets a connection that has ended.
+    func remove(_ connection: ClientConnection) {
+        connections.remove(connection)
+        watches.endAll(of: connection)
+        largeWrites.dropAll(of: connection)
+    }
+
+    /// Does the housekeeping, once a second.
+    func sweep() {
+        connections.sweep()
+        loop.sweepDisclosures()
+        loop.keptViews.sweep(loop.settings.clock())
+        if connections.isDrained { connections.drainAll(.goingAway) }
+    }
 
     // MARK: Requests
 
     func submit(_ request: Request, from connection: ClientConnection) {
-        arriving.append(Item(connection: connection, request: request))
+        arriving.append(WorkItem(connection: connection, request: request))
         scheduleFlush()
     }
 
@@ -143,14 +116,15 @@ final class LoopWorker: @unchecked Sendable {
     }
 
     private func flush() {
-        var batch: [Item] = []
+        var batch: [WorkItem] = []
         swap(&batch, &arriving)
         let now = MonotonicTime.now()
-        let leaseRead = batch.isEmpty ? nil : replica.beginLeaseRead()
+        let leaseRead = batch.isEmpty ? nil : loop.replica.beginLeaseRead()
         batch.removeAll { item in
             if item.request.came.nanoseconds == 0 { item.request.came = now }
             if item.request.maxAgeMilliseconds != nil {
-                // Reads that may be older do not wait for the barriers of others, which without a quorum take their time.
+                // Reads that may be older do not wait for the barriers of others, which without a quorum take their
+                // time.
                 ready(item, .older)
             } else if leaseRead != nil, !item.request.wantsBarrier {
                 ready(item, .lease)
@@ -162,7 +136,7 @@ final class LoopWorker: @unchecked Sendable {
         if barriersUnderWay < Self.barriersMax, !batch.isEmpty {
             barriersUnderWay += 1
             let waiting = Waiting(items: batch)
-            replica.readBarrier(by: number) { [self] barrier in
+            loop.replica.readBarrier(by: number) { [self] barrier in
                 eventLoop.execute { [self] in
                     barriersUnderWay -= 1
                     came(barrier, for: waiting.items)
@@ -177,11 +151,11 @@ final class LoopWorker: @unchecked Sendable {
 
     /// `@unchecked Sendable` because the items go to another thread and back without being looked at there.
     private final class Waiting: @unchecked Sendable {
-        let items: [Item]
-        init(items: [Item]) { self.items = items }
+        let items: [WorkItem]
+        init(items: [WorkItem]) { self.items = items }
     }
 
-    private func came(_ barrier: ReadBarrier, for items: [Item]) {
+    private func came(_ barrier: ReadBarrier, for items: [WorkItem]) {
         for item in items where item.connection.isOpen {
             if barrier == .passed {
                 ready(item, .barrier)
@@ -189,39 +163,46 @@ final class LoopWorker: @unchecked Sendable {
                 // So that open datasets can be read without a quorum.
                 ready(item, .older)
             } else {
-                fail(item, WireError(.unavailable, retryAfterMilliseconds: 200))
+                fail(item, .tryAnotherNode)
                 item.connection.flushSoon()
             }
         }
     }
 
-    private func ready(_ item: Item, _ ground: Request.Ground) {
+    private func ready(_ item: WorkItem, _ ground: Request.Ground) {
         item.request.ground = ground
-        item.request.turn = figures.turns
-        if item.request.isLong { long.add(item, to: item.connection.longLane) } else { short.add(item, to: item.connection.shortLane) }
+        item.request.turn = loop.turnMetrics.turns
+        if item.request.isLong {
+            long.add(item, to: item.connection.lanes.long)
+        } else {
+            short.add(item, to: item.connection.lanes.short)
+        }
     }
 
     /// Answers, if the ground on which it is to be answered holds in this snapshot.
-    private func serve(_ item: Item, _ older: Basis, _ scope: LeaseScope?, _ view: borrowing ReadView, _ answered: inout [ClientConnection]) {
+    private func serve(
+        _ item: WorkItem, _ older: Basis, _ scope: LeaseScope?, _ view: borrowing ReadView,
+        _ answered: inout [ClientConnection]
+    ) {
         switch item.request.ground {
         case .barrier: answer(item, .newest, nil, view, &answered)
         case .older: answer(item, older, nil, view, &answered)
         case .lease:
-            guard let scope, permits(item, scope, view) else { return waitForBarrier(item) }
+            guard let scope, LeaseCheck(scope, loop).permits(item, view) else { return waitForBarrier(item) }
             answer(item, .newest, scope, view, &answered)
         }
     }
 
     /// The lease has ended, or the snapshot does not reach as far as it must.
-    private func waitForBarrier(_ item: Item) {
+    private func waitForBarrier(_ item: WorkItem) {
         item.request.wantsBarrier = true
         arriving.append(item)
         scheduleFlush()
     }
 
-    private func fail(_ item: Item, _ error: WireError) {
+    private func fail(_ item: WorkItem, _ error: WireError) {
         if case let .gets(batch) = item.request.body {
-            requests.leaveGetsOut(batch.count)
+            loop.requestMetrics.leaveGetsOut(batch.count)
             while let get = batch.takeNext() { item.connection.fail(get.stream, error) }
         } else {
             item.connection.fail(item.request.stream, error)
@@ -231,36 +212,44 @@ final class LoopWorker: @unchecked Sendable {
 
     // MARK: Turns
 
-    /// Answers some of what is ready from one snapshot, one request of a connection after one of another. What is left, and what takes long,
-    /// waits until sockets were read: a loop that always had work would never come to it.
+    /// Answers some of what is ready from one snapshot, one request of a connection after one of another. What is left,
+    /// and what takes long, waits until sockets were read: a loop that always had work would never come to it.
     ///
-    /// - Parameter leaseRead: a look at the lease after all that is ready has come.
+    /// - Parameter leaseRead: the lease, read after all ready requests came.
     private func turn(_ leaseRead: LeaseRead? = nil, at now: MonotonicTime? = nil) {
         guard !isResting, !(short.isEmpty && long.isEmpty) else { return }
-        figures.turns += 1
-        isOutOfService = replica.isDamaged
+        loop.beginTurn()
         let began = now ?? .now()
         // Before the snapshot is taken, so that it is no older.
         let older = Basis.older(
-            since: replica.stalenessMilliseconds.map { MonotonicTime(nanoseconds: began.nanoseconds - min(began.nanoseconds, ($0 + 1) * 1_000_000)) })
-        // Before the snapshot too, and after all that is ready has come: one look at the lease serves the whole turn.
-        let leaseRead = leaseRead ?? replica.beginLeaseRead()
+            since: loop.replica.stalenessMilliseconds.map {
+                MonotonicTime(nanoseconds: began.nanoseconds - min(began.nanoseconds, ($0 + 1) * 1_000_000))
+            })
+        // Before the snapshot too, and after all that is ready has come: one read of the lease serves the whole turn.
+        let leaseRead = leaseRead ?? loop.replica.beginLeaseRead()
         var answered: [ClientConnection] = []
-        swap(&answered, &answeredRoom)
+        swap(&answered, &spareAnswered)
         var longs = 0
-        func isOver() -> Bool { requests.look(.now()).milliseconds(since: began) >= settings.turnMilliseconds }
+        func isOver() -> Bool {
+            loop.requestMetrics.recordLatencies(at: .now()).milliseconds(since: began) >= loop.settings.turnMilliseconds
+        }
         do throws(StoreError) {
-            try store.withReadView { view throws(StoreError) in
-                if view.state.policyIndex != judgedBy { judge(view) }
+            try loop.store.withReadView { view throws(StoreError) in
+                connections.closeRevoked(view)
                 var scope: LeaseScope?
-                if let leaseRead { scope = replica.scope(of: leaseRead, snapshot: view.state.position.index) }
+                if let leaseRead { scope = loop.replica.scope(of: leaseRead, snapshot: view.state.position.index) }
                 repeat {
                     takeUpcoming(view)
                     for item in upcoming {
-                        figures.shortWaitMax = max(figures.shortWaitMax, figures.turns - item.request.turn)
+                        loop.turnMetrics.shortWaitMax = max(
+                            loop.turnMetrics.shortWaitMax, loop.turnMetrics.turns - item.request.turn)
                         serve(item, older, scope, view, &answered)
-                        // All that it asked for is answered: its answers are still in the processor's caches, and the client has work while others are answered.
-                        if item.connection.shortLane.isEmpty, item.connection.out.count >= Self.writtenAtOnce { item.connection.flushOutgoing() }
+                        // All that it asked for is answered: its answers are still in the processor's caches, and the
+                        // client has work while others are answered.
+                        if item.connection.lanes.short.isEmpty, item.connection.outbox.readyBytes >= Self.writtenAtOnce
+                        {
+                            item.connection.flushOutgoing()
+                        }
                     }
                     // One at the least, so that many short ones do not keep the long ones for ever.
                     if let item = long.next() {
@@ -270,7 +259,7 @@ final class LoopWorker: @unchecked Sendable {
                 } while !isOver() && !(short.isEmpty && long.isEmpty)
             }
         } catch {
-            let answer = found(error)
+            let answer = loop.report(error)
             while let item = short.next() ?? long.next() {
                 fail(item, answer)
                 note(item.connection, &answered)
@@ -278,17 +267,17 @@ final class LoopWorker: @unchecked Sendable {
         }
         upcoming.removeAll(keepingCapacity: true)
         ahead.removeAll()
-        figures.longMax = max(figures.longMax, longs)
-        let isSyncing = writeLines()
+        loop.turnMetrics.longMax = max(loop.turnMetrics.longMax, longs)
+        let isSyncing = loop.gate.commit()
         // One write for each connection, however many answers it got, but for what was written above.
         for connection in answered { connection.flushOutgoing() }
         answered.removeAll(keepingCapacity: true)
-        swap(&answered, &answeredRoom)
+        swap(&answered, &spareAnswered)
         guard longs > 0 || !(short.isEmpty && long.isEmpty) else {
-            // Who gives way while it looks waits longer beside an import than who sleeps and is woken.
+            // Beside an import, a thread that polls and yields waits longer than one that sleeps and is woken.
             // The log's thread may need this processor.
-            guard !occupancy.hasLargeWrites, !isSyncing else { return }
-            figures.lookedOn += 1
+            guard !loop.occupancy.hasLargeWrites, !isSyncing else { return }
+            loop.turnMetrics.lookedOn += 1
             return polling.extend()
         }
         isResting = true
@@ -304,95 +293,100 @@ final class LoopWorker: @unchecked Sendable {
         ahead.removeAll()
         while upcoming.count < Self.shortAtOnce, ahead.count < Self.getsAhead, let item = short.next() {
             upcoming.append(item)
-            // A false token costs up to half a millisecond, and whoever sends them sends many: the time is looked at after each.
+            // A false token costs up to half a millisecond, and whoever sends them sends many: the clock is read after
+            // each.
             if case let .bind(message) = item.request.body, !message.token.isEmpty { break }
             guard case let .gets(batch) = item.request.body else { continue }
             item.request.ahead = ahead.count
             let keys = batch.keys
-            for get in batch.upcoming(Self.getsAtOnce) { ahead.append(keys.span.bytes.extracting(get.key), in: get.dataset) }
+            for get in batch.upcoming(Self.getsAtOnce) {
+                ahead.append(keys.span.bytes.extracting(get.key), in: get.dataset)
+            }
         }
         view.fetch(ahead)
     }
 
-    /// Each connection once a turn.
+    /// Adds the connection to `answered`, once a turn.
     private func note(_ connection: ClientConnection, _ answered: inout [ClientConnection]) {
-        guard connection.lastTurn != figures.turns else { return }
-        connection.lastTurn = figures.turns
+        guard connection.lanes.lastTurn != loop.turnMetrics.turns else { return }
+        connection.lanes.lastTurn = loop.turnMetrics.turns
         answered.append(connection)
-    }
-
-    private static let elsewhere = WireError(.unavailable, retryAfterMilliseconds: 200)
-
-    /// What a request is answered that met the error. A damaged state is not read from any more, by anybody: other nodes have what it should show. Where
-    /// there is no other, the rest goes on being served.
-    func found(_ error: StoreError) -> WireError {
-        if case let .corruptRecord(dataset) = error { audit(.damagedRecord(dataset: dataset)) }
-        guard error.isDamage, replica.reportDamage("\(error)") else { return WireError(.internal) }
-        isOutOfService = true
-        return Self.elsewhere
     }
 
     /// A task for now would be run before sockets are read.
     private static let rest = TimeAmount.microseconds(100)
 
-    /// `scope`: of a request that is answered by a lease.
-    private func answer(_ item: Item, _ basis: Basis, _ scope: LeaseScope?, _ view: borrowing ReadView, _ answered: inout [ClientConnection]) {
+    /// - Parameter scope: nil unless a lease permits the answer.
+    private func answer(
+        _ item: WorkItem, _ basis: Basis, _ scope: LeaseScope?, _ view: borrowing ReadView,
+        _ answered: inout [ClientConnection]
+    ) {
         let connection = item.connection
         guard connection.isOpen else { return }
         note(connection, &answered)
-        // Who does not take its answers is answered when it does.
+        // A client that does not read its answers is answered when it does.
         guard !connection.isFull else { return connection.putBack(item.request) }
-        guard !isOutOfService else { return fail(item, Self.elsewhere) }
+        guard !loop.isOutOfService else { return fail(item, .tryAnotherNode) }
         if case let .gets(batch) = item.request.body { return answer(batch, item, basis, scope, view) }
         let request = item.request
         if request.readsRecords { count(1, request.ground) }
-        var answering = Answering(request: request, stream: request.stream, connection: connection, worker: self, basis: basis)
-        answering.answer(view, &plans)
-        if !answering.isAway { connection.done(request) }
+        handlers.handle(Exchange(item, basis: basis, loop: loop), view)
     }
 
     private func count(_ reads: Int, _ ground: Request.Ground) {
         switch ground {
-        case .lease: figures.leased += reads
-        case .barrier: figures.behindBarrier += reads
+        case .lease: loop.turnMetrics.leased += reads
+        case .barrier: loop.turnMetrics.behindBarrier += reads
         case .older: break
         }
     }
 
-    /// Answers some of the batch; the rest when it is the connection's turn again. Those that the lease does not permit wait together for a barrier.
-    private func answer(_ batch: GetBatch, _ item: Item, _ basis: Basis, _ scope: LeaseScope?, _ view: borrowing ReadView) {
+    /// Answers some of the batch; the rest when it is the connection's turn again. Those that the lease does not permit
+    /// wait together for a barrier.
+    private func answer(
+        _ batch: GetBatch, _ item: WorkItem, _ basis: Basis, _ scope: LeaseScope?, _ view: borrowing ReadView
+    ) {
         let connection = item.connection
         let keys = batch.keys
         var touched = GetBatch.Gathered()
         var answered = batch.count
-        requests.beginGets()
+        loop.requestMetrics.beginGets()
         defer {
             count(answered - batch.count - touched.count, item.request.ground)
-            requests.endGets(answered - batch.count - touched.count, since: item.request.came)
+            loop.requestMetrics.endGets(answered - batch.count - touched.count, since: item.request.came)
             if !touched.isEmpty {
-                waitForBarrier(Item(connection: connection, request: Request(stream: 0, caller: .none, body: .gets(GetBatch(touched)), came: item.request.came)))
+                waitForBarrier(
+                    WorkItem(
+                        connection: connection,
+                        request: Request(
+                            stream: 0, caller: .none, body: .gets(GetBatch(touched)), came: item.request.came)))
             }
         }
-        // One for all of them, whose streams and principals take turns in it.
-        var answering = Answering(request: item.request, stream: 0, connection: connection, worker: self, basis: basis)
+        // One exchange serves all GETs, with their streams and callers in turn.
+        var exchange = Exchange(item, basis: basis, loop: loop)
         for number in 0..<Self.getsAtOnce {
             guard let get = batch.takeNext() else { return }
-            if let scope, !scope.isWhole, !permits(get, keys.span.bytes.extracting(get.key), from: connection, scope, view) {
+            if let scope, !scope.isWhole,
+                !LeaseCheck(scope, loop).permits(get, keys.span.bytes.extracting(get.key), from: connection, view)
+            {
                 touched.append(get, keys.span.bytes.extracting(get.key), batch.consistency)
             } else {
-                answering.stream = get.stream
-                if answering.identify(get.caller, view) {
-                    answering.answer(get, keys.span.bytes.extracting(get.key), at: ahead[item.request.ahead + number], view, &plans)
+                exchange.stream = get.stream
+                if exchange.identify(get.caller, view) {
+                    GetHandler.get(
+                        get, keys.span.bytes.extracting(get.key), at: ahead[item.request.ahead + number], exchange,
+                        connection, view
+                    )
                 }
             }
             guard connection.isOpen, batch.count > 0 else { return }
-            if isOutOfService {
+            if loop.isOutOfService {
                 answered -= batch.count
-                return fail(item, Self.elsewhere)
+                return fail(item, .tryAnotherNode)
             }
             if connection.isFull { return connection.putBack(item.request) }
         }
-        item.request.turn = figures.turns
-        short.add(item, to: connection.shortLane)
+        item.request.turn = loop.turnMetrics.turns
+        short.add(item, to: connection.lanes.short)
     }
 }

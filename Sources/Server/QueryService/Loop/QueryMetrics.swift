@@ -3,7 +3,7 @@ import Catalogue
 import Core
 import Store
 
-/// Which indexes one event loop has used, and which questions none served. Holds no literal, key or value.
+/// Which indexes one event loop has used, and which queries none served. Holds no literal, key or value.
 struct QueryMetrics {
     private struct Key: Hashable {
         let dataset: String
@@ -14,10 +14,10 @@ struct QueryMetrics {
     private(set) var uses: [UInt32: UInt64] = [:]
     private var shapes: [Key: QueryShape] = [:]
 
-    /// Shapes that are kept. A new one takes the place of the cheapest.
+    /// The most shapes that are kept. A new one replaces the cheapest.
     static let shapesMax = 256
 
-    /// Records that a step reads by an index before its question is kept too.
+    /// Records that a step reads by an index before its query is kept too.
     static let manyRecords = 256
 
     var all: [QueryShape] { Array(shapes.values) }
@@ -26,9 +26,9 @@ struct QueryMetrics {
 
     /// Notes a step that no index served.
     mutating func missed(
-        _ question: Query, _ plan: AccessPlan, _ dataset: Dataset, isFirstStep: Bool, nanoseconds: UInt64
+        _ query: Query, _ plan: AccessPlan, _ dataset: Dataset, isFirstStep: Bool, nanoseconds: UInt64
     ) {
-        var shape = QueryShape(question, through: plan, dataset: dataset)
+        var shape = QueryShape(query, through: plan, dataset: dataset)
         let key = Key(dataset: shape.dataset, text: shape.text)
         if let known = shapes[key] {
             shape = known
@@ -38,14 +38,14 @@ struct QueryMetrics {
             {
                 shapes[least.key] = nil
             }
-            shape.columns = IndexPlanner(question, through: plan, schema: dataset.schema).advice(for: dataset)
+            shape.columns = IndexPlanner(query, through: plan, schema: dataset.schema).advice(for: dataset)
         }
         shape.requests += isFirstStep ? 1 : 0
         shape.nanoseconds += nanoseconds
         shapes[key] = shape
     }
 
-    /// Those of several loops added up, the costliest first.
+    /// Adds up the shapes of several loops, the costliest first.
     static func costliest(_ all: [QueryShape]) -> [QueryShape] {
         var sums: [Key: QueryShape] = [:]
         for var shape in all {

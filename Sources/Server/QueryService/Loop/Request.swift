@@ -1,6 +1,5 @@
 import Core
 import Reads
-import Store
 import Wire
 
 /// A request that was decoded and waits for its snapshot. An object, since it goes through several queues; it is in one of them at a time.
@@ -140,92 +139,6 @@ extension Request.Body {
         }
         if case let .stale(age) = consistency { return age }
         return nil
-    }
-}
-
-/// A count between two of its steps. Only the whole, or what a stretch of time was enough for, is answered: the result of a step of so and
-/// so many records would tell how many of them are hidden.
-struct CountState {
-    let message: Count
-    /// Nil before the first step.
-    var tally: Tally?
-    var position: PageToken.Position
-    /// The rights that the total was counted under, and when a term or a pause ends them.
-    let policyIndex: LogIndex
-    let validUntil: LogTime?
-    let began: MonotonicTime
-    /// That of the oldest snapshot so far; nil before the first.
-    var basis: Basis?
-    var receipt = Receipt()
-    /// While it counts entries: how far it is, and the snapshot that it keeps.
-    var entries: (count: EntryCount, view: KeptViews.Place)?
-    var progress = SearchProgress()
-}
-
-/// What the earlier steps of a request have found out about indexes.
-struct SearchProgress {
-    /// No index ended in time, so later steps do not try again.
-    var isRaceLost = false
-    /// The request is in `QueryMetrics`.
-    var isNoted = false
-}
-
-/// Rows of a batch that is not full yet. A short batch would tell how many hidden records the step examined.
-struct PartialBatch {
-    var rows: Int
-    var bytes: [UInt8]
-    /// Where the first of them was looked for.
-    let start: PageToken.Position
-    /// The rights that they were read under; under others they are read again.
-    let policyIndex: LogIndex
-    let validUntil: LogTime?
-    /// `AccessPlan.rights`, if the scan has lines. While these stay, its rows do: reading them again would charge them twice.
-    let loggedRights: UInt64?
-    let began: MonotonicTime
-    /// That of the oldest snapshot they are from.
-    let basis: Basis
-
-    /// Whether neither the catalogue nor a term or a pause has changed those rights.
-    func holds(in state: AppliedState) -> Bool { policyIndex == state.policyIndex && validUntil.map { state.time < $0 } ?? true }
-}
-
-/// A scan, from its request to its last frame.
-struct ScanState {
-    let message: Scan
-    let caller: Caller
-    /// Batches that may still be sent before the client grants more.
-    var credit: Int
-    /// Records that may still be sent; nil for no limit.
-    var remaining: Int?
-    var position: PageToken.Position
-    var partial: PartialBatch?
-    /// A step waits for its snapshot.
-    var isStepping = true
-    /// When the next batch was asked for.
-    var askedAt = MonotonicTime.now()
-    /// Its last step was behind a barrier, and so are those that follow.
-    var mustBeNewest = false
-    var receipt = Receipt()
-    var progress = SearchProgress()
-    /// It has its `asked` line.
-    var isAsked = false
-    /// What its first batch is counted as, beside the records.
-    private var uncounted: ReadCounts
-
-    /// What a batch adds to the statistics.
-    mutating func count(rows: Int) -> ReadCounts {
-        defer { uncounted = ReadCounts() }
-        uncounted.records = UInt64(rows)
-        return uncounted
-    }
-
-    init(message: Scan, caller: Caller, isDownload: Bool) {
-        uncounted = message.token.isEmpty ? ReadCounts(requests: 1, downloads: isDownload ? 1 : 0) : ReadCounts()
-        self.message = message
-        self.caller = caller
-        credit = Int(message.credit)
-        remaining = message.limit == 0 ? nil : Int(message.limit)
-        position = .at([])
     }
 }
 

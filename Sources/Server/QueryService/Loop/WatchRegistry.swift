@@ -6,115 +6,174 @@ import Records
 import Replica
 import Store
 
-/// The WATCH requests of an event loop that have nothing to tell yet.
-struct WaitingWatches {
+/// The WATCH requests of one event loop that wait or have waited. It polls the local state, and wakes those that may
+/// have something to hear. It answers none: they then wait for a barrier or a lease, like any read.
+final class WatchRegistry {
+    private enum Phase {
+        /// By this plan the request has nothing to tell. It is a member of a group.
+        case waiting(AccessPlan)
+        /// Its next step is queued or running, and it may wait again.
+        case woken
+        /// It is answered, or its connection has closed. Its group drops it at the next poll.
+        case ended
+    }
+
+    /// A request from its first wait until its answer. For that time it counts against its principal's quota.
+    private final class Entry {
+        let watch: WatchState
+        let principal: PrincipalID
+        /// The step to submit when it wakes.
+        var next: WorkItem
+        var phase: Phase = .woken
+
+        init(_ watch: WatchState, of principal: PrincipalID, next: WorkItem) {
+            (self.watch, self.principal, self.next) = (watch, principal, next)
+        }
+
+        var plan: AccessPlan? { if case let .waiting(plan) = phase { plan } else { nil } }
+    }
+
     /// Requests with the same interest are told the same, so the changes are examined once for all of them.
-    fileprivate struct Interest: Hashable {
+    private struct Interest: Hashable {
         let dataset: DatasetID
         let rights: UInt64
         let prefix: [UInt8]
         let fields: FieldMask?
     }
 
-    fileprivate final class Group {
+    private final class Group {
         let interest: Interest
         /// Up to here, the changes hold nothing for a member after its own position.
         var cursor: ChangeCursor
-        var members: [(item: LoopWorker.Item, watch: WatchState)] = []
+        var members: [Entry] = []
 
         init(_ interest: Interest, cursor: ChangeCursor) { (self.interest, self.cursor) = (interest, cursor) }
     }
 
-    fileprivate var groups: [Interest: Group] = [:]
-    /// The same, those first whose changes were examined longest ago.
-    fileprivate var order: [Group] = []
-    /// The end of the last look's snapshot; nil while no look is scheduled.
-    fileprivate var looked: ChangeCursor?
-    /// `TurnMetrics.turns` at the last look.
-    fileprivate var turns = 0
-}
+    private var groups: [Interest: Group] = [:]
+    /// The groups, those first whose changes were examined longest ago.
+    private var order: [Group] = []
+    /// The end of the last poll's snapshot; nil while no poll is scheduled.
+    private var polledThrough: ChangeCursor?
+    /// `TurnMetrics.turns` at the last poll.
+    private var turns = 0
+    /// The entries by connection and stream.
+    private var entries: [ObjectIdentifier: [UInt32: Entry]] = [:]
+    private let loop: LoopContext
+    private let connections: ConnectionSet
 
-/// A look at the local state finds the waiting requests that may have something to hear. It only wakes them: they are
-/// answered after a barrier or by a lease, like any read.
-extension LoopWorker {
-    private static let lookInterval = TimeAmount.milliseconds(100)
-    /// A look examines changes for so long. If some are left, the next one comes at once on an idle loop, and so late on
-    /// a busy one that readers keep nine tenths of its time.
-    private static let lookMilliseconds = 1.0
+    private static let pollInterval = TimeAmount.milliseconds(100)
+    /// A poll examines changes for so long. If some are left, the next one comes at once on an idle loop, and so late
+    /// on a busy one that readers keep nine tenths of its time.
+    private static let pollMilliseconds = 1.0
     private static let idleRest = TimeAmount.microseconds(100), busyRest = TimeAmount.milliseconds(9)
     /// Milliseconds without a successful barrier after which the node may be cut off, and its silence says nothing.
     private static let silenceMilliseconds: UInt64 = 1_000
 
-    /// Keeps a request that has come to the end of the changes.
-    func keep(_ item: Item, _ watch: WatchState, by plan: AccessPlan) {
-        guard let feed = watch.feed, let position = feed.position else { return }
-        let interest = WaitingWatches.Interest(
-            dataset: plan.dataset, rights: position.rights, prefix: feed.prefix, fields: feed.fields)
-        let group = watches.groups[interest] ?? WaitingWatches.Group(interest, cursor: position.cursor)
-        if watches.groups.updateValue(group, forKey: interest) == nil { watches.order.append(group) }
+    init(_ loop: LoopContext, _ connections: ConnectionSet) { (self.loop, self.connections) = (loop, connections) }
+
+    /// Keeps a request that has come to the end of the changes. Returns false if too many wait already.
+    func wait(_ watch: WatchState, at position: FeedPosition, by plan: AccessPlan, next: WorkItem) -> Bool {
+        let (connection, stream) = (ObjectIdentifier(next.connection), next.request.stream)
+        let known: Entry? = entries[connection]?[stream]
+        guard known != nil || loop.occupancy.beginWait(of: plan.principal) else { return false }
+        let entry: Entry = known ?? Entry(watch, of: plan.principal, next: next)
+        (entry.next, entry.phase) = (next, .waiting(plan))
+        entries[connection, default: [:]][stream] = entry
+
+        let interest = Interest(
+            dataset: plan.dataset, rights: position.rights, prefix: watch.message.prefix,
+            fields: watch.message.preamble.fields)
+        let group: Group = groups[interest] ?? Group(interest, cursor: position.cursor)
+        if groups.updateValue(group, forKey: interest) == nil { order.append(group) }
         group.cursor = min(group.cursor, position.cursor)
-        group.members.append((item, watch))
-        watch.waitsBy = plan
-        item.connection.watches[item.request.stream] = (watch, item.request)
-        guard watches.looked == nil else { return }
-        watches.looked = position.cursor
-        scheduleLook(in: Self.lookInterval)
+        group.members.append(entry)
+        if polledThrough == nil {
+            polledThrough = position.cursor
+            schedulePoll(in: Self.pollInterval)
+        }
+        return true
     }
 
-    /// Lets a waiting request go on. Nothing if it waits no longer.
-    func wake(_ item: Item, _ watch: WatchState, after cursor: ChangeCursor? = nil) {
-        guard watch.waitsBy.take() != nil, item.connection.isOpen else { return }
-        if let cursor { watch.feed?.skip(to: cursor) }
-        watch.began = .now()
-        item.connection.submit(item.request)
+    func isWaiting(_ stream: UInt32, of connection: ClientConnection) -> Bool {
+        entries[ObjectIdentifier(connection)]?[stream]?.plan != nil
     }
 
-    private func scheduleLook(in delay: TimeAmount) {
-        eventLoop.assumeIsolated().scheduleTask(in: delay) { [self] in look() }
+    /// Forgets a request that is answered.
+    func end(_ stream: UInt32, of connection: ClientConnection) {
+        let key = ObjectIdentifier(connection)
+        guard let entry = entries[key]?.removeValue(forKey: stream) else { return }
+        if entries[key]?.isEmpty == true { entries[key] = nil }
+        entry.phase = .ended
+        loop.occupancy.endWait(of: entry.principal)
     }
 
-    private func look() {
+    /// Forgets the requests of a connection that has closed.
+    func endAll(of connection: ClientConnection) {
+        for (stream, _) in entries[ObjectIdentifier(connection)] ?? [:] { end(stream, of: connection) }
+    }
+
+    /// Has the requests of a draining connection answered now.
+    func wakeAll(of connection: ClientConnection) {
+        for (_, entry) in entries[ObjectIdentifier(connection)] ?? [:] { wake(entry, after: nil) }
+    }
+
+    private func wake(_ entry: Entry, after cursor: ChangeCursor?) {
+        guard case .waiting = entry.phase else { return }
+        entry.phase = .woken
+        if let cursor { entry.watch.feed?.skip(to: cursor) }
+        entry.watch.began = .now()
+        entry.next.connection.submit(entry.next.request)
+    }
+
+    // MARK: Polling
+
+    private func schedulePoll(in delay: TimeAmount) {
+        loop.eventLoop.assumeIsolated().scheduleTask(in: delay) { [self] in poll() }
+    }
+
+    private func poll() {
         var isBehind = false
-        var isHeard = !replica.isDamaged && replica.stalenessMilliseconds ?? .max < Self.silenceMilliseconds
+        var isHeard = !loop.replica.isDamaged && loop.replica.stalenessMilliseconds ?? .max < Self.silenceMilliseconds
         if isHeard {
             do throws(StoreError) {
-                try store.withReadView { view throws(StoreError) in isBehind = try look(at: view) }
+                try loop.store.withReadView { view throws(StoreError) in isBehind = try poll(view) }
             } catch {
-                _ = found(error)
+                _ = loop.report(error)
                 isHeard = false
             }
         }
-        if !isHeard { for group in watches.order { wakeAll(of: group) } }
-        for group in watches.order where group.members.isEmpty { watches.groups[group.interest] = nil }
-        watches.order.removeAll { $0.members.isEmpty }
-        guard !watches.order.isEmpty else { return watches.looked = nil }
-        let isIdle = watches.turns == figures.turns
-        watches.turns = figures.turns
-        scheduleLook(in: !isBehind ? Self.lookInterval : isIdle ? Self.idleRest : Self.busyRest)
+        if !isHeard { for group in order { wakeAll(of: group) } }
+        for group in order where group.members.isEmpty { groups[group.interest] = nil }
+        order.removeAll { $0.members.isEmpty }
+        guard !order.isEmpty else { return polledThrough = nil }
+        let isIdle = turns == loop.turnMetrics.turns
+        turns = loop.turnMetrics.turns
+        schedulePoll(in: !isBehind ? Self.pollInterval : isIdle ? Self.idleRest : Self.busyRest)
     }
 
     /// - Returns: whether changes are left to examine.
-    private func look(at view: borrowing ReadView) throws(StoreError) -> Bool {
+    private func poll(_ view: borrowing ReadView) throws(StoreError) -> Bool {
         let (began, end) = (MonotonicTime.now(), ChangeCursor(endOf: view.state))
-        if view.state.policyIndex != judgedBy { judge(view) }
-        let looked = watches.looked ?? end
-        let changed = try view.changedDatasets(after: looked.index, rowsMax: settings.examinedMax)
-        watches.looked = end
-        var (untouched, examined): ([WaitingWatches.Group], [WaitingWatches.Group]) = ([], [])
+        connections.closeRevoked(view)
+        let polled = polledThrough ?? end
+        let changed = try view.changedDatasets(after: polled.index, rowsMax: loop.settings.examinedMax)
+        polledThrough = end
+        var (untouched, examined): ([Group], [Group]) = ([], [])
         var isBehind = false
-        for group in watches.order {
+        for group in order {
             // First, since the cursor must not pass a change of a member's rights.
             wakeEnded(of: group, view)
-            if group.cursor >= looked, group.cursor.time.isKept(at: end.time),
+            if group.cursor >= polled, group.cursor.time.isKept(at: end.time),
                 changed?.contains(group.interest.dataset) == false
             {
                 group.cursor = max(group.cursor, end)
             }
-            guard group.cursor < end, let plan = group.members.first?.watch.waitsBy else {
+            guard group.cursor < end, let plan = group.members.first?.plan else {
                 untouched.append(group)
                 continue
             }
-            if examined.isEmpty || MonotonicTime.now().milliseconds(since: began) < Self.lookMilliseconds {
+            if examined.isEmpty || MonotonicTime.now().milliseconds(since: began) < Self.pollMilliseconds {
                 try examine(group, through: plan, view)
                 examined.append(group)
             } else {
@@ -122,37 +181,37 @@ extension LoopWorker {
             }
             if group.cursor < end, !group.members.isEmpty { isBehind = true }
         }
-        watches.order = untouched + examined
+        order = untouched + examined
         return isBehind
     }
 
     /// Wakes the members whose wait, plan or handle has ended, and forgets those that wait no longer.
-    private func wakeEnded(of group: WaitingWatches.Group, _ view: borrowing ReadView) {
-        let now = settings.clock()
-        var members: [(item: Item, watch: WatchState)] = []
-        for (item, watch) in group.members {
-            let caller = item.request.caller
-            if now < watch.waitEnd,
-                watch.waitsBy?.holds(policyIndex: view.state.policyIndex, at: view.state.time) == true,
-                caller.principal ?? item.connection.party(of: caller.handle, view).principal != nil
+    private func wakeEnded(of group: Group, _ view: borrowing ReadView) {
+        let now = loop.settings.clock()
+        var members: [Entry] = []
+        for entry in group.members {
+            let caller: Caller = entry.next.request.caller
+            if now < entry.watch.waitEnd,
+                entry.plan?.holds(policyIndex: view.state.policyIndex, at: view.state.time) == true,
+                caller.principal ?? entry.next.connection.identity.party(of: caller.handle, view).principal != nil
             {
-                members.append((item, watch))
+                members.append(entry)
             } else {
-                wake(item, watch, after: group.cursor)
+                wake(entry, after: group.cursor)
             }
         }
         group.members = members
     }
 
     private func examine(
-        _ group: WaitingWatches.Group, through plan: AccessPlan, _ view: borrowing ReadView
+        _ group: Group, through plan: AccessPlan, _ view: borrowing ReadView
     ) throws(StoreError) {
         // The changes after the cursor may be gone, if the log's time has leapt.
         guard try view.canContinue(after: group.cursor, through: plan) else { return wakeAll(of: group) }
         var (cursor, isTold) = (group.cursor, false)
         _ = try view.changes(
             after: &cursor, prefix: group.interest.prefix, fields: group.interest.fields, through: plan,
-            examinedMax: settings.examinedMax
+            examinedMax: loop.settings.examinedMax
         ) { _, _ throws(StoreError) in
             isTold = true
             return .refused
@@ -161,25 +220,7 @@ extension LoopWorker {
         if isTold { wakeAll(of: group) }
     }
 
-    private func wakeAll(of group: WaitingWatches.Group) {
-        var members: [(item: Item, watch: WatchState)] = []
-        swap(&members, &group.members)
-        for (item, watch) in members { wake(item, watch, after: group.cursor) }
-    }
-}
-
-extension ClientConnection {
-    /// The stream's WATCH is answered, or nobody waits for the answer any more.
-    func watchEnded(on stream: UInt32) {
-        guard let watch = watches.removeValue(forKey: stream)?.watch else { return }
-        watch.waitsBy = nil
-        if let principal = watch.placeOf.take() { worker.occupancy.endWait(of: principal) }
-    }
-
-    /// The connection drains, so its waiting requests are answered now.
-    func endWaits() {
-        for (watch, request) in Array(watches.values) {
-            worker.wake(LoopWorker.Item(connection: self, request: request), watch)
-        }
+    private func wakeAll(of group: Group) {
+        for entry in exchange(&group.members, with: []) { wake(entry, after: group.cursor) }
     }
 }

@@ -3,7 +3,7 @@ import NIOCore
 
 /// How much a query node slows the build of an index: by the rule of `WritePace`, the more the later its reads are.
 package struct BuildPace: Sendable {
-    /// Between two steps at full throttle: 10,000,000 records then take 13 minutes.
+    /// The pause between two steps at full throttle: 10,000,000 records then take 13 minutes.
     static let pauseMillisecondsMax = 40.0
 
     private var pace = WritePace()
@@ -12,10 +12,10 @@ package struct BuildPace: Sendable {
 
     package init() {}
 
-    /// What the node asks for between two steps.
+    /// The pause that the node asks for between two steps.
     package var pauseMilliseconds: UInt64 { UInt64(pace.throttle * Self.pauseMillisecondsMax) }
 
-    /// Takes one sample, in `WritePace.interval`: how late a timer rings on the latest of the server's event loops.
+    /// Takes one sample, in `WritePace.interval`: how late a timer fires on the latest of the server's event loops.
     package mutating func sample(_ server: QueryServer, loops: [any EventLoop]) async {
         let due = MonotonicTime.now().adding(nanoseconds: WritePace.interval)
         let timers = loops.map { loop in

@@ -4,7 +4,7 @@ import Wire
 
 /// The large writes of one loop, and when the next of them may begin.
 struct LargeWrites {
-    /// One that waits, with a copy of its body.
+    /// A write that waits, with a copy of its body.
     struct Held {
         let connection: ClientConnection
         let opcode: Opcode
@@ -13,12 +13,12 @@ struct LargeWrites {
     }
 
     var pace: WritePace
-    /// In the order in which they came, whosoever they are. Their bytes are counted as those of requests under way.
+    /// The waiting writes of all connections, oldest first. Their bytes are counted as those of requests in flight.
     var held = CircularBuffer<Held>()
     var isTimerSet = false
     /// Reads that were answered before the last sample.
     var reads = 0
-    /// The next may not begin before, in nanoseconds.
+    /// The earliest start of the next write, in nanoseconds.
     private var nextAt: UInt64 = 0
 
     init(pace: WritePace) { self.pace = pace }
@@ -26,47 +26,76 @@ struct LargeWrites {
     /// Whether a write may begin now; if so, its gap does. Gaps that are shorter than the timer's interval add up.
     mutating func admit(bytes: Int, at now: MonotonicTime) -> Bool {
         guard nextAt <= now.nanoseconds else { return false }
-        nextAt = max(nextAt + WritePace.interval, now.nanoseconds) - WritePace.interval + pace.gap(after: bytes, waiting: held.count)
+        nextAt =
+            max(nextAt + WritePace.interval, now.nanoseconds) - WritePace.interval
+            + pace.gap(after: bytes, waiting: held.count)
         return true
     }
 }
 
-/// An import stands back where readers would wait for it: a large write costs every node of the cluster milliseconds, and many at once take the processors from those that answer.
-extension LoopWorker {
-    /// Whether a large write that has come must wait for its turn (`hold`); otherwise it is begun now.
-    func mustHoldLargeWrite(of bytes: Int) -> Bool {
-        setTimer()
-        return !(largeWrites.held.isEmpty && largeWrites.admit(bytes: bytes, at: settings.clock()))
+/// Spaces out the large writes of one event loop while readers would wait for them. Each costs every node of the
+/// cluster milliseconds, and many at once take the processors from the readers.
+final class LargeWriteQueue {
+    private let loop: LoopContext
+    private let handler: WriteHandler
+    private var largeWrites: LargeWrites
+
+    init(_ loop: LoopContext, _ handler: WriteHandler) {
+        (self.loop, self.handler, largeWrites) = (loop, handler, LargeWrites(pace: loop.settings.writePace))
     }
 
-    /// `body`: of a write that is begun when it is its turn, by `ClientConnection.beginHeld`.
-    func hold(_ opcode: Opcode, stream: UInt32, body: RawSpan, from connection: ClientConnection) {
-        figures.largeWritesHeld += 1
+    /// The number of writes that wait.
+    var count: Int { largeWrites.held.count }
+
+    /// Begins a large write now, or keeps a copy of it until its turn.
+    func add(
+        _ opcode: Opcode, stream: UInt32, body: RawSpan, from connection: ClientConnection, beside worker: LoopWorker
+    ) throws(DecodingError) {
+        setTimer(worker)
+        if largeWrites.held.isEmpty, largeWrites.admit(bytes: body.byteCount, at: loop.settings.clock()) {
+            return try handler.begin(opcode, stream: stream, body: body, from: connection)
+        }
+        loop.turnMetrics.largeWritesHeld += 1
         let copy = body.withUnsafeBytes { [UInt8]($0) }
         largeWrites.held.append(LargeWrites.Held(connection: connection, opcode: opcode, stream: stream, body: copy))
     }
 
-    /// Those of a connection that has ended are not begun.
-    func dropLargeWrites(of connection: ClientConnection) {
+    /// Drops the writes of a connection that has ended.
+    func dropAll(of connection: ClientConnection) {
         if !largeWrites.held.isEmpty { largeWrites.held.removeAll { $0.connection === connection } }
     }
 
-    /// While large writes are under way one timer samples the loop's lag, and begins those whose turn has come. It goes on until the throttle has faded.
-    private func setTimer() {
+    private func begin(_ write: LargeWrites.Held) {
+        let (connection, stream, body) = (write.connection, write.stream, write.body)
+        guard connection.isInFlight(stream) else { return }
+        defer { connection.flushSoon() }
+        guard !connection.isCancelled(stream) else { return connection.fail(stream, WireError(.cancelled)) }
+        do throws(DecodingError) {
+            try handler.begin(write.opcode, stream: stream, body: body.span.bytes, from: connection)
+        } catch {
+            connection.fail(stream, WireError(.badBody))
+        }
+    }
+
+    /// While large writes are in flight one timer samples the loop's lag, and begins those whose turn has come. It goes
+    /// on until the throttle has faded.
+    private func setTimer(_ worker: LoopWorker) {
         guard !largeWrites.isTimerSet else { return }
         largeWrites.isTimerSet = true
         let due = MonotonicTime.now().adding(nanoseconds: WritePace.interval)
-        eventLoop.assumeIsolated().scheduleTask(in: .nanoseconds(Int64(WritePace.interval))) { [self] in
-            let (now, reads) = (MonotonicTime.now(), figures.leased + figures.behindBarrier)
-            let isWriting = !largeWrites.held.isEmpty || occupancy.hasLargeWrites
-            largeWrites.pace.sample(lag: isWriting ? now.nanoseconds(since: due) : 0, hasReaders: reads > largeWrites.reads || hasArriving)
+        loop.eventLoop.assumeIsolated().scheduleTask(in: .nanoseconds(Int64(WritePace.interval))) { [self] in
+            let (now, reads) = (MonotonicTime.now(), loop.turnMetrics.leased + loop.turnMetrics.behindBarrier)
+            let isWriting = !largeWrites.held.isEmpty || loop.occupancy.hasLargeWrites
+            largeWrites.pace.sample(
+                lag: isWriting ? now.nanoseconds(since: due) : 0,
+                hasReaders: reads > largeWrites.reads || worker.hasArriving)
             (largeWrites.reads, largeWrites.isTimerSet) = (reads, false)
-            let turn = settings.clock()
+            let turn = loop.settings.clock()
             while let write = largeWrites.held.first, largeWrites.admit(bytes: write.body.count, at: turn) {
                 largeWrites.held.removeFirst()
-                write.connection.beginHeld(write)
+                begin(write)
             }
-            if isWriting || largeWrites.pace.throttle > 0.001 { setTimer() }
+            if isWriting || largeWrites.pace.throttle > 0.001 { setTimer(worker) }
         }
     }
 }

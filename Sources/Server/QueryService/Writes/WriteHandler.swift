@@ -1,6 +1,7 @@
 import Access
 import Catalogue
 import Core
+import Gate
 import Reads
 import Records
 import Replica
@@ -10,62 +11,145 @@ import Wire
 /// Who writes, as a snapshot has it.
 struct Writer {
     let principal: PrincipalID
-    /// Whoever the connection's certificate presented.
+    /// The party that was presented with BIND, if any.
     var party: PresentedHandles.Party?
-    /// By which the party asks.
+    /// The handle by which the party asks.
     var handle: UInt32 = 0
-    /// For each field of `AccessPlan.probed` that the write sets, the agreements by which it can tell that a value is taken.
+    /// For each field of `AccessPlan.probed` that the write sets, the agreements by which it can tell that a value is
+    /// taken.
     var probesBy: [[String]] = []
     var probes: Bool { !probesBy.isEmpty }
 
-    /// Goes with the command, so that it is refused if the token stands for nobody when it is applied.
+    /// The bearer goes with the command, so that it is refused if the token stands for nobody when it is applied.
     var bearer: Bearer? { if case let .token(bearer)? = party?.ground { bearer } else { nil } }
     var mayWrite: Bool { party == nil || bearer != nil }
 }
 
-extension LoopWorker {
-    /// Nil if the handle stands for nobody who writes.
+/// Checks PUT, UPDATE, DELETE, BATCH and OPEN_SESSION, and proposes those that can succeed. Owned by one event loop.
+final class WriteHandler {
+    private let loop: LoopContext
+    private let connections: ConnectionSet
+    private let proposer: WriteProposer
+
+    init(_ loop: LoopContext, _ connections: ConnectionSet) {
+        (self.loop, self.connections, proposer) = (loop, connections, WriteProposer(loop))
+    }
+
+    /// Decodes a write and proposes it, or queues it to be checked again after a barrier.
+    func begin(_ opcode: Opcode, stream: UInt32, body: RawSpan, from connection: ClientConnection) throws(DecodingError)
+    {
+        let write = try WriteBody(opcode: opcode, in: body)
+        guard let caller = connection.caller(write.handle, on: stream) else { return }
+        guard !submit(write, stream: stream, caller: caller, from: connection) else { return }
+        let waiting = WaitingWrite(opcode: opcode, body: body.withUnsafeBytes { [UInt8]($0) })
+        connection.submit(Request(stream: stream, caller: caller, body: .write(waiting)))
+    }
+
+    /// Returns nil if the handle stands for nobody who writes.
     private func writer(_ caller: Caller, from connection: ClientConnection, _ view: borrowing ReadView) -> Writer? {
         if let principal = caller.principal { return Writer(principal: principal) }
-        guard case let .party(party) = connection.party(of: caller.handle, view) else { return nil }
+        guard case let .party(party) = connection.identity.party(of: caller.handle, view) else { return nil }
         let writer = Writer(principal: party.principal, party: party, handle: caller.handle)
         return writer.mayWrite ? writer : nil
     }
 
-    /// Forwards a write that the newest snapshot here allows. False for one that is to be looked at again behind a barrier.
-    func submit(_ write: WriteBody, stream: UInt32, caller: Caller, from connection: ClientConnection) -> Bool {
-        judge(as: store.applied)
+    /// Forwards a write that the newest snapshot here allows. False for one that is to be looked at again after a
+    /// barrier.
+    private func submit(_ write: WriteBody, stream: UInt32, caller: Caller, from connection: ClientConnection) -> Bool {
+        connections.closeRevoked()
         guard connection.isOpen else { return true }
         let allowed: Writer?
         do throws(StoreError) {
-            allowed = try store.withReadView { view throws(StoreError) in
+            allowed = try loop.store.withReadView { view throws(StoreError) in
                 guard WriteCheck.description(of: write, view) == .inEntry else { return nil }
                 guard var writer = writer(caller, from: connection, view) else { return nil }
-                guard WriteCheck.denied(write, by: &writer, view: view, plans: &plans) == nil else { return nil }
-                return isAtLimit(writer, view) ? nil : writer
+                guard WriteCheck.denied(write, by: &writer, view: view, plans: &loop.plans) == nil else { return nil }
+                return loop.gate.isAtLimit(probingBy: writer.probesBy, view) ? nil : writer
             }
         } catch {
             connection.fail(stream, WireError(.internal))
             return true
         }
-        // Who was bound from an older state is looked at behind a barrier first.
-        guard let writer = allowed, !connection.unconfirmed.contains(writer.principal) else { return false }
+        // A principal that was bound from an older state is confirmed after a barrier first.
+        guard let writer = allowed, connection.identity.isConfirmed(writer.principal) else { return false }
         propose(write, .inEntry, stream: stream, by: writer, from: connection)
         return true
     }
 
-    func propose(
+    func openSession(_ exchange: Exchange, _ view: borrowing ReadView) {
+        guard exchange.isAuthenticated(view) else { return }
+        let writer = exchange.writer
+        // An anonymous caller has nothing to write.
+        guard writer.mayWrite else { return exchange.deny(DatasetID(0)) }
+        proposer.propose(
+            ProposedWrite(
+                command: Command.openSession(exchange.principal).by(writer.bearer).encoded(),
+                connection: exchange.connection, stream: exchange.stream,
+                writer: writer, opcode: .openSession, dataset: DatasetID(0)))
+    }
+
+    /// Checks a write after a barrier.
+    func checkAgain(_ waiting: WaitingWrite, _ exchange: Exchange, _ view: borrowing ReadView) {
+        guard exchange.isAuthenticated(view) else { return }
+        let body = waiting.body
+        do throws(DecodingError) {
+            check(try WriteBody(opcode: waiting.opcode, in: body.span.bytes), exchange, view)
+        } catch { exchange.fail(.badBody) }
+    }
+
+    private func check(_ message: WriteBody, _ exchange: Exchange, _ view: borrowing ReadView) {
+        var writer = exchange.writer
+        guard writer.mayWrite else { return exchange.deny(message.operations[0].dataset) }
+        guard let denial = WriteCheck.denied(message, by: &writer, view: view, plans: &loop.plans) else {
+            guard !loop.gate.isAtLimit(probingBy: writer.probesBy, view) else {
+                return exchange.fail(with: loop.gate.limitReached)
+            }
+            let check = WriteCheck.description(of: message, view)
+            return propose(message, check, stream: exchange.stream, by: writer, from: exchange.connection)
+        }
+        // A retry of what took effect is answered so, even if the right has gone since.
+        do throws(StoreError) {
+            if let outcome = try view.answer(to: message.sequence, of: message.session, by: exchange.principal) {
+                if case let .rejected(rejection) = outcome, rejection.reason == .duplicate {
+                    let command = WriteCommand.encoded(
+                        by: nil, principal: exchange.principal, session: message.session, sequence: message.sequence,
+                        policyIndex: view.state.policyIndex, operations: message.bytes, describedAt: LogIndex(0))
+                    let write = ProposedWrite(
+                        command: command, connection: exchange.connection, stream: exchange.stream, writer: writer,
+                        opcode: message.opcode,
+                        dataset: message.operations[0].dataset)
+                    return proposer.refuseDuplicate(write, rejection, view)
+                }
+                switch ProposalAnswer(outcome) {
+                case let .written(index):
+                    return exchange.reply(.written(Written(info: exchange.info(view), index: index)))
+                case let .failed(error): return exchange.fail(with: error)
+                case .session: return exchange.fail(.internal)
+                }
+            }
+            // This error is final, so it needs the proof that no earlier attempt took effect. Later ones meet the same
+            // check.
+            if WriteCheck.isOutdated(message, view) {
+                let isRemembered = try view.remembers(message.sequence, of: message.session, by: exchange.principal)
+                if isRemembered || message.session == .none { return exchange.fail(with: .catalogueChanged) }
+            }
+        } catch { return exchange.fail(.internal) }
+        exchange.deny(denial.dataset, with: denial.error)
+    }
+
+    private func propose(
         _ write: WriteBody, _ check: WriteCheck.DescriptionCheck, stream: UInt32, by writer: Writer,
         from connection: ClientConnection
     ) {
         guard check != .outdated else { return refuseOutdated(write, stream: stream, by: writer, from: connection) }
         // Before the outcome is known: afterwards this error would tell that the value is taken.
-        guard !writer.probes || canLogProbes else { return connection.fail(stream, .noDisclosureLog) }
+        guard !writer.probes || loop.gate.isLogReady else { return connection.fail(stream, .noDisclosureLog) }
         let describedAt = check == .inEntry ? write.describedAt : LogIndex(0)
         let command = WriteCommand.encoded(
-            by: writer.bearer, principal: writer.principal, session: write.session, sequence: write.sequence, policyIndex: store.applied.policyIndex,
+            by: writer.bearer, principal: writer.principal, session: write.session, sequence: write.sequence,
+            policyIndex: loop.store.applied.policyIndex,
             operations: write.bytes, describedAt: describedAt)
-        propose(
+        proposer.propose(
             ProposedWrite(
                 command: command, connection: connection, stream: stream, writer: writer, opcode: write.opcode,
                 dataset: write.operations[0].dataset))
@@ -74,16 +158,18 @@ extension LoopWorker {
     /// Answers `CATALOGUE_CHANGED` below level 3. That error is final, but an earlier attempt may have taken effect or
     /// be in flight. So a write that every level denies takes the sequence number: the session then returns the earlier
     /// attempt's answer, or refuses that attempt when it arrives.
-    private func refuseOutdated(_ write: WriteBody, stream: UInt32, by writer: Writer, from connection: ClientConnection) {
+    private func refuseOutdated(
+        _ write: WriteBody, stream: UInt32, by writer: Writer, from connection: ClientConnection
+    ) {
         guard write.session != .none else {
             connection.fail(stream, .catalogueChanged)
             return
         }
         let denied = WriteCommand(
             principal: writer.principal, session: write.session, sequence: write.sequence,
-            policyIndex: store.applied.policyIndex,
+            policyIndex: loop.store.applied.policyIndex,
             operations: [WriteOperation(kind: .delete, dataset: DatasetID(0), key: Array("0".utf8))])
-        propose(
+        proposer.propose(
             ProposedWrite(
                 command: Command.write(denied).by(writer.bearer).encoded(), connection: connection, stream: stream,
                 writer: writer, opcode: write.opcode, dataset: write.operations[0].dataset, isOutdated: true))

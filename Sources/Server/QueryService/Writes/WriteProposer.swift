@@ -1,4 +1,5 @@
 import Core
+import Gate
 import NIOCore
 import Replica
 import Store
@@ -13,23 +14,31 @@ struct ProposedWrite: @unchecked Sendable {
     let stream: UInt32
     let writer: Writer
     let opcode: Opcode
-    /// Of its first operation.
+    /// The dataset of its first operation.
     let dataset: DatasetID
     /// A denial is answered with `CATALOGUE_CHANGED`.
     var isOutdated = false
 }
 
-/// The writes that a loop reads in one turn are proposed together, and answered together.
-extension LoopWorker {
+/// Proposes the writes that an event loop reads in one turn together, and answers them together.
+///
+/// `@unchecked Sendable` because it is used on its event loop only.
+final class WriteProposer: @unchecked Sendable {
+    private let loop: LoopContext
+    /// The writes that this turn of the loop has read.
+    private var proposing: [ProposedWrite] = []
+
+    init(_ loop: LoopContext) { self.loop = loop }
+
     func propose(_ write: ProposedWrite) {
-        if proposing.isEmpty { eventLoop.execute { [self] in proposeGathered() } }
+        if proposing.isEmpty { loop.eventLoop.execute { [self] in proposeGathered() } }
         proposing.append(write)
     }
 
     private func proposeGathered() {
         var all: [ProposedWrite] = []
         swap(&all, &proposing)
-        let most = store.level.groupsProposals ? Limits.groupedCommands : 1
+        let most = loop.store.level.groupsProposals ? Limits.groupedCommands : 1
         var rest = all[...]
         while !rest.isEmpty {
             var bytes = 0
@@ -44,9 +53,9 @@ extension LoopWorker {
     }
 
     private func send(_ group: [ProposedWrite]) {
-        replica.propose(together: group.map(\.command)) { [self] results in
-            eventLoop.execute { [self] in
-                let applied = store.applied
+        loop.replica.propose(together: group.map(\.command)) { [self] results in
+            loop.eventLoop.execute { [self] in
+                let applied = loop.store.applied
                 for (write, result) in zip(group, results) { answer(write, result, applied) }
             }
         }
@@ -57,12 +66,10 @@ extension LoopWorker {
         defer { connection.flushSoon() }
         // Also for a client that has gone: it can see later that its record was not written.
         if case .applied(.rejected(let rejection)?, _) = result, rejection.reason == .duplicate {
-            let refused = RefusedWrite(
-                command: write.command, name: "\(write.opcode)", writer: writer, rejection: rejection)
             do throws(StoreError) {
-                try store.withReadView { view throws(StoreError) in refuse(refused, on: stream, of: connection, view) }
+                try loop.store.withReadView { view throws(StoreError) in refuseDuplicate(write, rejection, view) }
             } catch { connection.fail(stream, WireError(.outcomeUnknown, retryAfterMilliseconds: 200)) }
-            _ = writeLines()
+            loop.gate.commit()
             return
         }
         guard connection.isOpen else { return }
@@ -70,18 +77,32 @@ extension LoopWorker {
         case .written(let index):
             // Applied here, and perhaps not yet where readers look.
             let info = ReplyInfo(appliedIndex: max(applied.position.index, index), policyIndex: applied.policyIndex)
-            connection.reply(Written(info: info, index: index), on: stream)
-        case .session(let session): connection.reply(SessionOpened(session: session), on: stream)
+            connection.reply(.written(Written(info: info, index: index)), on: stream)
+        case .session(let session): connection.reply(.sessionOpened(SessionOpened(session: session)), on: stream)
         case .failed(let error) where write.isOutdated && error.code == .denied:
             connection.fail(stream, .catalogueChanged)
         case .failed(let error):
             if error.code == .denied {
-                audit(
-                    connection.denial(of: writer.party, by: writer.handle, on: stream, "\(write.opcode)", write.dataset)
+                loop.audit(
+                    connection.identity.denial(
+                        of: writer.party, by: writer.handle, on: stream, "\(write.opcode)", write.dataset)
                 )
             }
-            if error.code == .unauthenticated { audit(connection.refusal(of: writer.party)) }
+            if error.code == .unauthenticated { loop.audit(connection.identity.refusal(of: writer.party)) }
             connection.fail(stream, error)
         }
+    }
+
+    /// Answers `DUPLICATE`. It leaves after the gate's next commit is durable, if it needs a line.
+    func refuseDuplicate(_ write: ProposedWrite, _ rejection: Rejection, _ view: borrowing ReadView) {
+        let (connection, stream, writer) = (write.connection, write.stream, write.writer)
+        let duplicate = DuplicateWrite(
+            command: write.command, opcode: write.opcode, rejection: rejection, writer: writer.principal,
+            probes: writer.probes,
+            attribution: connection.attribution(of: stream, handle: writer.party == nil ? nil : writer.handle))
+        let isLogged: Bool = loop.gate.logDuplicate(duplicate, on: stream, of: connection.outbox, view)
+        // A retry gets the session's answer from a node that can write the line.
+        connection.fail(
+            stream, isLogged ? WireError(rejection) : WireError(.outcomeUnknown, retryAfterMilliseconds: 200))
     }
 }

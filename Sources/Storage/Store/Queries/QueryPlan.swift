@@ -21,7 +21,8 @@ package struct QueryPlan {
     }
 
     package let query: Query
-    let plan: AccessPlan
+    /// The rights by which it finds records.
+    package let plan: AccessPlan
     let schema: Schema
     /// The permitted and usable paths, those with more bound columns first.
     package let paths: [IndexPath]

@@ -1,0 +1,62 @@
+import Access
+import Catalogue
+import Core
+import Records
+import Store
+import Wire
+
+/// What SCAN and COUNT have in common, and what their page tokens are bound to.
+package struct Paging {
+    let use: PageToken.Use
+    let selection: Selection
+    let fields: FieldMask?
+    /// The order of a scan or the group of a count; empty for none.
+    let arrangement: String
+
+    /// Returns where a request with this token begins. Throws `INVALID_TOKEN` unless the token is empty or still good.
+    package func start(of token: [UInt8], _ plan: AccessPlan, _ view: borrowing ReadView) throws(ReadRefusal)
+        -> ReadView.Start
+    {
+        if token.isEmpty { return .at(use == .scan && !arrangement.isEmpty ? [] : selection.from) }
+        let opened = PageToken(
+            token, key: view.catalogue.tokenKey, principal: plan.principal, dataset: plan.dataset, selection: selection,
+            fields: fields, arrangement: arrangement)
+        guard let opened, opened.use == use, holds(opened.rights, plan, view) else {
+            throw .error(WireError(.invalidToken))
+        }
+        switch opened.position {
+        case let .at(key): return .at(key)
+        case let .after(key): return .after(key)
+        }
+    }
+
+    private func holds(_ rights: PageToken.Rights, _ plan: AccessPlan, _ view: borrowing ReadView) -> Bool {
+        switch rights {
+        case let .policy(index): index == view.state.policyIndex
+        case let .plan(rights): rights == plan.rights
+        }
+    }
+
+    func token(for start: ReadView.Start, _ plan: AccessPlan, _ view: borrowing ReadView) -> [UInt8] {
+        let position: PageToken.Position =
+            switch start {
+            case let .at(key): .at(key)
+            case let .after(key): .after(key)
+            }
+        // Nodes of release 0.1.0 go on with no other tokens than their own; above the first level there is none.
+        let rights: PageToken.Rights =
+            view.catalogue.level == .first ? .policy(view.state.policyIndex) : .plan(plan.rights)
+        return PageToken(use: use, principal: plan.principal, dataset: plan.dataset, rights: rights, position: position)
+            .sealed(key: view.catalogue.tokenKey, selection: selection, fields: fields, arrangement: arrangement)
+    }
+}
+
+extension Scan {
+    /// What the request's page tokens are bound to.
+    package var paging: Paging { Paging(use: .scan, selection: selection, fields: preamble.fields, arrangement: order) }
+}
+
+extension Count {
+    /// What the request's page tokens are bound to.
+    package var paging: Paging { Paging(use: .count, selection: selection, fields: nil, arrangement: group) }
+}

@@ -1,0 +1,125 @@
+import Access
+import Core
+import Reads
+import Records
+import Store
+import Wire
+
+/// SCAN and WATCH, which fill a `RowBatch` in one or more steps and then send it.
+extension GatedRead {
+    /// Throws if the batch is empty because its first row was left out.
+    package func checkProgress(of batch: RowBatch) throws(ReadRefusal) {
+        if batch.count == 0, let omission = batch.omission { throw refusal(omission, batch.receipt) }
+    }
+
+    // MARK: SCAN
+
+    /// Adds the records that `search` finds from `start` on.
+    package func fill(
+        _ batch: RowBatch, for message: Scan, by search: inout QueryPlan, from start: ReadView.Start,
+        limits: BatchLimits, examinedMax: Int, _ view: borrowing ReadView
+    ) throws(ReadRefusal) -> ReadView.ScanEnd {
+        let (query, selection, fields) = (search.query, message.selection, message.preamble.fields)
+        let read: LoggedRead? = try admit(
+            .scan, search.plan, asked: fields?.union(query.fields), id: batch.receipt.id, view)
+        // Also after an error, so that no row is ever in a batch without its ticket.
+        defer {
+            batch.receipt = gate.receipt(of: read, after: batch.receipt)
+            holdErrors(for: batch.receipt)
+        }
+        if let read, !batch.isQueryLogged, read.personal.isAsked(by: selection, query) {
+            try logQuery(message.paging, query, in: read)
+            batch.isQueryLogged = true
+        }
+        if batch.rows.bytes.capacity == 0 { swap(&batch.rows, &gate.spareRows) }
+        batch.omission = nil
+        do throws(StoreError) {
+            return try view.find(
+                &search, from: start, keys: (selection.from, selection.to, selection.prefix), examinedMax: examinedMax
+            ) { key, record in
+                let offset: Int = batch.beginRow(key)
+                batch.rows.write32 { record.write(into: &$0, requested: fields) }
+                let intake: RowIntake = batch.endRow(at: offset, isFound: true, limits) {
+                    guard let read else { return true }
+                    return gate.batch.logRead(record, key: key, in: read)
+                }
+                return intake == .more
+            }
+        } catch { throw .store(error) }
+    }
+
+    /// Sends the rows as a SCAN_BATCH, and empties the batch. Unless the scan is complete, `next` is sealed as its
+    /// token.
+    package func send(
+        _ batch: RowBatch, for message: Scan, progress: ScanProgress, next: ReadView.Start, info: ReplyInfo,
+        through plan: AccessPlan, _ view: borrowing ReadView
+    ) throws(ReadRefusal) {
+        let token: [UInt8] = progress == .complete ? [] : message.paging.token(for: next, plan, view)
+        let start: Int = outbox.frames.beginFrame(.scanBatch, stream: stream)
+        var writer = ScanBatchWriter(info: info, into: &outbox.frames)
+        writer.append(rows: batch.count, bytes: batch.rows.bytes, into: &outbox.frames)
+        writer.end(progress: progress, token: token, into: &outbox.frames)
+        if batch.rows.bytes.capacity <= 2 << 20 {
+            batch.rows.bytes.removeAll(keepingCapacity: true)
+            swap(&batch.rows, &gate.spareRows)
+        }
+        batch.removeAll()
+        try endFrame(at: start, batch.receipt)
+        if progress != .more, batch.isLogged { outbox.errorTickets[stream] = nil }
+    }
+
+    // MARK: WATCH
+
+    /// Adds the feed's next rows. After `ReadRefusal.backlog` the feed is unchanged.
+    package func fill(
+        _ batch: RowBatch, from feed: inout Feed, limits: BatchLimits, examinedMax: Int, through plan: AccessPlan,
+        _ view: borrowing ReadView
+    ) throws(ReadRefusal) -> Feed.End {
+        let fields: FieldMask? = feed.fields
+        let read: LoggedRead? = try admit(.watch, plan, asked: fields, id: batch.receipt.id, view)
+        defer { batch.receipt = gate.receipt(of: read, after: batch.receipt) }
+        if let read { try logPrefix(of: feed, batch, in: read) }
+        batch.omission = nil
+        do throws(StoreError) {
+            return try feed.step(through: plan, view, examinedMax: examinedMax) { key, record in
+                let offset: Int = batch.beginRow(key)
+                batch.rows.write(found: record, fields: fields)
+                return batch.endRow(at: offset, isFound: true, limits) {
+                    guard let read else { return true }
+                    return gate.batch.logRead(record, key: key, in: read)
+                }
+            } removed: { key in
+                let offset: Int = batch.beginRow(key)
+                batch.rows.write(false)
+                return batch.endRow(at: offset, isFound: false, limits) {
+                    guard let read else { return true }
+                    return gate.batch.logMiss(key, in: read)
+                }
+            }
+        } catch { throw .store(error) }
+    }
+
+    /// A prefix of personal keys tells of a person even if no row comes. A new copy gets an `asked` line for it. Later
+    /// requests get none, but are refused at a limit whether or not there is a change.
+    private func logPrefix(of feed: Feed, _ batch: RowBatch, in read: LoggedRead) throws(ReadRefusal) {
+        guard read.personal.hasKeys, !feed.prefix.isEmpty, !batch.isQueryLogged, batch.count == 0 else { return }
+        let isAllowed: Bool =
+            feed.begins
+            ? gate.batch.logQuery(Selection(prefix: feed.prefix), about: .none, in: read) : gate.batch.mayQuery(read)
+        guard isAllowed else { throw .error(gate.limitReached) }
+        batch.isQueryLogged = feed.begins
+    }
+
+    /// Sends the rows as CHANGES, with the feed's position under the seal, and empties the batch.
+    package func send(_ batch: RowBatch, of feed: Feed, isWhole: Bool, seal: PositionSeal, info: ReplyInfo)
+        throws(ReadRefusal)
+    {
+        guard let position = feed.position else { throw .error(WireError(.internal)) }
+        let start: Int = outbox.frames.beginFrame(.changes, stream: stream, info)
+        Changes.encode(
+            begins: feed.begins, rows: batch.count, batch.rows.bytes, isWhole: isWhole, position: seal.seal(position),
+            into: &outbox.frames)
+        batch.removeAll()
+        try endFrame(at: start, batch.receipt)
+    }
+}

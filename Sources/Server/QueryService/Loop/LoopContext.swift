@@ -1,0 +1,72 @@
+import Access
+import Core
+import Gate
+import NIOCore
+import Reads
+import Replica
+import Store
+import Wire
+
+/// The services, caches and metrics that all parts of one event loop use. It knows no connection and no request.
+///
+/// `@unchecked Sendable` because it is used on its event loop only; other threads come back through
+/// `eventLoop.execute`.
+final class LoopContext: @unchecked Sendable {
+    let eventLoop: any EventLoop
+    let replica: Replica
+    let store: StateStore
+    let settings: QuerySettings
+    let gate: DisclosureGate
+    /// What the connections of all loops occupy together.
+    let occupancy: Occupancy
+    let certificateEnds: CertificateEnds
+    let audit: @Sendable (QueryEvent) -> Void
+
+    // Nothing calls back while these change, so exclusivity is not checked for each GET.
+    @exclusivity(unchecked) var plans: PlanCache = PlanCache()
+    @exclusivity(unchecked) var requestMetrics: RequestMetrics = RequestMetrics()
+    @exclusivity(unchecked) var turnMetrics: TurnMetrics = TurnMetrics()
+    /// The state is damaged, so no request is answered from it.
+    @exclusivity(unchecked) private(set) var isOutOfService: Bool = false
+    var queryMetrics: QueryMetrics = QueryMetrics()
+    var keptViews: KeptViews = KeptViews()
+
+    init(
+        eventLoop: any EventLoop, replica: Replica, store: StateStore, settings: QuerySettings, gate: DisclosureGate,
+        occupancy: Occupancy, certificateEnds: CertificateEnds, audit: @escaping @Sendable (QueryEvent) -> Void
+    ) {
+        (self.eventLoop, self.replica, self.store, self.settings) = (eventLoop, replica, store, settings)
+        (self.gate, self.occupancy, self.certificateEnds, self.audit) = (gate, occupancy, certificateEnds, audit)
+    }
+
+    /// Where clients reach the cluster's query nodes, as many as a greeting has room for.
+    var queryNodes: [String] { Welcome.fitting(replica.membership.members.map(\.clientAddress).filter { !$0.isEmpty }) }
+
+    /// Returns the time by which tokens expire, in milliseconds since 1970: this node's clock, or the log's time if
+    /// that is later. So a clock that is set back revives no token.
+    func tokenTime(_ time: LogTime) -> Int64 { max(settings.wallClock(), time.milliseconds) }
+
+    func beginTurn() {
+        turnMetrics.turns += 1
+        isOutOfService = replica.isDamaged
+    }
+
+    /// Reports an error of the store, and returns what the request is told. Damage takes the node out of service,
+    /// unless there is no other node.
+    func report(_ error: StoreError) -> WireError {
+        if case let .corruptRecord(dataset) = error { audit(.damagedRecord(dataset: dataset)) }
+        guard error.isDamage, replica.reportDamage("\(error)") else { return WireError(.internal) }
+        isOutOfService = true
+        return .tryAnotherNode
+    }
+
+    /// Notices a disclosure log that hangs, and hands it what was read since the last call.
+    func sweepDisclosures() {
+        gate.checkLog()
+        gate.logCounts(of: &plans)
+    }
+}
+
+extension WireError {
+    static let tryAnotherNode: WireError = WireError(.unavailable, retryAfterMilliseconds: 200)
+}
