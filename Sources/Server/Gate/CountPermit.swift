@@ -5,6 +5,7 @@ import Wire
 
 /// The proof that a COUNT has its `asked` line or needs none. No count is sent without it.
 package struct CountPermit {
+    fileprivate let request: GatedRead.RequestID
     fileprivate let paging: Paging
     fileprivate var receipt: Receipt
 }
@@ -17,7 +18,8 @@ extension GatedRead {
         _ message: Count, _ query: Query, after earlier: CountPermit?, through plan: AccessPlan,
         _ view: borrowing ReadView
     ) throws(ReadRefusal) -> CountPermit {
-        var permit = CountPermit(paging: message.paging, receipt: earlier?.receipt ?? Receipt())
+        if let earlier, earlier.request != request { throw .error(WireError(.internal)) }
+        var permit = CountPermit(request: request, paging: message.paging, receipt: earlier?.receipt ?? Receipt())
         if permit.receipt.id == 0, plan.personal?.isAsked(by: message.selection, query) == true,
             let read = try admit(.count, plan, asked: query.fields, view)
         {
@@ -32,6 +34,7 @@ extension GatedRead {
         _ tally: Tally, permit: CountPermit, next: ReadView.Start?, info: ReplyInfo, through plan: AccessPlan,
         _ view: borrowing ReadView
     ) throws(ReadRefusal) {
+        guard permit.request == request else { throw .error(WireError(.internal)) }
         var token: [UInt8] = []
         if let next { token = permit.paging.token(for: next, plan, view) }
         let groups: [Counted.Group] = tally.groups.map { Counted.Group(value: $0.value, records: $0.records) }

@@ -102,28 +102,32 @@ package final class DisclosureGate: @unchecked Sendable {
     }
 
     /// Adds the line that `DUPLICATE` needs, if any, and makes the stream's error wait for it.
-    ///
-    /// - Returns: false if the log cannot take the line. The writer must not learn the outcome then.
     package func logDuplicate(_ write: DuplicateWrite, on stream: UInt32, of outbox: Outbox, _ view: borrowing ReadView)
-        -> Bool
     {
-        guard let line = write.line(view) else { return true }
-        guard openBatch() else { return false }
-        batch.logProbe(line)
-        outbox.errorTickets[stream] = openTicket
-        return true
+        if let line = write.line(view) {
+            guard openBatch() else { return }
+            batch.logProbe(line)
+            outbox.errorTickets[stream] = openTicket
+        }
+        outbox.loggedDuplicate = stream
     }
 
     // MARK: Holding
 
     /// Appends the error that ends a request or the connection. It is held if it depends on a logged record, or follows
     /// held batches of its scan.
-    package func append(_ error: WireError, on stream: UInt32, to outbox: Outbox) {
+    ///
+    /// - Returns: the error that was appended. A `DUPLICATE` without its line becomes `OUTCOME_UNKNOWN`, so that a retry
+    ///   gets the session's answer from a node that can write the line.
+    @discardableResult
+    package func append(_ error: WireError, on stream: UInt32, to outbox: Outbox) -> WireError {
+        let lacksLine: Bool = error.number == WireError.duplicate.number && outbox.loggedDuplicate.take() != stream
+        let error: WireError = lacksLine ? WireError(.outcomeUnknown, retryAfterMilliseconds: 200) : error
         let start: Int = outbox.frames.count
         // An error is small, whatever the client accepts.
         try? outbox.frames.writeFrame(error, stream: stream)
-        guard let ticket = outbox.errorTickets.removeValue(forKey: stream) else { return }
-        hold(from: start, of: outbox, until: ticket)
+        if let ticket = outbox.errorTickets.removeValue(forKey: stream) { hold(from: start, of: outbox, until: ticket) }
+        return error
     }
 
     /// Returns what an answer must wait for, after the lines of `read` and those of the request's earlier turns.

@@ -14,6 +14,14 @@ package struct GatedRead {
     /// The presented handle by which the caller asks; nil for the certificate's own principal.
     package var handle: UInt32?
 
+    /// Tells a request from all others that are in flight.
+    struct RequestID: Equatable {
+        let outbox: ObjectIdentifier
+        let stream: UInt32
+    }
+
+    var request: RequestID { RequestID(outbox: ObjectIdentifier(outbox), stream: stream) }
+
     /// Creates the way for a request of the certificate's own principal.
     package init(gate: DisclosureGate, outbox: Outbox, stream: UInt32) {
         (self.gate, self.outbox, self.stream) = (gate, outbox, stream)

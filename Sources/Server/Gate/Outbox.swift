@@ -23,6 +23,8 @@ package protocol OutboxDelegate: AnyObject {
     @exclusivity(unchecked) @usableFromInline var held: HeldAnswers = HeldAnswers()
     /// By stream, the ticket that an error must wait for.
     var errorTickets: [UInt32: UInt64] = [:]
+    /// The stream whose `DUPLICATE` has just got its line, or needs none.
+    var loggedDuplicate: UInt32?
     /// Bytes of the largest frame that the client accepts.
     @exclusivity(unchecked) package var frameBytesMax: Int = Limits.frameBytes
     /// The owner, retained until `close`. A weak reference would slow every retain of the connection.

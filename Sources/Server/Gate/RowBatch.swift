@@ -1,5 +1,8 @@
+import Access
 import Core
+import Records
 import Store
+import Wire
 
 /// When a batch of SCAN or WATCH is full. Bytes are those of its rows.
 package struct BatchLimits {
@@ -40,6 +43,9 @@ package final class RowBatch {
     var receipt: Receipt = Receipt()
     /// Whether the request has its `asked` line.
     var isQueryLogged: Bool = false
+    /// The request that the rows were read for, and what was personal then.
+    private var request: GatedRead.RequestID?
+    private var personal: (fields: FieldMask, hasKeys: Bool) = (.none, false)
 
     /// Creates the empty batch of a new request.
     package init() {}
@@ -53,6 +59,25 @@ package final class RowBatch {
 
     /// Whether the batch takes no more rows.
     package func isFull(by limits: BatchLimits) -> Bool { count >= limits.rows || bytes >= limits.softBytes }
+
+    /// Whether other data is personal by this plan than when the rows were logged. They must be read again then.
+    package func lacksLines(under plan: AccessPlan) -> Bool { count > 0 && personal != Self.personal(in: plan) }
+
+    /// Begins a step. Throws if the lines of the rows so far do not cover this request and plan.
+    func beginStep(of request: GatedRead.RequestID, under plan: AccessPlan) throws(ReadRefusal) {
+        try check(belongsTo: request)
+        guard !lacksLines(under: plan) else { throw .error(WireError(.internal)) }
+        (self.request, personal) = (request, Self.personal(in: plan))
+    }
+
+    /// Throws if the batch was filled for another request.
+    func check(belongsTo request: GatedRead.RequestID) throws(ReadRefusal) {
+        guard self.request == nil || self.request == request else { throw .error(WireError(.internal)) }
+    }
+
+    private static func personal(in plan: AccessPlan) -> (fields: FieldMask, hasKeys: Bool) {
+        (plan.personal?.fields ?? .none, plan.personal?.hasKeys ?? false)
+    }
 
     /// Drops the rows. Their lines stay.
     package func removeAll() { (rows, counts) = (ByteWriter(), ReadCounts()) }

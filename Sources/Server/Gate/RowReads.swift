@@ -19,6 +19,7 @@ extension GatedRead {
         _ batch: RowBatch, for message: Scan, by search: inout QueryPlan, from start: ReadView.Start,
         limits: BatchLimits, examinedMax: Int, _ view: borrowing ReadView
     ) throws(ReadRefusal) -> ReadView.ScanEnd {
+        try batch.beginStep(of: request, under: search.plan)
         let (query, selection, fields) = (search.query, message.selection, message.preamble.fields)
         let read: LoggedRead? = try admit(
             .scan, search.plan, asked: fields?.union(query.fields), id: batch.receipt.id, view)
@@ -54,6 +55,7 @@ extension GatedRead {
         _ batch: RowBatch, for message: Scan, progress: ScanProgress, next: ReadView.Start, info: ReplyInfo,
         through plan: AccessPlan, _ view: borrowing ReadView
     ) throws(ReadRefusal) {
+        try batch.check(belongsTo: request)
         let token: [UInt8] = progress == .complete ? [] : message.paging.token(for: next, plan, view)
         let start: Int = outbox.frames.beginFrame(.scanBatch, stream: stream)
         var writer = ScanBatchWriter(info: info, into: &outbox.frames)
@@ -75,6 +77,7 @@ extension GatedRead {
         _ batch: RowBatch, from feed: inout Feed, limits: BatchLimits, examinedMax: Int, through plan: AccessPlan,
         _ view: borrowing ReadView
     ) throws(ReadRefusal) -> Feed.End {
+        try batch.beginStep(of: request, under: plan)
         let fields: FieldMask? = feed.fields
         let read: LoggedRead? = try admit(.watch, plan, asked: fields, id: batch.receipt.id, view)
         defer { batch.receipt = gate.receipt(of: read, after: batch.receipt) }
@@ -114,6 +117,7 @@ extension GatedRead {
     package func send(_ batch: RowBatch, of feed: Feed, isWhole: Bool, seal: PositionSeal, info: ReplyInfo)
         throws(ReadRefusal)
     {
+        try batch.check(belongsTo: request)
         guard let position = feed.position else { throw .error(WireError(.internal)) }
         let start: Int = outbox.frames.beginFrame(.changes, stream: stream, info)
         Changes.encode(

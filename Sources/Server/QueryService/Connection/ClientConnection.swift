@@ -225,8 +225,8 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
 
     func fail(_ stream: UInt32, _ error: WireError) {
         guard isInFlight(stream) else { return }
-        loop.requestMetrics.failed(memory.requests.operation(of: stream), .init(error.code))
-        loop.gate.append(error, on: stream, to: outbox)
+        let sent: WireError = loop.gate.append(error, on: stream, to: outbox)
+        loop.requestMetrics.failed(memory.requests.operation(of: stream), .init(sent.code))
         answered(stream)
     }
 

@@ -137,11 +137,11 @@ struct ScanHandler {
         }
     }
 
-    /// Has the rows of earlier steps read again if the rights have changed since.
+    /// Has the rows of earlier steps read again if the rights have changed since, or other data is personal now.
     private func dropOutdatedRows(_ plan: AccessPlan, _ view: borrowing ReadView) {
-        guard let partial = scan.partial, !partial.holds(in: view.state), partial.loggedRights != plan.rights else {
-            return
-        }
+        guard let partial = scan.partial else { return }
+        let hasOtherRights: Bool = !partial.holds(in: view.state) && partial.loggedRights != plan.rights
+        guard hasOtherRights || scan.batch.lacksLines(under: plan) else { return }
         (scan.position, scan.partial) = (partial.start, nil)
         scan.batch.removeAll()
     }

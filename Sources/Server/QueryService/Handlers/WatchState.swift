@@ -18,9 +18,8 @@ final class WatchState {
     var feed: Feed?
     /// The rows so far.
     let batch: RowBatch = RowBatch()
-    /// The feed before the first of them, and what was personal when they were read.
+    /// The feed before the first of them.
     private var start: Feed?
-    private var personal = (fields: FieldMask.none, hasKeys: false)
     /// When the request came, or stopped waiting.
     var began = MonotonicTime.now()
     /// After a long step it may hold many rows, and is finished before other long requests of its connection begin.
@@ -36,10 +35,8 @@ final class WatchState {
 
     /// Prepares a step. If other data is personal now, the rows so far lack their lines: they are read again.
     func prepare(_ feed: inout Feed, for plan: AccessPlan) {
-        let now = (fields: plan.personal?.fields ?? .none, hasKeys: plan.personal?.hasKeys ?? false)
-        defer { personal = now }
         guard batch.count > 0, let start else { return self.start = feed }
-        guard now != personal else { return }
+        guard batch.lacksLines(under: plan) else { return }
         feed = start
         dropRows(goingOnFrom: start)
     }

@@ -100,9 +100,7 @@ final class WriteProposer: @unchecked Sendable {
             command: write.command, opcode: write.opcode, rejection: rejection, writer: writer.principal,
             probes: writer.probes,
             attribution: connection.attribution(of: stream, handle: writer.party == nil ? nil : writer.handle))
-        let isLogged: Bool = loop.gate.logDuplicate(duplicate, on: stream, of: connection.outbox, view)
-        // A retry gets the session's answer from a node that can write the line.
-        connection.fail(
-            stream, isLogged ? WireError(rejection) : WireError(.outcomeUnknown, retryAfterMilliseconds: 200))
+        loop.gate.logDuplicate(duplicate, on: stream, of: connection.outbox, view)
+        connection.fail(stream, WireError(rejection))
     }
 }
