@@ -21,18 +21,19 @@ enum Ending {
         if let code = error as? ExitCode { return ("", "", code.rawValue) }
         let code = Kho.exitCode(for: error)
         // Help, completion scripts and the like come as errors too, and succeed.
-        if code == .success { return (page(error, localization), "", 0) }
+        if code == .success { return (page(error, words, localization), "", 0) }
         guard code == .validationFailure else { return failure(.bug("\(error)")) }
         if let unknown = UnknownCommand.error(in: words) { return failure(unknown) }
         let message = Kho.message(for: error).split(separator: "\n").joined(separator: " ")
         return failure(.usage(.relayed(message), remedy: .verbatim(help(Kho.fullMessage(for: error)))))
     }
 
-    /// Help in the reader's language.
-    private static func page(_ error: any Error, _ localization: Localization) -> String {
-        guard localization.language != .english else { return Kho.fullMessage(for: error) }
+    /// Help in the reader's language. `--help-hidden` leaves nothing out.
+    private static func page(_ error: any Error, _ words: [String], _ localization: Localization) -> String {
         let page = Kho.fullMessage(for: error, columns: HelpPage.unwrapped)
-        return HelpPage.isPage(page) ? HelpPage(localization, columns: Terminal.current().columns).translated(page) : page
+        guard HelpPage.isPage(page) else { return page }
+        let shown = words.contains("--help-hidden") ? page : HelpLayout.arranged(page)
+        return HelpPage(localization, columns: Terminal.current().columns).translated(shown)
     }
 
     /// The command that the parser's message recommends between its quotation marks: `See 'kho cert --help' for more information.`

@@ -4,50 +4,70 @@ import Console
 import Core
 import Standalone
 
-/// The command-line tool of administrators.
+/// The command-line tool.
 struct Kho: ParsableCommand {
     static var configuration: CommandConfiguration {
         // The named command alone: looking through all of them takes the parser half of the time of a whole `kho get`.
         let named = words.first.flatMap { word in all.first { $0.name.utf8.elementsEqual(word.utf8) } }
         return CommandConfiguration(
             commandName: "kho",
-            abstract: "Manage clusters of Kho, the shared data repository: nodes, catalogue and records.",
+            abstract: "Work with Kho, the shared data repository.",
             discussion: """
-                Results are written to the standard output, messages to the standard error.
-                Exit status: 0 success, 1 failure, 2 a check failed, 64 wrong usage, 65 wrong data, 69 no node or no quorum answers, \
-                70 internal error, 75 try again, 77 permission denied, 78 wrong configuration.
+                Run a repository on this machine; it prints the next commands:
+                    kho start --background
+                Load a spreadsheet into a dataset:
+                    kho import DATASET -f list.xlsx
+                Find records:
+                    kho scan DATASET --where "commune = '07210'"
 
-                kho help KHO-2003 explains an error by its number. Texts are in Vietnamese with KHO_LANG=vi or a Vietnamese locale, in English with KHO_LANG=en.
-
-                To complete commands with the Tab key in bash:
-                kho --generate-completion-script bash | sudo tee /etc/bash_completion.d/kho
+                \(closingNotes)
                 """,
             version: "kho \(Version.current)",
             subcommands: named.map { [$0.command] } ?? [],
             groupedSubcommands: named == nil ? groups.map { group in CommandGroup(name: group.title, subcommands: group.commands.map(\.command)) } : [])
     }
 
+    /// The part of the discussion that `kho --help` shows last, after the commands.
+    static let closingNotes: String = """
+        \(HelpLayout.connectionHint)
+
+        Results are written to the standard output, messages to the standard error.
+        Exit status: 0 success, 1 failure, 2 a check failed, 64 wrong usage, 65 wrong data, 69 no node or no quorum answers, \
+        70 internal error, 75 try again, 77 permission denied, 78 wrong configuration.
+
+        kho help KHO-2003 explains an error by its number. Texts are in Vietnamese with KHO_LANG=vi or a Vietnamese locale, in English with KHO_LANG=en.
+
+        To complete commands with the Tab key in bash:
+        kho --generate-completion-script bash | sudo tee /etc/bash_completion.d/kho
+        """
+
     typealias Named = (name: String, command: any ParsableCommand.Type)
 
-    /// Every command, as `kho --help` lists them.
+    /// Every command, grouped by who needs it.
     static let groups: [(title: String, commands: [Named])] = [
-        ("Cluster", [
-            ("init", InitCommand.self), ("status", ClusterCommand.Status.self), ("cluster", ClusterCommand.self), ("member", MemberCommand.self),
-            ("node", NodeCommand.self), ("config", ConfigCommand.self), ("cert", CertCommand.self), ("audit", AuditCommand.self),
-            ("start", StartCommand.self), ("stop", StopCommand.self),
+        ("Basic", [
+            ("status", ClusterCommand.Status.self), ("start", StartCommand.self), ("stop", StopCommand.self),
+            ("context", ContextCommand.self), ("demo", DemoCommand.self), ("version", VersionCommand.self),
         ]),
-        ("Catalogue", [
-            ("apply", ApplyCommand.self), ("diff", DiffCommand.self), ("agency", AgencyCommand.self), ("principal", PrincipalCommand.self), ("dataset", DatasetCommand.self),
-            ("agreement", AgreementCommand.self), ("issuer", IssuerCommand.self), ("index", IndexCommand.self), ("access", AccessCommand.self),
-            ("disclosure", DisclosureCommand.self), ("token", TokenCommand.self), ("catalogue", CatalogueCommand.self),
-            ("rules", RulesCommand.self), ("report", ReportCommand.self),
+        ("Clerks'", [
+            ("catalogue", CatalogueCommand.self), ("get", GetCommand.self), ("scan", ScanCommand.self),
+            ("count", CountCommand.self), ("import", ImportCommand.self), ("export", ExportCommand.self),
+            ("put", PutCommand.self), ("update", UpdateCommand.self), ("delete", DeleteCommand.self),
+            ("watch", WatchCommand.self), ("person", PersonCommand.self),
         ]),
-        ("Record", [
-            ("get", GetCommand.self), ("scan", ScanCommand.self), ("count", CountCommand.self), ("put", PutCommand.self), ("update", UpdateCommand.self),
-            ("delete", DeleteCommand.self), ("import", ImportCommand.self), ("export", ExportCommand.self), ("watch", WatchCommand.self),
-            ("person", PersonCommand.self),
+        ("Stewards'", [
+            ("agreement", AgreementCommand.self), ("dataset", DatasetCommand.self), ("report", ReportCommand.self),
         ]),
-        ("Tool", [("context", ContextCommand.self), ("demo", DemoCommand.self), ("version", VersionCommand.self)]),
+        ("Administrators'", [
+            ("apply", ApplyCommand.self), ("diff", DiffCommand.self), ("agency", AgencyCommand.self),
+            ("principal", PrincipalCommand.self), ("issuer", IssuerCommand.self), ("token", TokenCommand.self),
+            ("rules", RulesCommand.self), ("index", IndexCommand.self), ("access", AccessCommand.self),
+        ]),
+        ("Operators'", [
+            ("init", InitCommand.self), ("cluster", ClusterCommand.self), ("member", MemberCommand.self),
+            ("node", NodeCommand.self), ("config", ConfigCommand.self), ("cert", CertCommand.self),
+        ]),
+        ("Auditors'", [("disclosure", DisclosureCommand.self), ("audit", AuditCommand.self)]),
     ]
 
     /// The command line behind the program's name, as the parser takes it.
@@ -61,7 +81,7 @@ enum Main {
     static func main() async {
         do {
             try Tether.becomeProgram()
-            if let page = try ErrorHelp.page(for: Kho.words) { return StandardStreams.write(page) }
+            if let page = try HelpLayout.connectionPage(for: Kho.words) ?? ErrorHelp.page(for: Kho.words) { return StandardStreams.write(page) }
             var command = try Kho.parseAsRoot(Kho.words)
             if var asynchronous = command as? any AsyncParsableCommand {
                 try await asynchronous.run()

@@ -14,7 +14,8 @@ import Testing
             return [HelpPage(localization, columns: columns).translated(page)]
                 + command.configuration.subcommands.flatMap(pages)
         }
-        return pages(of: Kho.self)
+        let connection = HelpLayout.connectionPage(for: ["help", "connection"], in: localization, columns: columns)
+        return pages(of: Kho.self) + [connection ?? ""]
     }
 
     @Test func allHelpHasItsTranslation() throws {

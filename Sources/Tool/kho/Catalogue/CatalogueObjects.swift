@@ -71,7 +71,7 @@ struct ShowObject<Noun: CatalogueNoun>: AsyncParsableCommand {
     static var configuration: CommandConfiguration {
         CommandConfiguration(
             commandName: "show", abstract: Noun.kind == .rules ? "Show the rules." : "Show one \(Noun.kind.name).",
-            discussion: "-o yaml prints it in the form that kho \(Noun.kind.name) apply reads.")
+            discussion: "-o yaml prints it in the form that kho apply reads.")
     }
     @Argument(help: ArgumentHelp(Noun.kind == .principal ? "Principal, as AGENCY/SYSTEM." : "Code of the \(Noun.kind.name)."))
     var code: String
@@ -100,7 +100,7 @@ struct ApplyObjects<Noun: CatalogueNoun>: AsyncParsableCommand {
     static var configuration: CommandConfiguration {
         CommandConfiguration(
             commandName: "apply", abstract: "Create or update \(Noun.plural) from files.",
-            discussion: "Takes files as kho apply does, with \(Noun.plural) alone.")
+            discussion: "Takes files as kho apply does, with \(Noun.plural) alone.", shouldDisplay: false)
     }
     @OptionGroup var apply: ApplyOptions
     @OptionGroup var cluster: ClusterOptions

@@ -158,7 +158,8 @@ struct CertCommand: ParsableCommand {
     /// `kho cert expiry`
     struct Expiry: ParsableCommand {
         static let configuration = CommandConfiguration(
-            abstract: "Check that no certificate in a directory expires soon.", discussion: "Exit status 2 if one does or has expired.")
+            abstract: "Check that no certificate in a directory expires soon.", discussion: "Exit status 2 if one does or has expired.",
+            shouldDisplay: false)
         @Option(help: ArgumentHelp("Days for which every certificate must still be valid.", valueName: "days"))
         var within = 30
         @OptionGroup var folder: FolderOptions

@@ -10,7 +10,7 @@ struct AgreementCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "agreement", abstract: "Manage agreements, which grant agencies access to datasets.",
         discussion:
-            "A steward uses these commands for its agency, with its own certificate; apply and delete excepted.",
+            "A steward uses these commands for its agency, with its own certificate; delete excepted.",
         subcommands: [
             List.self, Show.self, ApplyObjects<AgreementNoun>.self, Propose.self, Withdraw.self, Approve.self,
             Refuse.self, Suspend.self, Pause.self, Revoke.self, DeleteObject<AgreementNoun>.self,
