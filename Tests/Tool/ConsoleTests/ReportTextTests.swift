@@ -34,4 +34,13 @@ import Testing
             """#
         #expect(document.text(in: Localization(.english)) == expected)
     }
+
+    @Test func onlyProgramsAreToldTheLogIndex() {
+        let english = Localization(.english)
+        let write = Report(schema: "kho.write/1", body: ["key": "a", "index": 777], omittedInText: ["index"])
+        #expect(write.rendered(.table, in: english) == "key  a\n")
+        for format in [OutputFormat.json, .yaml, .csv] { #expect(write.rendered(format).contains("777")) }
+        let report = ReportDocument(title: "Faults", time: 0, logIndex: 777, sections: [])
+        #expect(!report.text(on: Terminal(), in: english).contains("777"))
+    }
 }

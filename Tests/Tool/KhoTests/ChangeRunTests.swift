@@ -173,9 +173,9 @@ import Testing
     @Test func whatIsAppliedIsShownWithItsConsequences() {
         #expect(
             Self.outcome.appliedText(colours: false) == """
-                KIND     CODE           EFFECT   INDEX  FROM
-                agency   so-y-te        created    123  a.yaml:1
-                dataset  ho-kinh-doanh  updated    123  d.yaml:1
+                KIND     CODE           EFFECT   FROM
+                agency   so-y-te        created  a.yaml:1
+                dataset  ho-kinh-doanh  updated  d.yaml:1
                 2 objects unchanged
 
                 KIND     CODE           CHANGE                                 EFFECT      DETAIL

@@ -55,7 +55,7 @@ package enum CatalogueReports {
         var columns: [Table.Column] = [.init("KIND", "kind", .words), .init("CODE", "code"), .init("EFFECT", "effect", .words), .init("INDEX", "index", .count)]
         if results.contains(where: { $0["place"] != nil }) { columns.append(.init("FROM", "place")) }
         return Report(
-            schema: "kho.apply/1", body: ["objects": .array(results)], rows: "objects", columns: columns,
+            schema: "kho.apply/1", body: ["objects": .array(results)], rows: "objects", columns: columns, omittedInText: ["index"],
             emphasis: { member, value in member == "effect" && value != "unchanged" ? .good : nil })
     }
 

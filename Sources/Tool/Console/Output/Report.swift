@@ -26,6 +26,8 @@ package struct Report: Sendable {
     package var words: Set<String> = []
     /// Members that hold such words in every report.
     private static let usualWords: Set<String> = ["role", "state", "effect", "certificateFault"]
+    /// Members that JSON, YAML and CSV have, and the text for people has not: a log index means nothing to a clerk.
+    package var omittedInText: Set<String>
     /// A line above the table.
     package var heading: String?
     package var emphasis: (@Sendable (String, Document) -> Emphasis?)?
@@ -37,7 +39,8 @@ package struct Report: Sendable {
 
     package init(
         schema: String, body: Document, rows: String? = nil, columns: [Table.Column] = [], heading: String? = nil,
-        words: Set<String> = [], emphasis: (@Sendable (String, Document) -> Emphasis?)? = nil
+        words: Set<String> = [],
+        omittedInText: Set<String> = [], emphasis: (@Sendable (String, Document) -> Emphasis?)? = nil
     ) {
         self.schema = schema
         self.body = body
@@ -45,6 +48,7 @@ package struct Report: Sendable {
         self.columns = columns
         self.heading = heading
         self.words = words
+        self.omittedInText = omittedInText
         self.emphasis = emphasis
     }
 
@@ -69,6 +73,7 @@ package struct Report: Sendable {
             }
             guard rows != nil || !columns.isEmpty else { return out + (own ?? list(colours: terminal.coloursOutput, localization)) }
             var table = table
+            table.columns.removeAll { omittedInText.contains($0.member) }
             table.localization = localization
             out += table.rendered(colours: terminal.coloursOutput)
             if let own, !own.isEmpty { out += "\n" + own }
@@ -91,7 +96,7 @@ package struct Report: Sendable {
 
     /// A single object: its members below one another.
     private func list(colours: Bool, _ localization: Localization) -> String {
-        Self.aligned(((listed ?? body).members ?? []).map { member in
+        Self.aligned(((listed ?? body).members ?? []).filter { !omittedInText.contains($0.name) }.map { member in
             let name = HumanText.escaped(member.name)
             let text =
                 listed == nil

@@ -6,7 +6,10 @@ extension ReportDocument {
     /// The report for a terminal: each section as a table, with a line feed at the end.
     package func text(on terminal: Terminal = Terminal(), in localization: Localization) -> String {
         let writer = SectionWriter(localization: localization, colours: terminal.coloursOutput)
-        let head = writer.line(title, .heading) + stamp(in: localization) + "\n" + writer.lines(notes)
+        // A log index means nothing to a clerk.
+        var plain: ReportDocument = self
+        plain.logIndex = nil
+        let head = writer.line(title, .heading) + plain.stamp(in: localization) + "\n" + writer.lines(notes)
         return ([head] + sections.map(writer.text)).joined(separator: "\n")
     }
 }

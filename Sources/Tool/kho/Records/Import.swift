@@ -235,7 +235,7 @@ struct ImportCommand: AsyncParsableCommand {
         case .json, .yaml: if dryRun { members.append(.init("sample", sample.document)) }
         case .table, .csv: break
         }
-        self.output.print(Report(schema: "kho.import/1", body: .object(members)))
+        self.output.print(Report(schema: "kho.import/1", body: .object(members), omittedInText: ["last_index"]))
     }
 }
 

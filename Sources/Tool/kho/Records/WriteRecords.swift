@@ -35,7 +35,7 @@ struct WritingOptions: ParsableArguments {
         try await Self.write(kind, arguments, key, of: dataset, if: condition, disclosure, cluster, output)
     }
 
-    /// Writes one record and prints the log index of the change.
+    /// Writes one record and reports the change.
     static func write(
         _ kind: WriteOperation.Kind, _ arguments: FieldArguments, _ key: String, of dataset: String, if condition: ConditionArgument?,
         _ disclosure: DisclosureOptions, _ cluster: ClusterOptions, _ output: OutputOptions
@@ -57,7 +57,8 @@ struct WritingOptions: ParsableArguments {
         }
         output.print(Report(
             schema: "kho.write/1",
-            body: ["dataset": .string(dataset.code), "key": .string(key), "index": .int(Int64(clamping: index.rawValue))]))
+            body: ["dataset": .string(dataset.code), "key": .string(key), "index": .int(Int64(clamping: index.rawValue))],
+            omittedInText: ["index"]))
     }
 
     /// With a field's name instead of its number, and without the operation's place, of which there is one only.
