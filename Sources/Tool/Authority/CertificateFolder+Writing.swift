@@ -65,8 +65,8 @@ extension CertificateFolder {
     /// Gives the key of an unfinished authority its name.
     package func finishAuthority() throws(CommandError) {
         let target = SymbolicLinks.file(at: key("ca"))
-        guard rename(FileReplacement.part(of: target), target) == 0 else {
-            throw .file(FileError(operation: "rename", path: key("ca"), code: errno))
+        do throws(FileError) { try StagedFile(target).commit() } catch {
+            throw .file(FileError(operation: "rename", path: key("ca"), code: error.code))
         }
         do throws(FileError) { try FileAccess.syncName(of: target) } catch { throw .file(error) }
     }

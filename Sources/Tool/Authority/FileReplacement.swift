@@ -17,7 +17,7 @@ struct FileReplacement {
     private var files: [File] = []
 
     /// Where a file's new contents wait.
-    static func part(of path: String) -> String { SymbolicLinks.file(at: path) + ".kho-part" }
+    static func part(of path: String) -> String { StagedFile(SymbolicLinks.file(at: path)).part }
 
     /// Files are renamed in the order in which they are added.
     mutating func add(_ path: String, _ bytes: [UInt8], mode: mode_t) {
@@ -28,7 +28,7 @@ struct FileReplacement {
     func write(in directory: String, replacing: Bool = true) throws(FileError) {
         // Two commands at a time would mix their parts. Some file systems have no locks.
         let lock = open(directory, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
-        if lock >= 0 { flock(lock, LOCK_EX) }
+        if lock >= 0 { try? FileLock.lock(lock, waits: true) }
         defer {
             for file in files { Self.removeLeftovers(of: file.path) }
             if lock >= 0 { close(lock) }
@@ -38,10 +38,7 @@ struct FileReplacement {
                 throw FileError(operation: "create", path: file.path, code: EEXIST)
             }
             Self.removeLeftovers(of: file.path)
-            do throws(FileError) { try FileAccess.create(Self.part(of: file.path), file.bytes, mode: file.mode) } catch
-            {
-                throw FileError(operation: error.operation, path: file.path, code: error.code)
-            }
+            try StagedFile(file.path).write(file.bytes, mode: file.mode)
         }
         try renameAll()
         for file in files { try FileAccess.syncName(of: file.path) }
@@ -53,8 +50,7 @@ struct FileReplacement {
             let existed = Self.exists(path)
             // A file system without hard links cannot undo.
             if existed { link(path, Self.earlier(path)) }
-            guard rename(Self.part(of: path), path) == 0 else {
-                let error = FileError(operation: "rename", path: path, code: errno)
+            do throws(FileError) { try StagedFile(path).commit() } catch {
                 for file in done.reversed() {
                     if file.existed { rename(Self.earlier(file.path), file.path) } else { unlink(file.path) }
                 }
@@ -73,7 +69,7 @@ struct FileReplacement {
     private static func earlier(_ path: String) -> String { path + ".kho-earlier" }
 
     private static func removeLeftovers(of path: String) {
-        unlink(part(of: path))
+        StagedFile(path).discard()
         unlink(earlier(path))
     }
 }

@@ -30,7 +30,7 @@ struct StartLock {
         }
         inherited = try Self.open(folder.file(Self.children))
         let end = ContinuousClock.now + .seconds(Self.childrenSecondsMax)
-        while flock(inherited, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK, .now < end { usleep(5_000) }
+        while !FileLock.lockUnlessTaken(inherited), .now < end { usleep(5_000) }
     }
 
     /// The process that owns the folder: nil if there is none, 0 if this one cannot see it. Not for the owner, since

@@ -29,7 +29,6 @@ package final class OutputFile {
     private let target: String
     private let isPrivate: Bool
 
-    private static let partSuffix = ".kho-part"
     private static let copyBytes = 1 << 18
 
     /// Begins a new file.
@@ -44,7 +43,7 @@ package final class OutputFile {
     /// Continues after the first `bytes` of an interrupted command.
     init(resuming path: String, at bytes: Int, inPlace: Bool) throws(CommandError) {
         let target = Self.followingLinks(path)
-        let name = inPlace ? path : target + Self.partSuffix
+        let name = inPlace ? path : StagedFile(target).part
         let file = open(name, O_CLOEXEC | (inPlace ? O_WRONLY : O_RDWR | O_NOFOLLOW))
         guard file >= 0 || errno == ENOENT else { throw Self.failure("open", name) }
         do throws(CommandError) {
@@ -68,7 +67,7 @@ package final class OutputFile {
     }
 
     deinit {
-        if !keepsPart, hasPart { unlink(target + Self.partSuffix) }
+        if !keepsPart, hasPart { StagedFile(target).discard() }
         close(descriptor)
     }
 
@@ -76,12 +75,12 @@ package final class OutputFile {
     /// replaces it.
     private var hasPart: Bool {
         var (named, own) = (stat(), stat())
-        return way == .part && lstat(target + Self.partSuffix, &named) == 0 && fstat(descriptor, &own) == 0
+        return way == .part && lstat(StagedFile(target).part, &named) == 0 && fstat(descriptor, &own) == 0
             && (named.st_dev, named.st_ino) == (own.st_dev, own.st_ino)
     }
 
     /// Where the bytes for `path` wait.
-    static func part(of path: String) -> String { followingLinks(path) + partSuffix }
+    static func part(of path: String) -> String { StagedFile(followingLinks(path)).part }
 
     /// Whether `path` names a descriptor that the command was started with, as `/dev/stdout` does.
     package static func isInherited(_ path: String) -> Bool { ownDescriptor(followingLinks(path)) != nil }
@@ -111,7 +110,7 @@ package final class OutputFile {
             guard file >= 0 else { throw failure("create", path) }
             close(file)
         }
-        let part = target + partSuffix
+        let part = StagedFile(target).part
         let earlier = open(part, O_RDWR | O_NOFOLLOW | O_CLOEXEC)
         defer { close(earlier) }
         try lock(earlier, path)
@@ -121,13 +120,13 @@ package final class OutputFile {
             guard exists || errno == ENAMETOOLONG || errno == EEXIST else { throw failure("create", path) }
             return (try spool(), .spool)
         }
-        flock(file, LOCK_EX)
+        try? FileLock.lock(file, waits: true)
         return (file, .part)
     }
 
     /// Throws if another command has the file. A file system without locks is no obstacle.
     private static func lock(_ file: Int32, _ path: String) throws(CommandError) {
-        guard flock(file, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK else { return }
+        if FileLock.lockUnlessTaken(file) { return }
         throw .file("another command is writing \(path)", remedy: "another file name")
     }
 
@@ -174,7 +173,7 @@ package final class OutputFile {
     package func finish() throws(CommandError) {
         try sync()
         guard way != .stream else { return }
-        if hasPart, takeOverOwnerAndMode(), rename(target + Self.partSuffix, target) == 0 {
+        if hasPart, takeOverOwnerAndMode(), (try? StagedFile(target).commit()) != nil {
             // The name may be another command's by the time this one ends.
             keepsPart = true
         } else if way != .inPlace {

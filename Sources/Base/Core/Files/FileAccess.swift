@@ -75,7 +75,7 @@ package enum FileAccess {
         let temporary = path + ".new"
         unlink(temporary)
         try create(temporary, bytes, mode: mode)
-        guard rename(temporary, path) == 0 else { throw FileError(operation: "rename", path: path, code: errno) }
+        try StagedFile(path, part: temporary).commit()
         try syncFolder(of: path)
     }
 
@@ -100,7 +100,7 @@ package enum FileAccess {
         if code != 0 {
             // There is nothing to change places with, or no way to do it.
             guard [ENOENT, EINVAL, ENOSYS].contains(code) else { throw FileError(operation: "exchange", path: path, code: code) }
-            guard rename(spare, path) == 0 else { throw FileError(operation: "rename", path: path, code: errno) }
+            try StagedFile(path, part: spare).commit()
         }
         try syncFolder(of: path)
     }

@@ -18,16 +18,34 @@ package final class FileLock: Sendable {
     package init(_ path: String) throws(Failure) {
         let file = open(path, O_RDWR | O_CREAT | O_CLOEXEC, 0o640)
         guard file >= 0 else { throw .system(operation: "open", code: errno) }
-        guard flock(file, LOCK_EX | LOCK_NB) == 0 else {
-            let code = errno
+        do throws(Failure) { try Self.lock(file) } catch {
             close(file)
-            throw code == EWOULDBLOCK ? .taken : .system(operation: "lock", code: code)
+            throw error
         }
         // Last: once all properties are set, an error runs `deinit` too, which would close whatever has the number by then.
         descriptor = file
     }
 
-    deinit {
+    deinit { Self.release(descriptor) }
+
+    /// Takes the exclusive `flock` of a descriptor that the caller has opened and will close.
+    package static func lock(_ descriptor: Int32, waits: Bool = false) throws(Failure) {
+        while flock(descriptor, waits ? LOCK_EX : LOCK_EX | LOCK_NB) != 0 {
+            let code: Int32 = errno
+            guard code == EINTR else { throw code == EWOULDBLOCK ? .taken : .system(operation: "lock", code: code) }
+        }
+    }
+
+    /// Locks without waiting. Returns false only if another holder has the lock, so a file system without locks passes.
+    package static func lockUnlessTaken(_ descriptor: Int32) -> Bool {
+        do throws(Failure) { try lock(descriptor) } catch {
+            if case .taken = error { return false }
+        }
+        return true
+    }
+
+    /// Unlocks the descriptor, also for a child process that still shares it, and closes it.
+    package static func release(_ descriptor: Int32) {
         flock(descriptor, LOCK_UN)
         close(descriptor)
     }

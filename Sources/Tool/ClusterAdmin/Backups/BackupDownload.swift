@@ -79,13 +79,10 @@ package struct BackupDownload: ~Copyable {
 
     /// Gives the whole file its name. A file that came there meanwhile is somebody's: then this one keeps the name that it has.
     package func name(_ path: String) throws(CommandError) {
-        if link(part, path) == 0 {
-            unlink(part)
-        } else if errno == EEXIST || FileAccess.exists(path) {
-            throw .file("\(path) was created by somebody else while the backup was written", remedy: "mv \(shell: part) to another name: it is the complete backup")
-        } else if rename(part, path) != 0 {
-            // Not every file system has links; this one has no other way either.
-            throw .file(FileError(operation: "name", path: path, code: errno), remedy: "mv \(shell: part) to another name: it is the complete backup")
+        do throws(FileError) { try StagedFile(path, part: part).commitIfAbsent() } catch {
+            let remedy: Message = "mv \(shell: part) to another name: it is the complete backup"
+            guard error.code == EEXIST else { throw .file(error, remedy: remedy) }
+            throw .file("\(path) was created by somebody else while the backup was written", remedy: remedy)
         }
         do throws(FileError) { try FileAccess.syncFolder(of: path) } catch { throw .file(error) }
     }

@@ -74,10 +74,9 @@ struct BackupFolder {
     func lock() throws(CommandError) -> Int32 {
         let folder = open(path, O_RDONLY | O_DIRECTORY | O_CLOEXEC)
         guard folder >= 0 else { throw unopened() }
-        guard flock(folder, LOCK_EX | LOCK_NB) == 0 else {
-            let code = errno
+        do throws(FileLock.Failure) { try FileLock.lock(folder) } catch {
             close(folder)
-            if code == EWOULDBLOCK { throw .usage("another backup to \(path) is in progress") }
+            guard case .system(_, let code) = error else { throw .usage("another backup to \(path) is in progress") }
             throw .file(FileError(operation: "lock", path: path, code: code))
         }
         return folder
@@ -90,7 +89,7 @@ struct BackupFolder {
         let creates = fstat(folder, &status) == 0 && status.st_uid == geteuid()
         let file = openat(folder, ".lock", O_RDWR | O_NOFOLLOW | O_CLOEXEC | (creates ? O_CREAT : 0), 0o640)
         guard file >= 0 else { return nil }
-        guard flock(file, LOCK_EX | LOCK_NB) != 0, errno == EWOULDBLOCK else { return file }
+        if FileLock.lockUnlessTaken(file) { return file }
         close(file)
         throw .usage("another backup to \(path) is in progress")
     }

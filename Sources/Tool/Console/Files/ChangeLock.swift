@@ -13,21 +13,19 @@ package enum ChangeLock {
 
         package func release() {
             unlink(path)
-            // A child process that has not yet run its program shares the descriptor.
-            flock(descriptor, LOCK_UN)
-            close(descriptor)
+            FileLock.release(descriptor)
         }
     }
 
     /// Waits for the lock of this file, which need not exist. All symbolic links to a file share its lock.
     ///
     /// - Returns: nil if the folder is missing or read-only, or has no locks. A write reports what is wrong there.
-    package static func take(of file: String) -> Held? { try? take(of: file, LOCK_EX) }
+    package static func take(of file: String) -> Held? { try? take(of: file, waits: true) }
 
     /// The same without waiting: nil if another command holds it. Throws if the lock cannot be made.
-    package static func takeIfFree(of file: String) throws(FileError) -> Held? { try take(of: file, LOCK_EX | LOCK_NB) }
+    package static func takeIfFree(of file: String) throws(FileError) -> Held? { try take(of: file, waits: false) }
 
-    private static func take(of file: String, _ operation: Int32) throws(FileError) -> Held? {
+    private static func take(of file: String, waits: Bool) throws(FileError) -> Held? {
         let path = SymbolicLinks.file(at: file) + ".kho-lock"
         while true {
             // NFS locks only a file that is open for writing. Another user's file can be opened only for reading.
@@ -37,10 +35,8 @@ package enum ChangeLock {
             // Other users may share the file, whatever the umask.
             fchmod(descriptor, 0o644)
             let held = Held(path: path, descriptor: descriptor)
-            while flock(descriptor, operation) != 0 {
-                let code = errno
-                guard code != EINTR else { continue }
-                guard code != EWOULDBLOCK else {
+            do throws(FileLock.Failure) { try FileLock.lock(descriptor, waits: waits) } catch {
+                guard case .system(_, let code) = error else {
                     close(descriptor)
                     return nil
                 }
