@@ -4,9 +4,9 @@ import Cryptography
 import Glibc
 import Localization
 
-/// Changes of the folder. One that fails leaves the earlier files as they were.
+/// Changes of the folder. A change that fails leaves the earlier files as they were.
 extension CertificateFolder {
-    /// Waits for other commands that change the folder. It is taken before the authority is read.
+    /// Waits for other commands that change the folder. The lock is taken before the authority is read.
     package func lock() -> ChangeLock.Held? { ChangeLock.take(of: certificate("ca")) }
 
     /// Writes both files, the key readable by its owner only. Files that exist are replaced only with `force`.
@@ -71,10 +71,10 @@ extension CertificateFolder {
         do throws(FileError) { try FileAccess.syncName(of: target) } catch { throw .file(error) }
     }
 
-    /// Nil if the file is missing, encrypted or no key.
+    /// The private key in a file; nil if the file is missing, encrypted or no key.
     package static func readKey(_ path: String) -> KeyPair? { try? KeyPair(pem: FileAccess.bytes(path)) }
 
-    /// The way on when a file is in the way.
+    /// The remedy when a file is in the way.
     package static func moveAside(_ file: String) -> Message {
         "mv \(shell: file) \(shell: Paths.unusedName(file + ".old", "")), then repeat the command"
     }

@@ -5,6 +5,7 @@ import Cryptography
 
 /// What a certificate says.
 package struct CertificateInfo {
+    /// The parsed certificate.
     package let certificate: Certificate
     /// The name in the SAN URI; nil for an authority and for a certificate that is not of Kho.
     package let name: CertificateName?
@@ -29,6 +30,7 @@ package struct CertificateInfo {
         self.init(certificate)
     }
 
+    /// Reads the names and the validity of a certificate.
     package init(_ certificate: Certificate) {
         self.certificate = certificate
         (notBefore, notAfter, isAuthority) = (certificate.notBefore, certificate.notAfter, certificate.isAuthority)

@@ -60,7 +60,7 @@ struct FileReplacement {
         }
     }
 
-    /// Also true of a symbolic link that leads nowhere.
+    /// Whether the name is taken, even by a symbolic link that leads nowhere.
     static func exists(_ path: String) -> Bool {
         var status = stat()
         return lstat(path, &status) == 0

@@ -31,7 +31,9 @@ package final class CommandStage: Sendable {
         }
     }
 
+    /// Has this folder removed at the end.
     package func clears(folder: String) { state.withLock { $0.folder = folder } }
+    /// Has this process killed at the end.
     package func clears(process pid: Int32) { state.withLock { $0.pids.append(pid) } }
     /// From now on Ctrl-C is how the command is meant to end.
     package func mayBeInterrupted() { state.withLock { $0.signalStatus = 0 } }

@@ -36,7 +36,7 @@ package struct FaultSearch {
         package var key: [UInt8]
     }
 
-    /// The first `Limits.listedFaults`, in the order of the scan.
+    /// The first `Limits.listedFaults` faults, in the order of the scan.
     package private(set) var faults: [Fault] = []
     package private(set) var faultCount = 0
     package private(set) var records = 0
@@ -57,7 +57,7 @@ package struct FaultSearch {
         return Dictionary(grouping: unknown, by: \.list).mapValues { $0.map(\.key) }
     }
 
-    /// Takes the result of a look into a list.
+    /// Takes the result of a lookup in a list.
     package mutating func learn(_ key: [UInt8], isIn list: DatasetID, _ isThere: Bool) {
         isListed[Code(list: list, key: key)] = isThere
     }
@@ -101,6 +101,6 @@ package struct FaultSearch {
 }
 
 extension FaultSearch.Code {
-    /// Whether any list can have it.
+    /// Whether any list can have the code as a key.
     fileprivate var isKey: Bool { (1...Limits.recordKeyBytes).contains(key.count) }
 }

@@ -12,7 +12,7 @@ struct DemoGateway {
     static let issuer = "lgsp"
 
     private let key: PrivateKey
-    /// PEM.
+    /// The key that checks the tokens, as PEM.
     let publicKey: String
 
     init() throws(PrivateKey.Failure) {
@@ -46,7 +46,7 @@ struct DemoGateway {
             }
     }
 
-    /// Says for an hour that the system asks.
+    /// A token that names the system and is valid for an hour.
     func token(for system: DemoParty) -> String {
         let end = WallClock.now() / 1_000 + 3_600
         return SignedToken.make(

@@ -87,10 +87,10 @@ struct DemoWeb {
         let table = Self.ask(open, selection)?.text ?? "nothing"
         // By their keys, Bắc Kạn would be the first and Bạc Liêu the last.
         let names = ["Bắc Giang", "Bắc Kạn", "Bạc Liêu", "Bắc Ninh"]
-        let places = names.compactMap { table.firstRange(of: $0)?.lowerBound }
+        let positions = names.compactMap { table.firstRange(of: $0)?.lowerBound }
         try report.check(
             "its pages search, filter and sort: \(open.url)\(selection)",
-            places.count == names.count && places == places.sorted() && table.contains("<ul class=\"bars\">"),
+            positions.count == names.count && positions == positions.sorted() && table.contains("<ul class=\"bars\">"),
             expected: "\(names) beside filters, found \(table)")
         let listed = Self.ask(open, "/catalogue")?.text ?? "nothing"
         try report.check(
@@ -123,7 +123,7 @@ struct DemoWeb {
         ]
     }
 
-    /// One request; nil without an answer.
+    /// Sends one request; nil without an answer.
     private static func ask(_ service: Service, _ path: String, _ token: String? = nil) -> Answer? {
         let connection = socket(AF_INET, Int32(SOCK_STREAM.rawValue), 0)
         defer { close(connection) }
@@ -139,9 +139,9 @@ struct DemoWeb {
             }
         }
         let head = ["GET \(path) HTTP/1.1", "Host: localhost", "Connection: close"]
-        let question = Array(
+        let request = Array(
             ((head + (token.map { ["X-JWT-Assertion: \($0)"] } ?? []) + ["", ""]).joined(separator: "\r\n")).utf8)
-        guard isConnected, send(connection, question, question.count, Int32(MSG_NOSIGNAL)) == question.count else {
+        guard isConnected, send(connection, request, request.count, Int32(MSG_NOSIGNAL)) == request.count else {
             return nil
         }
         var bytes: [UInt8] = []

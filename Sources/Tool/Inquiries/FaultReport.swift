@@ -7,13 +7,16 @@ import Reports
 
 /// What `kho dataset check` writes: keys, and no values.
 package struct FaultReport {
+    /// The dataset as the caller sees it.
     package var dataset: DatasetDescription
+    /// The faults that were found.
     package var search: FaultSearch
     /// Whether anything could be checked.
     var hasRules: Bool
     /// Fields whose code list the caller knows of, and does not see whole.
     var unchecked: [String]
     var time: Int64
+    /// The log index of the state that was read.
     package var index: UInt64?
 
     /// The report as of this time (milliseconds since 1970) and log index.
@@ -43,6 +46,7 @@ package struct FaultReport {
         return gaps
     }
 
+    /// The report for people.
     package var document: ReportDocument {
         let (records, faults) = (HumanText.grouped(search.records), HumanText.grouped(search.faultCount))
         // A list that the caller does not see at all is not named to it, so this is always said.
@@ -59,6 +63,7 @@ package struct FaultReport {
         ).lacking(gaps)
     }
 
+    /// The report for programs.
     package var data: Report {
         let rows = search.faults.map { fault -> Document in
             [
@@ -77,7 +82,7 @@ package struct FaultReport {
             columns: ["key", "field", "fault"].map { .named($0, $0) })
     }
 
-    /// Only a caller that sees everything is told the figures.
+    /// Only a caller that sees everything is told the dataset's statistics.
     private var seesAll: Bool { dataset.summary?.figures != nil }
 
     private func name(of fault: FaultSearch.Fault) -> String { dataset.schema.field(fault.field)?.name ?? "" }

@@ -6,7 +6,7 @@ import Records
 import Reports
 
 extension HeldData.Gap {
-    /// For programs.
+    /// The gap's name in JSON and CSV.
     var name: String {
         switch self {
         case .noRight: "noRight"
@@ -23,7 +23,7 @@ extension HeldData.Gap {
     /// Whether the same read may succeed with the same rights.
     fileprivate var isAccident: Bool { if case .failed = self { true } else { self == .changed } }
 
-    /// For the person. It has no address or name of a node.
+    /// The gap as the person is told of it. It has no address or name of a node.
     var message: Message {
         switch self {
         case .noRight: "not searched: this office has no right to search it"
@@ -67,7 +67,7 @@ extension HeldData {
         ).lacking(gaps)
     }
 
-    /// The same for programs. CSV has the datasets without their records.
+    /// The answer for programs. CSV has the datasets without their records.
     package var report: Report {
         let body: Document = [
             "person": .string(person.text), "case": .string(caseNumber), "complete": .bool(isComplete),
@@ -81,7 +81,7 @@ extension HeldData {
     /// Whether something was searched, and nothing found.
     package var isUnmatched: Bool { sources.contains { $0.found == 0 } && sources.allSatisfy(\.records.isEmpty) }
 
-    /// The command's end if the answer is incomplete.
+    /// The command's error if the answer is incomplete.
     package var failure: CommandError? {
         guard !isComplete else { return nil }
         var details = sources.compactMap { source -> Message? in
@@ -108,7 +108,7 @@ extension HeldData {
 }
 
 extension HeldData.Source {
-    /// Nil where nobody has looked: 0 would say that nothing is held.
+    /// The number of records; nil if the dataset was not searched: 0 would say that nothing is held.
     fileprivate var found: Int64? { records.isEmpty && gap != nil && gap != .partlyHidden ? nil : Int64(records.count) }
 
     /// A field that the caller may only write would look empty.

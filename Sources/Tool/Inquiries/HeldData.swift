@@ -45,7 +45,7 @@ package struct HeldData {
         var name: String
         var ownerName: String
         var contact: String?
-        /// As the caller sees it; nil if it sees nothing.
+        /// The dataset as the caller sees it; nil if the caller sees nothing.
         var description: DatasetDescription?
         var records: [Record] = []
         var gap: Gap?
@@ -53,7 +53,7 @@ package struct HeldData {
 
     let person: PersonNumber
     let caseNumber: String
-    /// By code.
+    /// The datasets, ordered by code.
     var sources: [Source]
     /// Codes of unlisted datasets that hide something from the caller, and so perhaps that they name persons.
     let doubtful: [String]
@@ -84,7 +84,7 @@ package struct HeldData {
         doubtful = visible.filter { !known.contains($0.code) && Self.hidesSomething($0) }.map(\.code).sorted()
     }
 
-    /// A node tells a dataset's figures only to a caller that sees every field of every record.
+    /// A node tells a dataset's statistics only to a caller that sees every field of every record.
     private static func hidesSomething(_ dataset: DatasetDescription) -> Bool { dataset.summary?.figures == nil }
 
     private static func gap(of dataset: DatasetDescription) -> Gap? {
@@ -94,14 +94,14 @@ package struct HeldData {
 
     /// Reads the person's records, one dataset after the other. A failure is a gap, and keeps what was read before it.
     package mutating func read(by client: KhoClient, _ options: ReadOptions) async {
-        for place in sources.indices {
-            guard let dataset = sources[place].description, dataset.summary?.person != nil else { continue }
+        for index in sources.indices {
+            guard let dataset = sources[index].description, dataset.summary?.person != nil else { continue }
             do throws(KhoError) {
-                try await Self.read(person, of: dataset, into: &sources[place], by: client, options)
+                try await Self.read(person, of: dataset, into: &sources[index], by: client, options)
                 // Rights that have shrunk meanwhile hide records without an error.
-                sources[place].confirm(by: try await client.describe(dataset.id))
+                sources[index].confirm(by: try await client.describe(dataset.id))
             } catch {
-                sources[place].gap = Gap(error)
+                sources[index].gap = Gap(error)
             }
         }
     }

@@ -5,6 +5,7 @@ import Records
 
 /// The number of a person as records have it: in NFC, and without the blanks that pasting leaves at its ends.
 package struct PersonNumber {
+    /// The number.
     package let text: String
 
     /// Throws if it is empty or longer than a key.

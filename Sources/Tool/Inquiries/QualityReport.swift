@@ -7,7 +7,7 @@ import Reports
 
 /// What `kho report quality` writes.
 package struct QualityReport {
-    /// Those of one owner follow each other.
+    /// The datasets of one owner follow each other.
     var datasets: [DatasetQuality]
     var time: Int64
     var index: Int64
@@ -19,6 +19,7 @@ package struct QualityReport {
         self.index = index
     }
 
+    /// The report for people.
     package var document: ReportDocument {
         ReportDocument(
             title: "Quality of data", time: time, logIndex: UInt64(clamping: index),
@@ -48,8 +49,8 @@ package struct QualityReport {
 
     private var overview: ReportSection {
         var groups: [ReportSection.Group] = []
-        for (place, dataset) in datasets.enumerated() {
-            if place == 0 || datasets[place - 1].owner != dataset.owner {
+        for (index, dataset) in datasets.enumerated() {
+            if index == 0 || datasets[index - 1].owner != dataset.owner {
                 groups.append(.init(title: Self.title(dataset.ownerName, dataset.owner), rows: []))
             }
             let unknown = dataset.fields.compactMap(\.notInList)

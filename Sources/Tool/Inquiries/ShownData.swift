@@ -79,7 +79,7 @@ package struct ShownData {
         }
     }
 
-    /// By day, then by what they say.
+    /// The entries, ordered by day and then by what they say.
     package var entries: [Entry] {
         found.map { ($0.order + [$0.isShown ? "1" : "0"], $0) }.sorted { $0.0.lexicographicallyPrecedes($1.0) }.map(\.1)
     }
@@ -116,7 +116,7 @@ package struct ShownData {
         ).lacking(gaps)
     }
 
-    /// The same for programs.
+    /// The answer for programs.
     package func report(gaps: [LogGap]) -> Report {
         let members: [Document.Member] = [
             .init("person", .string(person.text)), .init("lines", .array(entries.map(\.document))),

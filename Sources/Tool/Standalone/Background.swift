@@ -9,11 +9,11 @@ package enum Background {
     /// The pipe in the second process.
     private static let descriptor: Int32 = 3
 
-    /// Starts the second process and waits for it to be ready or to end. The exit status.
+    /// Starts the second process and waits for it to be ready or to end. Returns the exit status.
     package static func launch(_ arguments: [String]) throws(CommandError) -> Int32 {
         let ends = try Tether.pipe(), child: ChildProcess
         var environment = Tether.environment
-        // The harness would choose English.
+        // `ChildProcess` would choose English.
         environment["KHO_LANG"] = environment["KHO_LANG"] ?? ""
         do throws(ProcessError) {
             child = try ChildProcess(

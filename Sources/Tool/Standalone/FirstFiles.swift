@@ -21,12 +21,12 @@ package struct FirstFiles {
         Endpoint(host: [3, 6, 8].contains(offset) ? Self.usualHost : host, port: port + offset)
     }
 
-    /// `kho-http` serves plain HTTP only there.
+    /// Whether the host is the loopback interface, the only one on which `kho-http` serves plain HTTP.
     private var isLoopback: Bool {
         ["localhost", "::1"].contains(host) || host.hasPrefix("127.") && host.allSatisfy { $0 == "." || $0.isNumber }
     }
 
-    /// Writes all, over whatever an interrupted call has left.
+    /// Writes all files, over whatever an interrupted call has left.
     func write(to folder: StartFolder) throws(CommandError) {
         try StartCertificates(folder.certificates).make(host: host, servesHTTPS: !isLoopback)
         try folder.write(String(decoding: BackupKey().text, as: UTF8.self), to: "backup.key")
@@ -45,7 +45,7 @@ package struct FirstFiles {
             """
     }
 
-    /// With `[peers]` it finds n1 also after the addresses of both were changed.
+    /// With `[peers]` the query node finds n1 also after the addresses of both were changed.
     private var queryNode: String {
         node("q1", role: "query", firstOffset: 4, more: "client = \"\(address(0))\"\n") + """
 

@@ -3,7 +3,7 @@ import Core
 import Glibc
 import Localization
 
-/// Looks at TCP ports before and after a process opens them.
+/// Probes TCP ports before and after a process opens them.
 enum Ports {
     /// Throws for the first address on which nothing can listen now.
     static func expectFree(_ addresses: [Endpoint], remedy: (Endpoint) -> Message) throws(CommandError) {
@@ -17,16 +17,16 @@ enum Ports {
 
     /// Why nothing can listen there; nil if the address is free.
     static func obstacle(toListeningOn address: Endpoint) -> String? {
-        attempt(address) { socket, place in
+        attempt(address) { socket, info in
             var yes: Int32 = 1
             setsockopt(socket, SOL_SOCKET, SO_REUSEADDR, &yes, socklen_t(MemoryLayout<Int32>.size))
-            return bind(socket, place.ai_addr, place.ai_addrlen)
+            return bind(socket, info.ai_addr, info.ai_addrlen)
         }
     }
 
     /// Whether a process of this machine accepts connections there.
     static func isOpen(_ address: Endpoint) -> Bool {
-        attempt(address) { socket, place in connect(socket, place.ai_addr, place.ai_addrlen) } == nil
+        attempt(address) { socket, info in connect(socket, info.ai_addr, info.ai_addrlen) } == nil
     }
 
     /// Makes a system call with a new socket; the reason if it fails.

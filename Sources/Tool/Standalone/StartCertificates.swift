@@ -16,9 +16,9 @@ struct StartCertificates {
     private static let cluster = "local"
     private static let days = 365, authorityDays = 3_650
     private static let dayMilliseconds: Int64 = 86_400_000
-    /// As for `kho cert renew`.
+    /// Days before its expiry from which a certificate is renewed, as by `kho cert renew`.
     private static let dueDays: Int64 = 60
-    /// Those without which the processes cannot start.
+    /// The certificates without which the processes cannot start.
     private static let needed = ["n1", "q1", "admin", "http"]
 
     private let folder: CertificateFolder

@@ -7,18 +7,18 @@ import Localization
 /// and follow a folder that was moved. Contexts of other clusters never change.
 struct StartContexts {
     private static let roles = ["admin", "owner"]
-    /// These come before any context.
+    /// Variables that override any context.
     private static let overriding = ["KHO_ENDPOINTS", "KHO_ADMIN_ENDPOINTS", "KHO_CERT", "KHO_KEY", "KHO_CA"]
 
     private let layout: StartLayout
     private let clusterID: String
-    /// Empty, or as `-2` where the plain names are another cluster's.
+    /// The end of the contexts' names: empty, or such as `-2` where the plain names are another cluster's.
     private var suffix = ""
     private var current: String?
     /// The contexts file, if it is not the one that other commands read.
     private var ownFile: String?
 
-    /// Saves them. If the user's contexts file cannot be used, the folder gets one.
+    /// Saves the contexts. If the user's contexts file cannot be used, the folder gets one.
     init(saving layout: StartLayout, clusterID: String) throws(CommandError) {
         (self.layout, self.clusterID) = (layout, clusterID)
         do throws(CommandError) { try save(in: Settings.requiredContextFile()) } catch {
@@ -54,8 +54,8 @@ struct StartContexts {
             for role in Self.roles {
                 let name = role + chosen
                 let context = ContextFile.Context(name: name, reach: reach(as: role, file[name]?.reach ?? Reach()))
-                let place = file.contexts.firstIndex { $0.name == name }
-                if let place { file.contexts[place] = context } else { file.contexts.append(context) }
+                let index = file.contexts.firstIndex { $0.name == name }
+                if let index { file.contexts[index] = context } else { file.contexts.append(context) }
             }
             if file.current == nil { file.current = "admin" + chosen }
         }
@@ -77,7 +77,7 @@ struct StartContexts {
         return usable.first { suffix in Self.roles.contains { file[$0 + suffix] != nil } } ?? usable.first ?? ""
     }
 
-    /// Whether it names this folder's certificate, here or where this cluster's folder was before.
+    /// Whether the context names this folder's certificate, here or where this cluster's folder was before.
     private func isOwn(_ context: ContextFile.Context, role: String, in file: ContextFile) -> Bool {
         guard let path = context.reach.certificate else { return false }
         if let real = SymbolicLinks.resolved(path),

@@ -19,9 +19,10 @@ package struct StartFolder: Sendable {
         case done
     }
 
+    /// The folder that is used if none is named.
     package static let usualPath = "kho-data"
 
-    /// Absolute.
+    /// The folder's absolute path.
     let path: String
 
     init(_ given: String) { path = SymbolicLinks.resolved(given) ?? Paths.absolute(given) }
@@ -38,7 +39,7 @@ package struct StartFolder: Sendable {
     /// What a folder may hold before it has a stage: the first start's earliest files, and those of a new disk.
     private static let harmless = StartLock.names + [stageName + ".new", "lost+found"]
 
-    /// Nil for a folder that is missing or empty. Throws for one that holds other things.
+    /// The recorded stage; nil for a folder that is missing or empty. Throws for one that holds other things.
     func stage() throws(CommandError) -> Stage? {
         let stageFile = file(Self.stageName)
         // Listed first: another start records its stage before it writes anything else.
@@ -69,7 +70,7 @@ package struct StartFolder: Sendable {
         guard chmod(path, 0o700) == 0 else { throw .file(FileError(operation: "open", path: path, code: errno)) }
     }
 
-    /// Throws if it is another user's, who could not open the files that this one would add.
+    /// Throws if the folder is another user's, who could not open the files that this one would add.
     func expectOwn() throws(CommandError) {
         var status = stat()
         guard stat(path, &status) == 0, status.st_uid != geteuid() else { return }

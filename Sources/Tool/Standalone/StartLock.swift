@@ -14,7 +14,7 @@ struct StartLock {
     /// A killed process ends when its disk has answered.
     private static let childrenSecondsMax = 30
 
-    /// For the children to keep open.
+    /// The descriptor that the children keep open.
     let inherited: Int32
 
     init(_ folder: StartFolder) throws(CommandError) {

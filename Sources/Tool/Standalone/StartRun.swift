@@ -41,7 +41,7 @@ final class StartRun {
         }
     }
 
-    /// Starts the processes and waits until they serve. The cluster's id.
+    /// Starts the processes and waits until they serve. Returns the cluster's id.
     private func start() async throws -> String {
         let cluster = cluster, web = layout.web, isFormed = stage != .cluster
         try supervisor.start("khod", as: "n1", isFormed ? ["--existing"] : [])
@@ -74,12 +74,12 @@ final class StartRun {
         return clusterID
     }
 
-    /// Repeats a look until it throws no `Wait`, and says why if that takes long.
-    private func until<Value: Sendable>(_ look: @escaping @Sendable () async throws -> Value) async throws -> Value {
+    /// Repeats a probe until it throws no `Wait`, and says why if that takes long.
+    private func until<Value: Sendable>(_ probe: @escaping @Sendable () async throws -> Value) async throws -> Value {
         let began = ContinuousClock.now
         var said: [Message] = []
         while true {
-            do { return try await supervisor.watching(look) } catch let wait as StartedCluster.Wait {
+            do { return try await supervisor.watching(probe) } catch let wait as StartedCluster.Wait {
                 let time = began.duration(to: .now), isLong = time > Self.silenceMax
                 if isLong, !said.contains(wait.reason) {
                     StandardStreams.note("not ready yet: \(wait.reason)")
@@ -110,7 +110,8 @@ final class StartRun {
         isDetached = true
     }
 
-    /// After a restore. The directory may hold newer records than the backup, so it is the user's to move.
+    /// The error for a query node that is left from before a restore. The directory may hold newer records than the
+    /// backup, so it is the user's to move.
     private func formerCluster(_ id: String) -> CommandError {
         CommandError(
             ErrorCode.refused.rawValue, "\(layout.query.name) already belongs to cluster \(id)",

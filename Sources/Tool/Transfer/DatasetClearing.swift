@@ -19,14 +19,14 @@ package struct DatasetClearing: Sendable {
     /// Deletions of one batch. Each node applies a batch in a few milliseconds.
     private static let batchRecords = 1_000
 
-    /// Records that would be deleted.
+    /// Counts the records that would be deleted.
     package func count() async throws(CommandError) -> Int {
         do throws(KhoError) {
             return Int(clamping: try await client.count(dataset.id, Selection(), ReadOptions(context: context)).value)
         } catch { throw CommandError(error) }
     }
 
-    /// Deletes them in the order of their keys. How many are deleted, and why the rest is not.
+    /// Deletes the records in key order. Returns how many are deleted, and why the rest is not.
     package func run(progress: (Int) -> Void) async -> (deleted: Int, failure: CommandError?) {
         var deleted = 0
         var batch: [WriteOperation] = []

@@ -10,7 +10,7 @@ import Wire
 /// last record that is surely in the file. An earlier file is replaced only by `finish`.
 package struct ExportFile: ~Copyable {
     /// What must be the same for an export to go on.
-    package struct Question: Equatable, Sendable {
+    package struct Query: Equatable, Sendable {
         var dataset: String
         var format: String
         var filter: String
@@ -28,7 +28,7 @@ package struct ExportFile: ~Copyable {
     /// Nil for the standard output.
     private let file: OutputFile?
     /// Nil where the file cannot go on.
-    private let question: Question?
+    private let query: Query?
     /// What is not in the file yet: whoever writes records appends here, and then says `wrote`.
     package var pending: [UInt8] = []
     private var bytes: Int
@@ -49,9 +49,9 @@ package struct ExportFile: ~Copyable {
 
     static func statePath(for path: String) -> String { path + ".kho-export" }
 
-    private init(_ file: OutputFile?, _ question: Question?, bytes: Int = 0, records: Int = 0, lastKey: [UInt8]? = nil) {
+    private init(_ file: OutputFile?, _ query: Query?, bytes: Int = 0, records: Int = 0, lastKey: [UInt8]? = nil) {
         self.file = file
-        self.question = question
+        self.query = query
         self.bytes = bytes
         self.records = records
         self.lastKey = lastKey
@@ -59,22 +59,22 @@ package struct ExportFile: ~Copyable {
 
     /// - Parameters:
     ///   - path: nil for the standard output.
-    ///   - question: nil for a file that cannot go on, and begins anew.
+    ///   - query: nil for a file that cannot go on, and begins anew.
     ///   - isPrivate: only the owner may read the file.
-    package static func open(_ path: String?, _ question: Question?, resuming: Bool, isPrivate: Bool = false) throws(CommandError) -> ExportFile {
+    package static func open(_ path: String?, _ query: Query?, resuming: Bool, isPrivate: Bool = false) throws(CommandError) -> ExportFile {
         guard let path else { return ExportFile(nil, nil) }
-        guard resuming, let question else {
+        guard resuming, let query else {
             let file = try OutputFile(path, isPrivate: isPrivate)
             // The state of an earlier export does not describe the new file.
             if file.way != .stream { unlink(statePath(for: path)) }
-            return ExportFile(file, file.way == .part ? question : nil)
+            return ExportFile(file, file.way == .part ? query : nil)
         }
-        let state = try state(path, question)
+        let state = try state(path, query)
         guard let key = Hex.decode(state["last_key"]?.string ?? ""), let length = state["bytes"]?.int, let count = state["records"]?.int, length >= 0,
             count >= 0
         else { throw .badData("\(statePath(for: path)) is not the progress file of an export", remedy: "repeat the command without --resume") }
         let file = try OutputFile(resuming: path, at: Int(length), inPlace: state["schema"]?.string == inPlaceSchema)
-        return ExportFile(file, question, bytes: Int(length), records: Int(count), lastKey: key)
+        return ExportFile(file, query, bytes: Int(length), records: Int(count), lastKey: key)
     }
 
     /// Whether a state was saved, from which `--resume` continues.
@@ -83,7 +83,7 @@ package struct ExportFile: ~Copyable {
     /// Whether the reader gets the records as they are written, also those of an export that fails.
     package var isStream: Bool { file == nil || file?.way == .stream }
 
-    private static func state(_ path: String, _ question: Question) throws(CommandError) -> Document {
+    private static func state(_ path: String, _ query: Query) throws(CommandError) -> Document {
         let statePath = statePath(for: path)
         let bytes: [UInt8]
         do throws(FileError) { bytes = try FileAccess.bytes(statePath) } catch {
@@ -92,16 +92,16 @@ package struct ExportFile: ~Copyable {
         }
         let document: Document
         do throws(InputError) { document = try JSONReader.document(bytes, file: statePath) } catch { throw error.commandError }
-        let old = Question(
+        let old = Query(
             dataset: document["dataset"]?.string ?? "", format: document["format"]?.string ?? "", filter: document["where"]?.string ?? "",
             fields: document["fields"]?.string ?? "")
-        guard [schema, inPlaceSchema].contains(document["schema"]?.string ?? ""), old == question else {
+        guard [schema, inPlaceSchema].contains(document["schema"]?.string ?? ""), old == query else {
             throw .badData("the interrupted export had another dataset, format, --where or --fields", remedy: "repeat the command without --resume")
         }
         return document
     }
 
-    /// Writes the records of a scan's batch. The loop over records is in `Files`, since this module is not optimised.
+    /// Writes the records of a scan's batch. The loop over records is in `Tabular`, since this module is not optimised.
     package mutating func write(_ rows: ArraySlice<ScanBatch.Row>, by writer: inout RecordWriter) throws(CommandError) {
         var rest = rows
         while !rest.isEmpty {
@@ -145,13 +145,13 @@ package struct ExportFile: ~Copyable {
     package mutating func save() throws(CommandError) {
         guard !isTorn else { return }
         try flush()
-        guard let file, let lastKey, let question else { return }
+        guard let file, let lastKey, let query else { return }
         savedAt = MonotonicTime.now()
         try file.sync()
         let document: Document = [
             "schema": .string(file.way == .inPlace ? Self.inPlaceSchema : Self.schema),
-            "dataset": .string(question.dataset), "format": .string(question.format), "where": .string(question.filter),
-            "fields": .string(question.fields), "last_key": .string(Hex.encode(lastKey)), "bytes": .int(Int64(bytes)), "records": .int(Int64(records)),
+            "dataset": .string(query.dataset), "format": .string(query.format), "where": .string(query.filter),
+            "fields": .string(query.fields), "last_key": .string(Hex.encode(lastKey)), "bytes": .int(Int64(bytes)), "records": .int(Int64(records)),
         ]
         // An export does not depend on its state, whose folder may not be writable.
         let text = Array((JSONWriter.indented(document) + "\n").utf8)

@@ -59,10 +59,11 @@ package struct Follower {
     private var view: View?
     /// The number of the error that was last told, until an answer comes.
     private var trouble: UInt16?
-    /// Doubles with each try during a pause of sharing: that may last seconds or weeks, and each refusal is audited.
+    /// The wait before the next try. It doubles with each try during a pause of sharing: that may last seconds or
+    /// weeks, and each refusal is audited.
     private var patience = Self.pause
 
-    /// Between two tries: while the cluster is away, and at a daily limit, which its owner may raise.
+    /// The waits between two tries: while the cluster is away, and at a daily limit, which its owner may raise.
     private static let pause = Duration.seconds(1), pauseAtLimit = Duration.seconds(60)
 
     /// Closes the file when the command ends, however it ends.
@@ -71,6 +72,7 @@ package struct Follower {
         interruption = Interruption { file.close() }
     }
 
+    /// Prints changes until the copy is whole or, with `follow`, until an error that will not pass.
     package mutating func run() async throws(CommandError) {
         defer {
             client?.close()
@@ -92,7 +94,7 @@ package struct Follower {
         }
     }
 
-    /// One request.
+    /// Sends one request and prints its answer.
     private mutating func step() async throws(CommandError) {
         if client == nil { try await connect() }
         guard let client else { return }

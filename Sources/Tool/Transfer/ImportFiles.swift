@@ -36,6 +36,7 @@ package final class ImportFiles: ImportJournal {
         Paths.hasContents(path) && !ProtectedFiles.start(of: path).starts(with: RejectsFile.header)
     }
 
+    /// Appends rejects to the list.
     package func write(_ rejects: [Reject]) throws(FileError) {
         try withList { path throws(CommandError) in
             let bytes = (list == nil ? RejectsFile.header : []) + RejectsFile.lines(rejects)
@@ -45,6 +46,7 @@ package final class ImportFiles: ImportJournal {
         }
     }
 
+    /// Syncs the list, and then saves the state.
     package func save(_ progress: ImportProgress, isLast: Bool) throws(FileError) {
         try withList { path throws(CommandError) in
             guard let list, isLast || listBytes != state.rejectsBytes else { return }
@@ -55,7 +57,7 @@ package final class ImportFiles: ImportJournal {
         guard let statePath, isLast || list?.way != .spool else { return }
         state.progress = progress
         state.rejectsBytes = listBytes
-        // An import does not depend on its state, for which there may be no room.
+        // An import does not depend on its state, for which there may be no space.
         if (try? state.save(statePath)) != nil { list?.keepsPart = true }
     }
 

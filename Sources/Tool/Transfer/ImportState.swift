@@ -11,17 +11,22 @@ import Localization
 /// A line, and no place in the file: the import that goes on reads the file from its beginning, since only so does it find a key that comes
 /// twice; what is settled is not sent again.
 package struct ImportState: Equatable, Sendable {
+    /// The dataset's code.
     package var dataset: String
+    /// What identifies the imported file.
     package var file: FileFingerprint
+    /// How the file is read.
     package var options = ReadingHints()
     /// Fields that the file does not name become null.
     package var isWhole = false
     /// It was to remove the records that the file does not have, which an import that is resumed does not do.
     package var isMirror = false
+    /// What is settled.
     package var progress = ImportProgress()
     /// Bytes of the file of rejects that belong to what is settled.
     var rejectsBytes = 0
 
+    /// The state of an import that begins.
     package init(dataset: String, file: FileFingerprint) {
         self.dataset = dataset
         self.file = file

@@ -2,10 +2,10 @@ import Core
 import Cryptography
 import Glibc
 
-/// Where the state of an import stands: beside its file or, where nobody can write there, in the folder that the user's
-/// programs have for such things.
+/// Where the state of an import is kept: beside its file or, if that folder is not writable, in the user's state
+/// folder.
 package enum ImportStateLocation {
-    /// Where to keep it; nil if it can stand nowhere, with the reason.
+    /// The path for a new state; nil, with the reason, if no folder is writable.
     package static func path(for file: String) -> (path: String?, obstacle: FileError?) {
         let beside = file + ".kho-import"
         guard let obstacle = obstacle(toWritingBeside: file) else { return (beside, nil) }
@@ -13,7 +13,7 @@ package enum ImportStateLocation {
         return (own, nil)
     }
 
-    /// The one that there is.
+    /// The path of an existing state.
     package static func existing(for file: String) -> String? {
         [file + ".kho-import", ownPath(for: file, creating: false)].compactMap { $0 }.first { isRegular($0) }
     }
@@ -30,7 +30,8 @@ package enum ImportStateLocation {
         return access(folder, W_OK | X_OK) == 0 ? nil : FileError(operation: "write to", path: folder, code: errno)
     }
 
-    /// In `$XDG_STATE_HOME/kho`, else `~/.local/state/kho` (XDG Base Directory Specification), under a name made of the file's path.
+    /// The path in `$XDG_STATE_HOME/kho`, else `~/.local/state/kho` (XDG Base Directory Specification), under a name
+    /// made of the file's path.
     private static func ownPath(for file: String, creating: Bool = true) -> String? {
         func variable(_ name: String) -> String? {
             getenv(name).map { String(cString: $0) }.flatMap { $0.utf8.first == UInt8(ascii: "/") ? $0 : nil }

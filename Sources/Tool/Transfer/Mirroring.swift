@@ -6,9 +6,10 @@ import KhoClient
 import Localization
 import Tabular
 
-/// `kho import --mirror`: removes the records that the file does not have. Half a file is the usual accident, so somebody has to say
-/// how many records may go, before anything is written.
+/// `kho import --mirror`: removes the records that the file does not have. Half a file is the usual accident, so
+/// somebody has to say how many records may go, before anything is written.
 package struct Mirroring {
+    /// The records to remove.
     package let plan: MirrorPlan
     private let dataset: DatasetDescription
     private let client: KhoClient
@@ -16,6 +17,7 @@ package struct Mirroring {
 
     private static let shownMax = 10
 
+    /// Finds the records to remove, and throws unless their number is confirmed.
     package init(
         _ input: OpenedFile, _ dataset: DatasetDescription, _ client: KhoClient, file: String, timeout: Duration,
         isDryRun: Bool, removeAtMost: Int?
@@ -69,7 +71,7 @@ package struct Mirroring {
     /// The keys that the file does not have.
     package var keys: Document { plan.keys }
 
-    /// Removes them, if every record of the file was taken. Gives how many went.
+    /// Removes the surplus records, unless some of the file were rejected. Returns how many were removed.
     package func finish(_ summary: ImportSummary, isDryRun: Bool) async throws -> Int? {
         guard !isDryRun else { return nil }
         guard summary.progress.rejected == 0 else {

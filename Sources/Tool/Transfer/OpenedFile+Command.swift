@@ -70,6 +70,7 @@ extension OpenedFile {
 }
 
 extension CommandError {
+    /// The error for a file that cannot be imported, with its line and column.
     package init(_ refusal: FileRefusal, file: String) {
         if let cause = refusal.cause {
             self = .file(cause)

@@ -19,7 +19,7 @@ package final class OutputFile {
         case spool
     }
 
-    /// As the user gave it.
+    /// The path as the user gave it.
     package let path: String
     let way: Way
     /// Whether `FILE.kho-part` is left alone when the command ends. Set once its progress is saved.
@@ -158,6 +158,7 @@ package final class OutputFile {
 
     // MARK: Writing
 
+    /// Appends the bytes.
     package func write(_ bytes: [UInt8]) throws(CommandError) {
         let name = way == .spool ? Self.spoolFolder : path
         do throws(FileError) { try FileAccess.writeAll(bytes, to: descriptor, path: name) } catch { throw .file(error) }

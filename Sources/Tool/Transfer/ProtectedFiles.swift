@@ -37,7 +37,7 @@ package enum ProtectedFiles {
         return [UInt(status.st_dev), UInt(status.st_ino)]
     }
 
-    /// More than a backup key has; nothing if the file cannot be read.
+    /// The first bytes of a file, more than a backup key has; none if the file cannot be read.
     static func start(of path: String) -> [UInt8] {
         let file = open(path, O_RDONLY | O_CLOEXEC)
         guard file >= 0 else { return [] }

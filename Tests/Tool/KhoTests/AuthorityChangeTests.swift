@@ -51,7 +51,7 @@ import Testing
 
     /// Who is named by each reason, and the number of doubts.
     private func lockouts(_ change: Lockouts.Change, _ look: ClusterStatus) throws -> ([String], Int) {
-        let found = Lockouts(of: change, caller: try #require(look.holders.caller), look: .success(look))
+        let found = Lockouts(of: change, caller: try #require(look.holders.caller), status: .success(look))
         return (
             found.reasons.map { $0.description.split(separator: " ").prefix(3).joined(separator: " ") },
             found.doubts.count

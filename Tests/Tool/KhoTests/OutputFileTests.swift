@@ -9,7 +9,7 @@ import Testing
 @Suite struct OutputFileTests {
     private let folder: TemporaryFolder
     private let path: String
-    private let question = ExportFile.Question(dataset: "d", format: "csv", filter: "", fields: "a")
+    private let question = ExportFile.Query(dataset: "d", format: "csv", filter: "", fields: "a")
 
     init() throws {
         folder = try TemporaryFolder(prefix: "kho-output")

@@ -8,7 +8,7 @@ import KhoClient
 import Localization
 
 /// Draws a backup out of a node into a file. The file gets its name when everything is in it and on the disk; until then it has one that no other download has,
-/// `FILE.part-…`. Where the disk is full it calls `makeRoom`, and goes on if that says that something was deleted.
+/// `FILE.part-…`. Where the disk is full it calls `freeSpace`, and goes on if that says that something was deleted.
 package struct BackupDownload: ~Copyable {
     static let mark = ".part-"
 
@@ -16,9 +16,9 @@ package struct BackupDownload: ~Copyable {
     private let file: Int32
 
     /// - Parameter path: the file that it may become.
-    package init(beside path: String, makeRoom: () -> Bool = { false }) throws(CommandError) {
+    package init(beside path: String, freeSpace: () -> Bool = { false }) throws(CommandError) {
         let part = path + Self.mark + Hex.encode(SystemRandom.bytes(8))
-        let file = try Self.writing(makeRoom) { () throws(FileError) in
+        let file = try Self.writing(freeSpace) { () throws(FileError) in
             let file = open(part, O_WRONLY | O_CREAT | O_EXCL | O_CLOEXEC, 0o600)
             guard file >= 0 else { throw FileError(operation: "create", path: part, code: errno) }
             return file
@@ -27,10 +27,10 @@ package struct BackupDownload: ~Copyable {
         self.file = file
     }
 
-    private static func writing<T>(_ makeRoom: () -> Bool, _ body: () throws(FileError) -> T) throws(CommandError) -> T {
+    private static func writing<T>(_ freeSpace: () -> Bool, _ body: () throws(FileError) -> T) throws(CommandError) -> T {
         while true {
             do throws(FileError) { return try body() } catch {
-                guard error.isDiskFull, makeRoom() else { throw failure(error) }
+                guard error.isDiskFull, freeSpace() else { throw failure(error) }
             }
         }
     }
@@ -60,13 +60,13 @@ package struct BackupDownload: ~Copyable {
     /// Takes everything; the file has no name yet. After a failure it is gone.
     ///
     /// - Parameter progress: called with the entries of the state that are in the file.
-    package func run(_ backup: BegunBackup, makeRoom: () -> Bool = { false }, progress: (Int) -> Void) async throws(CommandError) -> Outcome {
+    package func run(_ backup: BegunBackup, freeSpace: () -> Bool = { false }, progress: (Int) -> Void) async throws(CommandError) -> Outcome {
         do throws(CommandError) {
-            let outcome = try await pieces(of: backup.start.backup, from: backup.client, makeRoom, progress)
+            let outcome = try await pieces(of: backup.start.backup, from: backup.client, freeSpace, progress)
             if fsync(file) == 0 { return outcome }
             // A sync that has failed may have dropped the bytes, so the room is for the next run.
             let error = FileError(operation: "sync", path: part, code: errno)
-            if error.isDiskFull { _ = makeRoom() }
+            if error.isDiskFull { _ = freeSpace() }
             throw Self.failure(error)
         } catch {
             discard()
@@ -87,7 +87,7 @@ package struct BackupDownload: ~Copyable {
         do throws(FileError) { try FileAccess.syncFolder(of: path) } catch { throw .file(error) }
     }
 
-    private func pieces(of backup: Int64, from client: AdminClient, _ makeRoom: () -> Bool, _ progress: (Int) -> Void) async throws(CommandError) -> Outcome {
+    private func pieces(of backup: Int64, from client: AdminClient, _ freeSpace: () -> Bool, _ progress: (Int) -> Void) async throws(CommandError) -> Outcome {
         let hash = SHA256()
         var bytes: UInt64 = 0
         var number: Int64 = 0
@@ -96,7 +96,7 @@ package struct BackupDownload: ~Copyable {
             do throws(KhoError) {
                 reply = try await client.reply(.nodeBackupPiece, BackupPieceRequest(backup: backup, piece: number))
             } catch { throw CommandError(error) }
-            try Self.writing(makeRoom) { [file, part] () throws(FileError) in
+            try Self.writing(freeSpace) { [file, part] () throws(FileError) in
                 // An attempt before may have written a part of the piece.
                 guard lseek(file, off_t(bytes), SEEK_SET) >= 0 else { throw FileError(operation: "write", path: part, code: errno) }
                 try FileAccess.writeAll(reply.attachment, to: file, path: part)

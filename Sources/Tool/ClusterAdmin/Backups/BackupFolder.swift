@@ -28,7 +28,7 @@ struct BackupFolder {
         /// Milliseconds since 1970.
         var time: Int64
         var isVerified: Bool
-        /// Of a node that followed no leader. Then `time` is that of the data.
+        /// Whether the node followed no leader. Then `time` is that of the data.
         var isStale = false
 
         /// The day in Vietnam.
@@ -39,13 +39,14 @@ struct BackupFolder {
 
     static func day(_ time: Int64) -> Int64 { Int64(LocalDay(at: time).rawValue) }
 
-    /// As `n2-2026-12-24T15-00-00Z-verified.kho`: some file systems take no colon.
+    /// A backup's name, such as `n2-2026-12-24T15-00-00Z-verified.kho`: some file systems take no colon.
     func name(at time: Int64, isVerified: Bool) -> String {
         let text = TimestampText.write(time / 1_000 * 1_000).replacing(":", with: "-")
         return "\(node)-\(text)\(isVerified ? Self.verifiedEnd : Self.end)"
     }
 
-    /// As `n2-2026-12-24T15-00-00Z-stale-5120.kho`. It depends on the data alone, so that one state is kept once.
+    /// A stale backup's name, such as `n2-2026-12-24T15-00-00Z-stale-5120.kho`. It depends on the data alone, so that
+    /// one state is kept once.
     func name(staleAt time: Int64, index: Int64) -> String {
         "\(name(at: time, isVerified: false).dropLast(Self.end.utf8.count))\(Self.staleMark)\(index)\(Self.end)"
     }
@@ -99,10 +100,10 @@ struct BackupFolder {
         return .file(error, remedy: error.code == ENOENT ? "mkdir \(shell: path), for the user that runs khod" : nil)
     }
 
-    /// Where a backup lies open while it is verified.
+    /// The prefix of the folder that holds the decrypted copy during a verification.
     static let scratch = ".verify"
 
-    /// What runs left that were cut short; nothing of a download that somebody else has under way.
+    /// The files that interrupted runs have left. A download that another command has in progress is not among them.
     func remains() throws(CommandError) -> [String] {
         try names().filter { name in
             if name.hasPrefix(Self.scratch) { return true }
@@ -122,12 +123,12 @@ struct BackupFolder {
         return names
     }
 
-    /// Those that go: of the last 24 hours none, of each day before all but one, and those of days before the last `keep`
-    /// that have any; never the last one that was verified. Days without a backup do not count, so that neither a clock that
-    /// jumps ahead nor a timer that stood still leaves nothing.
+    /// The backups to delete. Kho keeps all of the last 24 hours, one for each of the last `keep` days that have any,
+    /// and the newest verified one. Days without a backup do not count, so a clock that jumps ahead or a timer that
+    /// stood still never empties the folder.
     ///
-    /// A stale one takes nobody's place, and may be the last copy of a lost cluster: it stays until a later one is verified
-    /// and `keep` later days have a backup.
+    /// A stale backup replaces no other, and may be the last copy of a lost cluster: it stays until a later one is
+    /// verified and `keep` later days have a backup.
     ///
     /// - Parameter countingToday: as if today had a backup.
     static func surplus(_ entries: [Entry], keep: DayCount, now: Int64, countingToday: Bool = false) -> [Entry] {

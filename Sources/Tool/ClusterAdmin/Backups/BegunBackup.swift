@@ -9,8 +9,10 @@ import Records
 /// A backup that a node has begun. The node is told how it ends, since only a stored one counts.
 package struct BegunBackup {
     let client: AdminClient
+    /// The node's description of the backup.
     package let start: BackupStart
 
+    /// Asks the node to begin a backup.
     package init(_ client: AdminClient, node: String) async throws(CommandError) {
         self.client = client
         do throws(KhoError) {
@@ -19,7 +21,7 @@ package struct BegunBackup {
         } catch { throw Self.failure(error, node: node) }
     }
 
-    /// Why no backup begins. A node keeps that of a killed command for 30 s, since its client may connect again.
+    /// Why no backup begins. A node keeps the backup of a killed command for 30 s, since its client may connect again.
     static func failure(_ error: KhoError, node: String) -> CommandError {
         var failure = CommandError(error, target: .verbatim(node))
         if case .node(let wire) = error, wire.code == .throttled {
@@ -53,6 +55,7 @@ package struct BegunBackup {
         _ = try? await client.call(.nodeBackupEnd, request, deadline: .milliseconds(500))
     }
 
+    /// The command's answer for a stored backup, with further members.
     package func report(_ outcome: BackupDownload.Outcome, file: String, _ more: [Document.Member] = []) -> Report {
         var members: [Document.Member] = [
             .init("name", .string(start.name)), .init("file", .string(file)),

@@ -18,6 +18,7 @@ package final class LocalBackup {
     /// The names of the backups that this run has deleted.
     private var deleted: [String] = []
 
+    /// Loads the node's configuration, which must name a backup key.
     package init(folder: String, keep: DayCount?, config: String) throws {
         configuration = try NodeConfiguration.loadForCommand(config)
         guard let keyPath = configuration.backupKey else {
@@ -29,8 +30,9 @@ package final class LocalBackup {
         self.keep = keep
     }
 
+    /// Stores a backup and deletes surplus ones. A stale backup is stored and shown too, and then throws.
     package func run(timeout: TimeSpan, show: (Report) -> Void) async throws {
-        // One at a time: what others have begun there is not to be taken for remains.
+        // The lock keeps this run from taking the files of another run for leftovers.
         let lock = try folder.lock()
         defer { close(lock) }
         let lockFile = try folder.lockFile(in: lock)
@@ -60,7 +62,7 @@ package final class LocalBackup {
         return folder.path + "/" + folder.name(staleAt: origin.time, index: backup.start.appliedIndex)
     }
 
-    /// Nil if the folder has this stale state already.
+    /// Downloads, verifies and names the backup. Returns nil if the folder has this stale state already.
     private func store(_ backup: BegunBackup, ownedAs owner: Int32) async throws(CommandError) -> Report? {
         guard backup.start.name == configuration.name else {
             let other = backup.start.name
@@ -73,14 +75,14 @@ package final class LocalBackup {
         let verifies = isStale || !hasVerified
         let path = path(of: backup, isVerified: verifies)
         if isStale, FileAccess.exists(path) { return nil }
-        func makeRoom() -> Bool { !isStale && prune(forNew: true) }
+        func freeSpace() -> Bool { !isStale && prune(forNew: true) }
 
-        let download = try BackupDownload(beside: path, makeRoom: makeRoom)
+        let download = try BackupDownload(beside: path, freeSpace: freeSpace)
         download.giveToOwner(of: owner)
-        let outcome = try await download.run(backup, makeRoom: makeRoom) { _ in }
+        let outcome = try await download.run(backup, freeSpace: freeSpace) { _ in }
         if verifies {
-            do throws(CommandError) { try verify(download.part, makeRoom) } catch {
-                // One that is found bad is none. One that could not be looked at may be good.
+            do throws(CommandError) { try verify(download.part, freeSpace) } catch {
+                // A backup that fails the check is discarded. One that could not be checked may be good.
                 if error.status == .checkFailed {
                     download.discard()
                 } else {
@@ -121,7 +123,7 @@ package final class LocalBackup {
 
     private func client(_ timeout: TimeSpan) throws(CommandError) -> AdminClient {
         guard let listen = Endpoint(configuration.listen.admin) else { throw .bug("the configuration has no address") }
-        // One that listens on every address is reached on this machine.
+        // A node that listens on every address is reached on this machine.
         let host = ["0.0.0.0": "127.0.0.1", "::": "::1"][listen.host] ?? listen.host
         EventLoops.use(1)
         do throws(KhoError) {
@@ -133,12 +135,12 @@ package final class LocalBackup {
         } catch { throw CommandError(error) }
     }
 
-    private func verify(_ path: String, _ makeRoom: () -> Bool) throws(CommandError) {
+    private func verify(_ path: String, _ freeSpace: () -> Bool) throws(CommandError) {
         let key: BackupKey
         do throws(KeyFileError) { key = try BackupKey(path: keyPath) } catch { throw .configuration("\(error)") }
         let stage = CommandStage()
         while try !verifyIfItFits(path, key, stage) {
-            guard makeRoom() else {
+            guard freeSpace() else {
                 throw .file(
                     "no space is left on the disk of \(folder.path) to verify the backup; it is kept unverified",
                     remedy: BackupDownload.remedy(forFull: folder.path))
@@ -146,7 +148,7 @@ package final class LocalBackup {
         }
     }
 
-    /// False if the disk is too full for the decrypted copy.
+    /// Verifies the backup. Returns false if the disk is too full for the decrypted copy.
     private func verifyIfItFits(_ path: String, _ key: BackupKey, _ stage: CommandStage) throws(CommandError) -> Bool {
         let scratch: TemporaryFolder
         do throws(FileError) { scratch = try TemporaryFolder(prefix: BackupFolder.scratch, in: folder.path) } catch {

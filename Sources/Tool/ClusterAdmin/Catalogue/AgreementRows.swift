@@ -4,6 +4,7 @@ import KhoClient
 
 /// Agreements as rows of a table, with whether each is in force.
 package enum AgreementRows {
+    /// The columns of `kho agreement list`.
     package static let columns: [Table.Column] = [
         .init("CODE", "code"), .init("DATASET", "dataset"), .init("CONSUMER", "consumerText"),
         .init("ACTIONS", "actions"),
@@ -21,7 +22,8 @@ package enum AgreementRows {
         return agreement["term"] == "future" && state == "approved" ? "not yet valid" : nil
     }
 
-    /// Agreements with the members `term` (`past`, `current` or `future`), `inForce` and, during a pause, `paused`, at a time of the log in milliseconds.
+    /// Agreements with the members `term` (`past`, `current` or `future`), `inForce` and, during a pause, `paused`, at
+    /// a time of the log in milliseconds.
     static func withTerms(_ agreements: [Document], at now: Int64) -> [Document] {
         agreements.map { agreement in
             func time(_ name: String) -> Int64? { agreement[name]?.string.flatMap { TimestampText.parse($0) } }
@@ -37,13 +39,14 @@ package enum AgreementRows {
         }
     }
 
-    /// The same at the cluster's time, which after an outage is days behind every clock. Asks the nodes only if a term depends on it.
+    /// Agreements with those members at the cluster's time, which after an outage is days behind every clock. Asks the
+    /// nodes only if a term depends on it.
     package static func withTerms(_ agreements: [Document], _ administration: Administration) async throws(CommandError)
         -> [Document]
     {
         guard agreements.contains(where: { $0["from"] != nil || $0["until"] != nil || $0["meta"]?["pause"] != nil })
         else { return withTerms(agreements, at: 0) }
-        let look = try await ClusterStatus.take(administration)
-        return withTerms(agreements, at: look.nodes.compactMap { $0.replica?.logTime }.max() ?? 0)
+        let status = try await ClusterStatus.take(administration)
+        return withTerms(agreements, at: status.nodes.compactMap { $0.replica?.logTime }.max() ?? 0)
     }
 }

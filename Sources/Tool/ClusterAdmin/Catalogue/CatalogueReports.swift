@@ -4,6 +4,7 @@ import KhoClient
 
 /// How catalogue objects and changes of them are shown.
 package enum CatalogueReports {
+    /// The table of the objects of one kind.
     package static func list(_ objects: [Document], kind: ObjectKind, columns: [Table.Column]) -> Report {
         let plural = kind.plural
         let rows = objects.map { object -> Document in
@@ -67,5 +68,6 @@ package enum CatalogueReports {
 }
 
 extension ObjectKind {
+    /// The kind's name in the plural.
     package var plural: String { self == .agency ? "agencies" : self == .rules ? name : name + "s" }
 }

@@ -22,7 +22,7 @@ extension ChangeOutcome {
         .init("DETAIL", "detail", shown: sentence),
     ]
 
-    /// The detail of a line if it is not what somebody wrote: of `~ name`, `- purpose` and the like it is the value.
+    /// The detail of a line, if it is a sentence of Kho's. For `~ name`, `- purpose` and the like it is a user's value.
     private static let sentence: @Sendable (Document) -> String? = { line in
         guard let change = line["change"]?.string, let detail = line["detail"]?.string, !detail.isEmpty else {
             return nil
@@ -31,7 +31,7 @@ extension ChangeOutcome {
         return isValue ? nil : detail
     }
 
-    /// The lines, with one for each object that differs and of which no line speaks: a new one has nothing to differ from.
+    /// The differences, with a line added for each changed object that has none, such as a new one.
     var differences: [ChangeLine] {
         let named = Set(lines.map(\.objectName))
         let marks = ["created": "+ new", "updated": "~ changed", "deleted": "- deleted"]
@@ -42,7 +42,7 @@ extension ChangeOutcome {
             }
     }
 
-    /// What a node warns of: `objects` say it of themselves, and a warning that a line holds too names its object.
+    /// The nodes' warnings. A warning that repeats a line is prefixed with the name of its object.
     package var warnings: [String] {
         objects.map(\.result).flatMap { object -> [String] in
             let name = object.objectName
@@ -51,7 +51,7 @@ extension ChangeOutcome {
         }
     }
 
-    /// `kho diff`.
+    /// The answer of `kho diff`.
     package var difference: Report {
         Report(
             schema: "kho.diff/1",
@@ -112,6 +112,7 @@ extension ChangeOutcome {
 }
 
 extension ChangeOutcome {
+    /// Warns of objects that no node has compared.
     package func tellUncompared() {
         guard uncompared > 0 else { return }
         let count = ClusterStatus.counted(uncompared, "object")

@@ -10,14 +10,15 @@ package struct ChangeOutcome: Sendable {
     /// What became of one object.
     struct Object: Sendable {
         var result: ChangedObject
-        /// As it is printed: `{kind, code, effect, warnings?, index, place?}`.
+        /// The result as it is printed: `{kind, code, effect, warnings?, index, place?}`.
         var row: Document
     }
 
-    /// One for each change, in the order of the requests.
+    /// The result of each change, in the order of the requests.
     var objects: [Object] = []
+    /// The differences that the nodes found.
     package var lines: [ChangeLine] = []
-    /// Requests that took effect, each as a whole; 0 of nodes that take one object at a time.
+    /// Requests that took effect, each as a whole; 0 with nodes that take one object at a time.
     var requests = 0
     /// Changes that no node has compared, because too many before them differ.
     var uncompared = 0
@@ -26,7 +27,7 @@ package struct ChangeOutcome: Sendable {
     /// Why the rest was not done.
     package var failure: CommandError?
 
-    /// Whether anything is other than the files say. Older nodes make no remarks.
+    /// Whether anything differs from the files. Older nodes make no remarks.
     package var differs: Bool { lines.contains { !$0.isRemark } || changed > 0 }
 }
 
@@ -37,8 +38,8 @@ package struct ChangeRun: Sendable {
     /// Calls `catalogue.apply`.
     let applyOne: @Sendable (ObjectChange) async throws(CommandError) -> AdminClient.Reply<ApplyAnswer>
 
-    /// How long an object may take, where there are so many that the usual time limit is too short: a node that goes on
-    /// alone would leave open what became of them.
+    /// The time allowed for each object of a large request. After a timeout the node would go on, and the outcome would
+    /// be unknown.
     private static let millisecondsOfChange = 60
 
     /// What the changes would do. Throws if the nodes would refuse one of them.
@@ -92,7 +93,7 @@ package struct ChangeRun: Sendable {
         return answer
     }
 
-    /// As nodes of the first release take them, which know no request with several objects.
+    /// Applies the changes one by one, for nodes of the first release, which know no request with several objects.
     private func applyOneByOne(_ changes: [ObjectChange]) async -> ChangeOutcome {
         var outcome = ChangeOutcome()
         for change in changes {
@@ -140,10 +141,10 @@ extension ChangeOutcome {
         lines += answer.lines.filter { !names.contains($0.objectName) }
     }
 
-    /// Objects that are other than before.
+    /// The number of objects that have changed.
     package var changed: Int { objects.count { $0.result.isChanged } }
 
-    /// What is said of the objects that stay as they are.
+    /// The outcome for the objects that stay as they are.
     fileprivate var unchanged: ChangeOutcome {
         let objects = objects.filter { !$0.result.isChanged }
         let names = Set(objects.map(\.result.objectName))

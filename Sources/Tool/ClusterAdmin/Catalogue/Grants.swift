@@ -40,7 +40,7 @@ package struct Grants {
         try await administration.call(.catalogueShow, ShowRequest(kind: kind.name, code: code))
     }
 
-    /// Those of the agreements that are approved and have the principal as a party. Only a consumer can be one.
+    /// The agreements that are approved and have the principal as a party. Only a consumer can be one.
     static func approved(_ agreements: [Document], for principal: Document) -> [Document] {
         guard principal["role"] == "consumer", let agency = principal["agency"]?.string,
             let system = principal["code"]?.string

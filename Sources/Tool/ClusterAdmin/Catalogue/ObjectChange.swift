@@ -9,8 +9,10 @@ package struct ObjectChange: Equatable, Sendable {
     /// What is done with the object that the document describes or, for all but `apply`, names.
     package enum Verb: String, Sendable { case apply, approve, suspend, revoke, activate, deactivate, delete }
 
+    /// The kind of the object.
     package var kind: ObjectKind
     var verb = Verb.apply
+    /// The object, or the members that name it.
     package var document: Document
     /// `file:line`; nil if it was asked for on the command line.
     package var place: String?
@@ -25,7 +27,7 @@ package struct ObjectChange: Equatable, Sendable {
     /// Kind and code, as `ChangedObject.objectName`.
     var objectName: String { "\(kind.name) \(code)" }
 
-    /// As the node takes it.
+    /// The change as a node takes it.
     package var request: ApplyRequest {
         ApplyRequest(kind: kind.name, verb: verb == .apply ? nil : verb.rawValue, object: document)
     }
@@ -42,8 +44,8 @@ package struct ObjectChange: Equatable, Sendable {
 }
 
 extension [ObjectChange] {
-    /// The changes of files in an order in which each object comes after those that it can name: files of a folder come in
-    /// the order of their names, which says nothing about their contents. Objects of the same rank keep their order.
+    /// The changes of files in an order in which each object comes after those that it can name: files of a folder come
+    /// in the order of their names, which says nothing about their contents. Objects of the same rank keep their order.
     package init(_ objects: [WrittenObject]) {
         func isRetired(_ principal: Document) -> Bool {
             principal["role"] == "administrator" && principal["active"] == false
@@ -51,8 +53,8 @@ extension [ObjectChange] {
         func rank(_ object: WrittenObject) -> Int {
             switch object.kind {
             case .agency: 0
-            // Issuers name gateways; consumers have identities there, and may be whom all tokens of another one stand for.
-            // An administrator is deactivated after its successor is made.
+            // Issuers name gateways; consumers have identities there, and may be whom all tokens of another one stand
+            // for. An administrator is deactivated after its successor is made.
             case .principal: object.document["identities"] == nil && !isRetired(object.document) ? 1 : 3
             case .issuer: object.document["principal"] == nil ? 2 : 4
             case .dataset: object.document["kind"] == "codeList" ? 5 : 6
@@ -70,25 +72,25 @@ extension [ObjectChange] {
 
     /// Code lists, each after those that its fields take values from.
     private func afterTheirCodeLists() -> [ObjectChange] {
-        let places = Dictionary(indices.map { (self[$0].code, $0) }) { first, _ in first }
+        let positions = Dictionary(indices.map { (self[$0].code, $0) }) { first, _ in first }
         var (seen, ordered) = (Set<Int>(), [ObjectChange]())
-        func add(_ place: Int) {
-            guard seen.insert(place).inserted else { return }
-            for field in self[place].document["fields"]?.array ?? [] {
-                if let list = field["codeList"]?.string.flatMap({ places[$0] }) { add(list) }
+        func add(_ position: Int) {
+            guard seen.insert(position).inserted else { return }
+            for field in self[position].document["fields"]?.array ?? [] {
+                if let list = field["codeList"]?.string.flatMap({ positions[$0] }) { add(list) }
             }
-            ordered.append(self[place])
+            ordered.append(self[position])
         }
-        for place in indices { add(place) }
+        for position in indices { add(position) }
         return ordered
     }
 
-    /// Throws if two places describe one object: the later would silently replace the earlier.
+    /// Throws if two documents describe one object: the later would silently replace the earlier.
     package func expectEachOnce() throws(CommandError) {
         var places: [String: String] = [:]
         for change in self where change.document["code"] != nil {
             guard let place = change.place else { continue }
-            // A file that the command line names twice is one place.
+            // A file that the command line names twice counts once.
             if let first = places.updateValue(place, forKey: change.objectName), first != place {
                 let object: Message = "\(words: change.kind.name) \(change.code)"
                 throw CommandError.badData(
@@ -110,13 +112,13 @@ extension [ObjectChange] {
         return parts
     }
 
-    /// The changes from a place on that fit one request; at least one.
+    /// The changes from an index on that fit one request; at least one.
     func part(from start: Int, changesMax: Int, bytesMax: Int = ChangeLimits.bytes) -> ArraySlice<ObjectChange> {
         var bytes = 0
         let most = self[start...].prefix(Swift.max(1, changesMax))
-        let end = most.indices.first { place in
-            bytes += self[place].request.document.encoded().count
-            return bytes > bytesMax && place > start
+        let end = most.indices.first { position in
+            bytes += self[position].request.document.encoded().count
+            return bytes > bytesMax && position > start
         }
         return self[start..<(end ?? most.endIndex)]
     }
@@ -124,10 +126,10 @@ extension [ObjectChange] {
     /// A node's refusal of a request with these changes, said of the object that it is about:
     /// `dataset.yaml:14: dataset ho-kinh-doanh: fields[2].kind: expected …`.
     func told(_ error: WireError) -> CommandError {
-        // Nodes of the first release take one object at a time, and name the place in it alone.
-        let found = Self.place(in: error.path) ?? (count == 1 ? (0, error.path) : nil)
-        guard let (place, rest) = found, indices.contains(place) else { return CommandError(error) }
-        let change = self[place]
+        // Nodes of the first release take one object at a time, and their paths begin within it.
+        let found = Self.position(in: error.path) ?? (count == 1 ? (0, error.path) : nil)
+        guard let (position, rest) = found, indices.contains(position) else { return CommandError(error) }
+        let change = self[position]
         var error = error
         error.path = change.place == nil ? "" : rest
         var told = CommandError(error, target: "\(words: change.kind.name) \(change.code)")
@@ -139,11 +141,11 @@ extension [ObjectChange] {
     }
 
     /// Splits `changes[3].fields[2].kind` into 3 and `fields[2].kind`.
-    private static func place(in path: String) -> (Int, String)? {
+    private static func position(in path: String) -> (Int, String)? {
         guard path.hasPrefix("changes["), let end = path.firstIndex(of: "]") else { return nil }
-        guard let place = Int(path[..<end].dropFirst("changes[".count)) else { return nil }
+        guard let position = Int(path[..<end].dropFirst("changes[".count)) else { return nil }
         let rest = path[path.index(after: end)...]
-        return (place, String(rest.first == "." ? rest.dropFirst() : rest))
+        return (position, String(rest.first == "." ? rest.dropFirst() : rest))
     }
 }
 
@@ -152,7 +154,7 @@ enum ChangeLimits {
     /// Changes, and bytes of them, that take effect as one entry of the log: every node applies it in one go.
     static let changes = Limits.catalogueChanges
     static let bytes = 1 << 20
-    /// Changes of one dry run that were compared before and are sent again, since others may name their objects. More would
-    /// leave too little room for those others.
+    /// Changes of one dry run that were compared before and are sent again, since others may name their objects. More
+    /// would leave too little space for those others.
     static let repeated = changes / 2
 }

@@ -5,6 +5,7 @@ import Localization
 
 /// How listed datasets, and a steward's agreements, are shown.
 package enum StewardReports {
+    /// The table of the listed datasets that a search has found.
     package static func found(_ datasets: [Document]) -> Report {
         Report(
             schema: "kho.catalogue/1", body: ["datasets": .array(datasets)], rows: "datasets",
@@ -24,7 +25,7 @@ package enum StewardReports {
             ])
     }
 
-    /// As an administrator's list, with the `reason` for each agreement's present state.
+    /// A steward's agreements, with an administrator's columns and the `reason` for each agreement's present state.
     package static func list(_ agreements: [Document]) -> Report {
         let rows = agreements.map { agreement -> Document in
             let stamp = agreement[agreement["state"] == "suspended" ? "suspended" : "decided"]

@@ -6,10 +6,10 @@ import Glibc
 import Localization
 import Records
 
-/// A running cluster goes over to another authority: for a while both are trusted.
+/// Moves a running cluster to another authority. For a while both are trusted.
 package struct AuthorityChange {
     private let folder: CertificateFolder
-    /// Those in `ca.crt`, and the first of them.
+    /// The authorities in `ca.crt`, and the first of them.
     private let authorities: [CertificateInfo], first: CertificateInfo
     private let cluster: String
 
@@ -25,7 +25,8 @@ package struct AuthorityChange {
         (self.folder, self.authorities, self.first, self.cluster) = (folder, authorities, first, cluster)
     }
 
-    /// `kho cert ca --next`. It does not need the key of the present authority, which may be lost.
+    /// Adds a new authority (`kho cert ca --next`). It does not need the key of the present authority, which may be
+    /// lost.
     package func begin(days: Int) throws(CommandError) {
         defer { clearEarlierFiles() }
         var end = first.notAfter
@@ -59,7 +60,7 @@ package struct AuthorityChange {
         )
     }
 
-    /// `kho cert ca --only-new`.
+    /// Removes all authorities but the newest (`kho cert ca --only-new`).
     package func finish(asking check: LockoutCheck) async throws(CommandError) {
         guard authorities.count > 1 else {
             throw .usage(

@@ -11,14 +11,15 @@ import Synchronization
 package struct CallerCertificate: Sendable {
     var path: String
     var name: CertificateName
-    /// Milliseconds since 1970.
+    /// The expiry, in milliseconds since 1970.
     package var end: Int64
     /// The fingerprint of the one of `trusted` that issued it.
     package var issuedBy: String?
     var authorityPath: String
+    /// The authorities in the caller's `ca.crt`.
     package var trusted: [NodeDescription.Authority]
 
-    /// As `agency/system`.
+    /// The holder, as `agency/system`.
     package var principal: String { "\(name.agency)/\(name.system)" }
 
     func trusts(_ authority: NodeDescription.Authority) -> Bool {
@@ -31,7 +32,7 @@ extension CallerCertificate {
     private static let warningDays: Int64 = 28
     private static let wasChecked = Atomic(false)
 
-    /// Nil if the files cannot be used. A connection then says why.
+    /// Reads the files; nil if they cannot be used. A connection then says why.
     init?(_ tls: KhoTLS) {
         func read(_ path: String) -> [Certificate] { Certificate.all(pem: (try? FileAccess.text(path)) ?? "") }
         let chain = read(tls.certificate), authorities = read(tls.authority)

@@ -4,12 +4,12 @@ import KhoClient
 
 /// The certificates of clients and administrators, as far as the nodes have seen them since their start.
 package struct ClientCertificates: Sendable {
-    /// One for each principal, in the order of their names.
+    /// One certificate for each principal, in the order of their names.
     private(set) var all: [ClientCertificate] = []
     /// The nodes that have told their state, but not their clients.
     package private(set) var unasked: [String] = []
 
-    /// Those that the cluster accepts.
+    /// The certificates that the cluster accepts.
     package var active: [ClientCertificate] { all.filter { !$0.isLockedOut } }
 
     /// Joins what several nodes say: the newest certificate of each principal, and its latest connection.
@@ -26,14 +26,15 @@ package struct ClientCertificates: Sendable {
         self.unasked = unasked
     }
 
+    /// Asks all members for the certificates that they have seen.
     package static func ends(_ administration: Administration) async throws(CommandError) -> ClientCertificates {
         await ask(try await ClusterStatus.take(administration), administration)
     }
 
-    /// Asks the members that have answered the look.
-    static func ask(_ look: ClusterStatus, _ administration: Administration) async -> ClientCertificates {
+    /// Asks the members that have reported their status.
+    static func ask(_ status: ClusterStatus, _ administration: Administration) async -> ClientCertificates {
         // Release 0.1.0 knows neither levels nor this method.
-        let nodes = look.nodes.filter { $0.identity?.knownLevel != nil && $0.endpoint != nil }
+        let nodes = status.nodes.filter { $0.identity?.knownLevel != nil && $0.endpoint != nil }
         let answers = await administration.askAll(nodes.compactMap(\.endpoint), .nodeCertificates)
         let rows = answers.map { try? $0.get() }
         return ClientCertificates(
@@ -46,12 +47,12 @@ package struct ClientCertificates: Sendable {
         return all.first { $0.principal == name && $0.role == role }
     }
 
-    /// As `agency/system`.
+    /// The principal's name, as `agency/system`.
     package static func name(of principal: Document) -> String {
         "\(principal["agency"]?.string ?? "")/\(principal["code"]?.string ?? "")"
     }
 
-    /// The principals with another member; null of one that has not connected.
+    /// The principals with the member `certificateEnd`, which is null for one that has not connected.
     package func added(to principals: [Document]) -> [Document] {
         principals.map { .object(($0.members ?? []) + [.init("certificateEnd", (of($0)?.end).document)]) }
     }
@@ -59,6 +60,7 @@ package struct ClientCertificates: Sendable {
 
 /// Milliseconds since 1970; 0 where the node does not say.
 extension ClientCertificate {
+    /// The expiry.
     package var endTime: Int64 { Self.time(end) }
     fileprivate var startTime: Int64 { Self.time(start) }
     var seenTime: Int64 { Self.time(lastSeen) }

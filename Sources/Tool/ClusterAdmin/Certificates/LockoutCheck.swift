@@ -31,16 +31,16 @@ package struct LockoutCheck {
             return warnUnasked("the context belongs to another authority")
         }
         let began = ContinuousClock.now, end = began + access.timeout.duration
-        let first = await Self.look(administration, until: end)
-        if case .success(let look) = first { try ContextWatch.admit(look.sightings, isChange: !isOverridden) }
-        var lockouts = Lockouts(of: change, caller: caller, look: first)
-        // A look that is cut short would take nodes for silent.
-        let lastLook = min(began + Self.reloadTime, end - .seconds(2))
-        while lockouts.awaitsNodes, !isOverridden, ContinuousClock.now < lastLook {
+        let first = await Self.status(administration, until: end)
+        if case .success(let status) = first { try ContextWatch.admit(status.sightings, isChange: !isOverridden) }
+        var lockouts = Lockouts(of: change, caller: caller, status: first)
+        // A survey that is cut short would take nodes for silent.
+        let lastSurvey = min(began + Self.reloadTime, end - .seconds(2))
+        while lockouts.awaitsNodes, !isOverridden, ContinuousClock.now < lastSurvey {
             try? await Task.sleep(for: .milliseconds(250))
-            let look = await Self.look(administration, until: end)
+            let status = await Self.status(administration, until: end)
             // Silence does not end a reason that is known.
-            if case .success = look { lockouts = Lockouts(of: change, caller: caller, look: look) }
+            if case .success = status { lockouts = Lockouts(of: change, caller: caller, status: status) }
         }
         guard isOverridden || lockouts.reasons.isEmpty else {
             var error = CommandError.usage(
@@ -54,8 +54,8 @@ package struct LockoutCheck {
 
     private func warnUnasked(_ reason: Message) { StandardStreams.warn(Lockouts.unasked(because: reason)) }
 
-    /// Three rounds of questions share the time: to the context's nodes, to the other members, and for the clients.
-    private static func look(
+    /// Three rounds of requests share the time: to the context's nodes, to the other members, and for the clients.
+    private static func status(
         _ administration: Administration, until end: ContinuousClock.Instant
     ) async -> Result<ClusterStatus, CommandError> {
         let hurried = administration.limited(to: (end - .now) / 3)

@@ -6,6 +6,7 @@ import Localization
 
 /// Who would be locked out by a change of certificates. A pure value.
 package struct Lockouts {
+    /// A change of certificates that can lock somebody out.
     package enum Change {
         /// Certificates of another authority are replaced by those of this one.
         case renew(by: NodeDescription.Authority, includesNodes: Bool)
@@ -20,21 +21,21 @@ package struct Lockouts {
     /// Whether a reason ends when a node reloads its files.
     private(set) var awaitsNodes = false
 
-    /// - Parameter look: with its clients, or why no node answers.
-    init(of change: Change, caller: CallerCertificate, look: Result<ClusterStatus, CommandError>) {
+    /// - Parameter status: the cluster's status with its clients, or why no node answers.
+    init(of change: Change, caller: CallerCertificate, status: Result<ClusterStatus, CommandError>) {
         switch change {
         case .renew(let authority, let includesNodes):
             if includesNodes { expectTrust(of: caller, in: authority) }
-            guard let look = answer(look, to: caller, about: authority) else { return }
-            expectTrust(of: look, in: authority)
+            guard let status = answer(status, to: caller, about: authority) else { return }
+            expectTrust(of: status, in: authority)
         case .keepOnly(let authority, let successors):
             expectTrust(of: caller, in: authority)
             if caller.trusts(authority), caller.issuedBy != authority.fingerprint {
                 reasons.append("your certificate \(caller.path) is of the old authority: copy the renewed one there")
             }
-            guard let look = answer(look, to: caller, about: authority) else { return }
-            expectNodes(of: look, issuedBy: authority)
-            expectClients(of: look, issuedBy: authority, successors)
+            guard let status = answer(status, to: caller, about: authority) else { return }
+            expectNodes(of: status, issuedBy: authority)
+            expectClients(of: status, issuedBy: authority, successors)
         }
     }
 
@@ -45,10 +46,10 @@ package struct Lockouts {
 
     /// A node that refuses the handshake of a certificate of the new authority has answered the question too.
     private mutating func answer(
-        _ look: Result<ClusterStatus, CommandError>, to caller: CallerCertificate,
+        _ status: Result<ClusterStatus, CommandError>, to caller: CallerCertificate,
         about authority: NodeDescription.Authority
     ) -> ClusterStatus? {
-        guard case .failure(let error) = look else { return try? look.get() }
+        guard case .failure(let error) = status else { return try? status.get() }
         let isRefused = error.details.contains { ErrorCause.Handshake(reason: $0.description) == .clientUntrusted }
         if isRefused, caller.issuedBy == authority.fingerprint {
             reasons.append("the nodes refuse your certificate of the new authority: copy ca.crt there")
@@ -64,26 +65,26 @@ package struct Lockouts {
         reasons.append("your \(caller.authorityPath) lacks the new authority: copy ca.crt there")
     }
 
-    private mutating func expectTrust(of look: ClusterStatus, in authority: NodeDescription.Authority) {
-        let unaware = look.distrusting(authority)
+    private mutating func expectTrust(of status: ClusterStatus, in authority: NodeDescription.Authority) {
+        let unaware = status.distrusting(authority)
         if !unaware.isEmpty {
             reasons.append(.relayed(ClusterStatus.unaware(unaware)))
             awaitsNodes = true
         }
-        for node in look.nodes where node.identity?.trusts(authority) == nil {
+        for node in status.nodes where node.identity?.trusts(authority) == nil {
             doubts.append(
                 "\(node.name) did not say which authorities it trusts: copy ca.crt there before its certificate")
         }
     }
 
-    private mutating func expectNodes(of look: ClusterStatus, issuedBy authority: NodeDescription.Authority) {
-        for node in look.nodes {
+    private mutating func expectNodes(of status: ClusterStatus, issuedBy authority: NodeDescription.Authority) {
+        for node in status.nodes {
             switch node.identity?.isIssued(by: authority) {
             case false?:
                 reasons.append("\(node.name) still uses a certificate of the old authority: copy its new files there")
                 awaitsNodes = true
             case nil where node.identity != nil: doubts.append("\(node.name) did not say which certificate it uses")
-            case true? where !look.holders.clients.unasked.contains(node.name): break
+            case true? where !status.holders.clients.unasked.contains(node.name): break
             default: reasons.append("\(node.name) does not answer: copy its new files there and start khod")
             }
         }
@@ -92,11 +93,11 @@ package struct Lockouts {
     /// A client that has not connected since its successor was issued may well have it. Its open connection is no
     /// reason either: it looks like that of a thief, whom the change is to cut off.
     private mutating func expectClients(
-        of look: ClusterStatus, issuedBy authority: NodeDescription.Authority,
+        of status: ClusterStatus, issuedBy authority: NodeDescription.Authority,
         _ successors: [(name: CertificateName, issuedAt: Int64)]
     ) {
         var unseen: [String] = []
-        for client in look.holders.clients.active {
+        for client in status.holders.clients.active {
             guard let issuer = client.lastIssuedBy, issuer != authority.fingerprint else { continue }
             let issued = successors.filter { "\($0.name.agency)/\($0.name.system)" == client.principal }
             guard let renewed = issued.map(\.issuedAt).max() else {

@@ -19,9 +19,10 @@ package enum CommandClock {
 
 /// How long a command waits. A `--timeout` that was given bounds all its waits together; the default bounds each.
 extension Administration {
-    /// How long one node may take to say how it is; a node that takes longer is shown as one that does not answer.
-    private static let lookMax = Duration.seconds(3)
-    /// What a step gets at least when the time is up, so that a command can say where things stand, or undo a step.
+    /// How long one node may take to report its status; a node that takes longer is shown as one that does not answer.
+    private static let askMax = Duration.seconds(3)
+    /// The least time that a step gets when the time is up, so that a command can say where things stand, or undo a
+    /// step.
     private static let stepMin = Duration.milliseconds(500)
 
     /// When a wait ends that begins now.
@@ -42,9 +43,9 @@ extension Administration {
         max(end(atLeast: patience) - .now, min(Self.stepMin, settings.deadline))
     }
 
-    /// The limit of a question to one of several nodes.
-    var askLimit: Duration { min(Self.lookMax, settings.deadline) }
+    /// The limit of a request to one of several nodes.
+    var askLimit: Duration { min(Self.askMax, settings.deadline) }
 
-    /// The limit of a look at the cluster. A node that hangs must leave time for what the command does then.
-    package var lookLimit: Duration { min(askLimit, max(timeLeft() / 2, Self.stepMin)) }
+    /// The limit of a survey of the cluster. A node that hangs must leave time for what the command does then.
+    package var surveyLimit: Duration { min(askLimit, max(timeLeft() / 2, Self.stepMin)) }
 }

@@ -8,14 +8,18 @@ import Localization
 
 /// The administration ports of a cluster, or of nodes that belong to none yet. Owned by one command.
 package struct Administration: Sendable {
+    /// The addresses that a call may use.
     package private(set) var endpoints: [Endpoint]
+    /// The caller's certificate, key and authority.
     package let tls: KhoTLS
+    /// The time limits of each call.
     package let settings: KhoSettings
     /// Whether the settings' deadline bounds the whole command, and not each of its calls.
     let isBounded: Bool
     /// Every change must pass it. Nil where the addresses are not those of the settings.
     package let watch: ContextWatch?
 
+    /// Opens no connection: each call has its own.
     package init(endpoints: [Endpoint], tls: KhoTLS, settings: KhoSettings, isBounded: Bool = false, watch: ContextWatch? = nil) {
         (self.endpoints, self.tls, self.settings, self.isBounded, self.watch) = (endpoints, tls, settings, isBounded, watch)
     }
@@ -36,7 +40,7 @@ package struct Administration: Sendable {
     /// Asks all addresses, and the members that they name.
     func survey(isBrief: Bool) async -> Survey {
         guard let watch, !isNarrowed else {
-            return await Survey.take(self, queries: [], ClusterSightings(), limit: lookLimit, isBrief: isBrief)
+            return await Survey.take(self, queries: [], ClusterSightings(), limit: surveyLimit, isBrief: isBrief)
         }
         return await survey(watch, isBrief: isBrief)
     }
@@ -53,7 +57,7 @@ package struct Administration: Sendable {
 
     private func survey(_ watch: ContextWatch, isBrief: Bool) async -> Survey {
         let survey = await Survey.take(
-            only(watch.adminAddresses), queries: watch.queryAddresses, watch.noSightings, limit: lookLimit, isBrief: isBrief)
+            only(watch.adminAddresses), queries: watch.queryAddresses, watch.noSightings, limit: surveyLimit, isBrief: isBrief)
         watch.take(survey)
         return survey
     }
@@ -158,7 +162,7 @@ package struct Administration: Sendable {
 
     /// The error with how many voters answer, and why the others do not.
     private func explained(_ error: CommandError) async -> CommandError {
-        guard let look = try? await ClusterStatus.take(self) else { return error }
-        return look.explanation(of: error)
+        guard let status = try? await ClusterStatus.take(self) else { return error }
+        return status.explanation(of: error)
     }
 }

@@ -5,8 +5,11 @@ import KhoClient
 
 /// How a command gets at a cluster: what the flags say, and how long it waits.
 package struct ClusterAccess: Sendable {
+    /// The addresses and files that flags name.
     package var reach: Reach
+    /// The value of `--context`.
     package var contextName: String?
+    /// The value of `--timeout`.
     package var timeout: TimeSpan
 
     /// Reads no file and opens no connection.
@@ -16,6 +19,7 @@ package struct ClusterAccess: Sendable {
         self.timeout = timeout
     }
 
+    /// The flags together with the variables and the context.
     package func settings() throws(CommandError) -> Settings { try Settings.current(reach, contextName: contextName) }
 
     /// A client of the query nodes, connected: nobody there shows at once and not only at the deadline.
@@ -127,8 +131,8 @@ extension ClusterAccess {
     /// The status of one node's own cluster: with an address, that need not be the context's.
     package func status(at node: Administration) async throws -> ClusterStatus {
         let own = try await node.call(.nodeIdentify).place?.clusterID
-        let look = try? await ClusterStatus.take(try self.administration())
-        if let look, look.clusterID == own || look.sightings.objection != nil { return look }
+        let status = try? await ClusterStatus.take(try self.administration())
+        if let status, status.clusterID == own || status.sightings.objection != nil { return status }
         return try await ClusterStatus.take(node)
     }
 }

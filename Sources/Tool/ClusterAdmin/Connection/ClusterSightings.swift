@@ -12,7 +12,7 @@ package struct ClusterSightings: Equatable, Sendable {
         var cluster: String
     }
 
-    /// In the order in which the addresses were asked.
+    /// The answers, in the order in which the addresses were asked.
     var all: [Sighting] = []
     /// The context that the addresses are from; nil if they are from elsewhere.
     var context: String?

@@ -8,7 +8,7 @@ import Synchronization
 package final class ContextWatch: Sendable {
     let adminAddresses: [Endpoint]
     let queryAddresses: [Endpoint]
-    /// Nil unless the addresses are a context's.
+    /// What the context remembers; nil unless the addresses are a context's.
     package let memory: ClusterMemory?
     private let newest = Mutex<Survey?>(nil)
 
@@ -24,7 +24,7 @@ package final class ContextWatch: Sendable {
     /// The newest survey in which a cluster has answered.
     var survey: Survey? { newest.withLock { $0 } }
 
-    /// No answers yet, with what the context knows.
+    /// Sightings without answers, which hold what the context knows.
     var noSightings: ClusterSightings { ClusterSightings(context: memory?.context, known: memory?.known) }
 
     /// Keeps the survey, and has the context follow a cluster on which all answers agree.

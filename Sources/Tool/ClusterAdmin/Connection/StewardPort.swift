@@ -10,9 +10,10 @@ import Localization
 /// administration ports otherwise. Each call has a connection of its own.
 package struct StewardPort: Sendable {
     private let access: ClusterAccess
-    /// Nil for a consumer.
+    /// The administration ports; nil for a consumer.
     package let administration: Administration?
 
+    /// Whether the certificate is a consumer's.
     package var isConsumer: Bool { administration == nil }
 
     /// Reads the certificate and connects nothing. One that cannot be read is left to the first call to complain of.
@@ -47,7 +48,7 @@ package struct StewardPort: Sendable {
         }
     }
 
-    /// The same with the answer as its type.
+    /// Calls a method and decodes its answer.
     package func call<Answer: AdminValue>(
         _ method: StewardMethod, _ body: Document = .null, as type: Answer.Type, target: Message? = nil,
         told: (WireError) -> CommandError? = { _ in nil }

@@ -5,9 +5,9 @@ import KhoClient
 
 /// What answers at some addresses, and at those of the members that they name. All are asked at the same time.
 struct Survey: Sendable {
-    /// Of administration addresses, in the order of asking. One that was not waited for has `timedOut`.
+    /// The answers of administration addresses, in the order of asking. One that was not waited for has `timedOut`.
     var statuses: [(address: Endpoint, answer: Result<NodeStatus, KhoError>)] = []
-    /// The same of query nodes' client addresses.
+    /// The answers of query nodes' client addresses.
     var greetings: [(address: Endpoint, answer: Result<KhoIdentity, KhoError>)] = []
     var sightings: ClusterSightings
 
@@ -16,8 +16,8 @@ struct Survey: Sendable {
 
     private enum Event: Sendable {
         /// The description is there even if the caller is denied the status.
-        case status(place: Int, Result<NodeStatus, KhoError>, NodeDescription?)
-        case greeting(place: Int, Result<KhoIdentity, KhoError>)
+        case status(index: Int, Result<NodeStatus, KhoError>, NodeDescription?)
+        case greeting(index: Int, Result<KhoIdentity, KhoError>)
         case graceIsOver
     }
 
@@ -36,22 +36,22 @@ struct Survey: Sendable {
         // Tasks that are not waited for end by their limit, or with the process.
         func ask(_ address: Endpoint) {
             guard !survey.statuses.contains(where: { $0.address == address }) else { return }
-            let place = survey.statuses.count
+            let index = survey.statuses.count
             survey.statuses.append((address, .failure(.timedOut)))
             open.append(address)
-            Task { sink.yield(await status(at: address, place, administration, limit)) }
+            Task { sink.yield(await status(at: address, index, administration, limit)) }
         }
         func greetQueries(but members: [ClusterMember]) {
             for address in queries where !members.contains(where: { Endpoint($0.client) == address }) {
-                let place = survey.greetings.count
+                let index = survey.greetings.count
                 survey.greetings.append((address, .failure(.timedOut)))
                 open.append(address)
-                Task { sink.yield(.greeting(place: place, await administration.greet(address, within: limit))) }
+                Task { sink.yield(.greeting(index: index, await administration.greet(address, within: limit))) }
             }
             queries = []
         }
         func note(_ address: Endpoint, _ node: String?, _ cluster: String?) {
-            if let place = open.firstIndex(of: address) { open.remove(at: place) }
+            if let index = open.firstIndex(of: address) { open.remove(at: index) }
             guard let node, let cluster else { return }
             if isBrief, survey.sightings.all.isEmpty {
                 Task {
@@ -66,18 +66,18 @@ struct Survey: Sendable {
         guard !open.isEmpty else { return survey }
         for await event in events {
             switch event {
-            case .status(let place, let answer, let identity):
-                survey.statuses[place].answer = answer
-                note(survey.statuses[place].address, identity?.name, identity?.place?.clusterID)
+            case .status(let index, let answer, let identity):
+                survey.statuses[index].answer = answer
+                note(survey.statuses[index].address, identity?.name, identity?.place?.clusterID)
                 guard let members = (try? answer.get())?.replica?.members, !members.isEmpty else { break }
                 for address in members.compactMap({ Endpoint($0.admin) }) where !survey.hasHeard(of: address) {
                     ask(address)
                 }
                 greetQueries(but: members)
-            case .greeting(let place, let answer):
-                survey.greetings[place].answer = answer
+            case .greeting(let index, let answer):
+                survey.greetings[index].answer = answer
                 let identity = try? answer.get()
-                note(survey.greetings[place].address, identity?.node, identity?.clusterID.description)
+                note(survey.greetings[index].address, identity?.node, identity?.clusterID.description)
             case .graceIsOver: isLate = true
             }
             let isComplete = open.allSatisfy { !administration.endpoints.contains($0) && survey.hasHeard(of: $0) }
@@ -89,21 +89,21 @@ struct Survey: Sendable {
     }
 
     private static func status(
-        at address: Endpoint, _ place: Int, _ administration: Administration, _ limit: Duration
+        at address: Endpoint, _ index: Int, _ administration: Administration, _ limit: Duration
     ) async -> Event {
         let answer = await administration.ask(address, .nodeStatus, NoBody(), within: limit)
         var identity = (try? answer.get())?.identity
         if case .failure(.node(let error)) = answer, error.code == .denied {
             identity = try? await administration.ask(address, .nodeIdentify, NoBody(), within: limit).get()
         }
-        return .status(place: place, answer, identity)
+        return .status(index: index, answer, identity)
     }
 
-    /// Asks again those that have answered.
+    /// Asks the nodes again that have answered.
     mutating func refresh(_ administration: Administration) async {
-        let places = statuses.indices.filter { (try? statuses[$0].answer.get()) != nil }
-        let answers = await administration.askAll(places.map { statuses[$0].address }, .nodeStatus)
-        for (place, answer) in zip(places, answers) { statuses[place].answer = answer }
+        let indices = statuses.indices.filter { (try? statuses[$0].answer.get()) != nil }
+        let answers = await administration.askAll(indices.map { statuses[$0].address }, .nodeStatus)
+        for (index, answer) in zip(indices, answers) { statuses[index].answer = answer }
     }
 
     // MARK: What follows from it
@@ -132,7 +132,7 @@ struct Survey: Sendable {
         return sightings.addresses(addresses, of: cluster(at: addresses)).sorted { turn($0) < turn($1) }
     }
 
-    /// Where a node has answered as the leader.
+    /// The addresses at which a node has answered as the leader.
     var leaders: [Endpoint] { statuses.filter { (try? $0.answer.get())?.isLeader == true }.map(\.address) }
 
     /// What connecting to these addresses in turn would end with; nil if one of them may still answer.

@@ -1,5 +1,6 @@
 /// A time span on the command line: `500ms`, `10s`, `2m`; digits alone are seconds.
 package struct TimeSpan: Sendable, Equatable, CustomStringConvertible {
+    /// The length of the span.
     package var milliseconds: UInt64
     /// Whether somebody typed it, so that it is no default.
     private(set) var isGiven = false
@@ -7,6 +8,7 @@ package struct TimeSpan: Sendable, Equatable, CustomStringConvertible {
     /// Compares the lengths alone.
     package static func == (a: TimeSpan, b: TimeSpan) -> Bool { a.milliseconds == b.milliseconds }
 
+    /// A default, which nobody has typed.
     package init(milliseconds: UInt64) { self.milliseconds = milliseconds }
 
     /// Nil unless the text is a span of 1 ms to 24 h.
@@ -20,6 +22,8 @@ package struct TimeSpan: Sendable, Equatable, CustomStringConvertible {
         isGiven = true
     }
 
+    /// The length as a `Duration`.
     package var duration: Duration { .milliseconds(milliseconds) }
+    /// The span as it can be typed.
     package var description: String { milliseconds % 1_000 == 0 ? "\(milliseconds / 1_000)s" : "\(milliseconds)ms" }
 }

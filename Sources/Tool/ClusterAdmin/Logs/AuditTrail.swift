@@ -10,8 +10,9 @@ import Localization
 package struct AuditTrail: Sendable {
     /// What one member has told.
     package struct Part: Sendable {
+        /// The member's name.
         package var node: String
-        /// In the order of its files.
+        /// The member's entries, in the order of its files.
         var acts: [AuditAct] = []
         /// Why acts may be missing.
         package var gaps: [String] = []
@@ -19,6 +20,7 @@ package struct AuditTrail: Sendable {
         package var failure: String?
     }
 
+    /// The members' answers, by name.
     package var parts: [Part]
 
     /// Asks all members at the same time, and keeps the acts that `wanted` accepts.
@@ -26,9 +28,9 @@ package struct AuditTrail: Sendable {
         _ administration: Administration, _ request: AuditRequest,
         keeping wanted: @escaping @Sendable (AuditAct) -> Bool
     ) async throws(CommandError) -> AuditTrail {
-        let look = try await ClusterStatus.take(administration).warningOfOtherClusters()
+        let status = try await ClusterStatus.take(administration).warningOfOtherClusters()
         let parts = await withTaskGroup(of: Part.self) { group in
-            for node in look.nodes { group.addTask { await part(of: node, administration, request, wanted) } }
+            for node in status.nodes { group.addTask { await part(of: node, administration, request, wanted) } }
             return await group.reduce(into: []) { $0.append($1) }
         }
         return AuditTrail(parts: parts.sorted { $0.node < $1.node })
@@ -78,7 +80,7 @@ package struct AuditTrail: Sendable {
     /// The acts of one node that are not merged yet.
     private struct Queue {
         var rest: ArraySlice<AuditAct>
-        /// Those of them that have an entry in the log.
+        /// The remaining acts that have an entry in the log.
         private var entries: ArraySlice<AuditAct>
 
         init(_ acts: [AuditAct]) { (rest, entries) = (acts[...], acts.filter { $0.index != nil }[...]) }

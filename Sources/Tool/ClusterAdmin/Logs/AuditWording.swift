@@ -6,8 +6,8 @@ import Localization
 
 /// The cells of `kho audit` in the reader's language.
 ///
-/// An audit file joins Kho's English words and users' codes into one text (docs/reference/disk-format.md). The text is taken
-/// apart here, so that a code is never read as a word. What has no known form stays as it is.
+/// An audit file joins Kho's English words and users' codes into one text (docs/reference/disk-format.md). The text is
+/// taken apart here, so that a code is never read as a word. What has no known form stays as it is.
 package enum AuditWording {
     /// The command, if it has a word that is not typed: `node backup (sent)`.
     package static let stepOfBackup: @Sendable (_ row: Document) -> String? = { row in
@@ -55,7 +55,7 @@ package enum AuditWording {
         return (String(text.dropLast(effect.count + 1)), effect, "")
     }
 
-    /// The last one is the rest of the text.
+    /// Splits a text at spaces. The last part is the rest of the text.
     private static func words(of text: String, atMost count: Int) -> [String] {
         text.utf8.split(separator: UInt8(ascii: " "), maxSplits: count - 1, omittingEmptySubsequences: false)
             .map { String(Substring($0)) }

@@ -13,6 +13,7 @@ import Records
 package struct LogGap: Sendable {
     /// A node's name, or the folder of a copy.
     package var node: String
+    /// What is missing, in English.
     package var reason: String
     /// Nothing of the node's log was read, so the gap is in no other log.
     var isSilence = false
@@ -24,11 +25,12 @@ package struct LogGap: Sendable {
         self.isSilence = isSilence
     }
 
+    /// The gap as a line for people.
     package var message: Message { "\(node): \(Message.relayed(reason))" }
 }
 
 extension [LogGap] {
-    /// What a document says of them.
+    /// The members `complete` and `gaps` of a document.
     package var members: [Document.Member] {
         let gaps = map { ["node": .string($0.node), "reason": .string($0.reason)] as Document }
         return [.init("complete", .bool(isEmpty)), .init("gaps", .array(gaps))]
@@ -40,6 +42,7 @@ package struct ClusterLogs {
     private let administration: Administration
     private let nodes: [ClusterStatus.Node]
 
+    /// Asks the cluster for its members.
     package init(_ administration: Administration) async throws(CommandError) {
         self.administration = administration
         nodes = try await ClusterStatus.take(administration).warningOfOtherClusters().nodes.sorted { $0.name < $1.name }
@@ -132,7 +135,8 @@ package struct ClusterLogs {
 
     /// The gaps of a search that may hide a read. The silence of a storage node hides none.
     ///
-    /// Marks do not tell a former storage node from a query node that was lost before it first wrote its counts.
+    /// A former member without counted reads may have been a storage node. It may also have been a query node that was
+    /// lost before it first wrote its counts.
     ///
     /// - Parameter wereStorage: former members that the caller knows as storage nodes. Marks with reads overrule it.
     /// - Returns: also the other former members that may have been storage nodes.
@@ -146,7 +150,7 @@ package struct ClusterLogs {
         return (gaps.filter { !($0.isSilence && storage.contains($0.node)) }, idle.subtracting(storage).sorted())
     }
 
-    /// Those of these nodes in whose logs no mark has ever counted a read.
+    /// The nodes in whose logs no mark has ever counted a read.
     ///
     /// - Parameter last: the last mark of each log.
     private func withoutReads(
@@ -174,7 +178,7 @@ package struct ClusterLogs {
         return false
     }
 
-    /// All pages as one.
+    /// Fetches all pages of marks and joins them.
     package func marks(_ request: MarksRequest) async throws(CommandError) -> MarksPage {
         var (request, whole) = (request, MarksPage())
         repeat {
@@ -185,16 +189,18 @@ package struct ClusterLogs {
         return whole
     }
 
+    /// Searches every member's log, and passes the rows on piece by piece.
     package func search(_ request: LogSearchRequest, _ take: ([Document]) -> Void) async throws(CommandError)
         -> [LogGap]
     {
-        try await walk(.disclosureSearch, take) { place in
+        try await walk(.disclosureSearch, take) { position in
             var request = request
-            request.from = place
+            request.from = position
             return request
         }
     }
 
+    /// Verifies every member's log, and passes the rows on piece by piece.
     package func verify(_ take: ([Document]) -> Void) async throws(CommandError) -> [LogGap] {
         try await walk(.disclosureVerify, take) { LogVerifyRequest(from: $0) }
     }
@@ -210,22 +216,22 @@ package struct ClusterLogs {
                 gaps.append(LogGap(node: node.name, reason: node.trouble ?? "no answer", isSilence: true))
                 continue
             }
-            var place: JobPosition?
+            var position: JobPosition?
             do throws(KhoError) {
                 let client = try AdminClient(
                     endpoints: [endpoint.description], tls: administration.tls, settings: administration.settings)
                 defer { client.close() }
                 repeat {
-                    let piece = try await client.call(call, request(place))
-                    (hasBegun, place) = (true, piece.next)
+                    let piece = try await client.call(call, request(position))
+                    (hasBegun, position) = (true, piece.next)
                     take(piece.rows)
                     logs += piece.logs
                     gaps += piece.gaps.map { LogGap(node: node.name, reason: $0) }
-                } while place != nil
+                } while position != nil
             } catch {
                 let (failure, reason) = Self.explain(error)
                 refusal = refusal ?? failure
-                gaps.append(LogGap(node: node.name, reason: reason, isSilence: place == nil))
+                gaps.append(LogGap(node: node.name, reason: reason, isSilence: position == nil))
             }
         }
         if !hasBegun, let refusal { throw refusal }

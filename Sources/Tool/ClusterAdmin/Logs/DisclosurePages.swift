@@ -23,6 +23,7 @@ package struct DisclosurePages {
         "purpose", "case", "endUser", "signed", "selection", "records", "keysNotFound", "keys", "persons",
     ]
 
+    /// Begins an output without lines.
     package init(format: OutputFormat, showsKeys: Bool, isForSpreadsheet: Bool) {
         (self.format, self.isForSpreadsheet) = (format, isForSpreadsheet)
         let always: [Table.Column] = [
@@ -40,7 +41,7 @@ package struct DisclosurePages {
             (row.members ?? []) + [.init("by", .string(consumer(row["principal"]?.string ?? "")))])
     }
 
-    /// What is to be printed now.
+    /// Returns the text of these rows.
     package mutating func take(_ rows: [Document]) -> String {
         guard !rows.isEmpty else { return "" }
         defer { isEmpty = false }
@@ -66,7 +67,7 @@ package struct DisclosurePages {
         }
     }
 
-    /// What comes after the last line.
+    /// Returns the text that comes after the last line.
     package mutating func end(gaps: [LogGap]) -> String {
         switch format {
         case .table:

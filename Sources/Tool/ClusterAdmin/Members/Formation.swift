@@ -10,6 +10,7 @@ package struct Formation {
     /// Shows a step.
     package let tell: @Sendable (String) -> Void
 
+    /// `tell` receives a line for each step.
     package init(_ administration: Administration, tell: @escaping @Sendable (String) -> Void = { StandardStreams.tell(.relayed($0)) }) {
         self.administration = administration
         self.tell = tell

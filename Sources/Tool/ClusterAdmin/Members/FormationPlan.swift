@@ -16,6 +16,7 @@ import Localization
         self.identity = identity
     }
 
+    /// A member of the node's description.
     package subscript<Value>(dynamicMember member: KeyPath<NodeDescription, Value>) -> Value { identity[keyPath: member] }
 
     /// As a first member of a cluster, with its number there.

@@ -41,10 +41,10 @@ package struct FormerMembers {
         let (tls, limit) = (KhoTLS(ownOf: configuration), timeout.duration)
         var members = cluster.membership.members.map { Member(member: $0, finding: .silent("no answer")) }
         await withTaskGroup(of: (Int, Finding).self) { group in
-            for (place, member) in cluster.membership.members.enumerated() {
-                group.addTask { (place, await ask(member.adminAddress, tls, within: limit)) }
+            for (index, member) in cluster.membership.members.enumerated() {
+                group.addTask { (index, await ask(member.adminAddress, tls, within: limit)) }
             }
-            for await (place, finding) in group { members[place].finding = finding }
+            for await (index, finding) in group { members[index].finding = finding }
         }
         return FormerMembers(cluster: cluster, members: members)
     }
@@ -105,7 +105,7 @@ package struct FormerMembers {
             remedy: remedy)
     }
 
-    /// A second new cluster of the same name, or one beside a cluster that works.
+    /// The refusal of a second new cluster of the same name, or of one beside a cluster that works.
     private func rival(of node: String) -> CommandError? {
         let other = members.first { $0.position?.clusterID.map { $0 != cluster.id.description } == true }
         if let other {
@@ -162,7 +162,7 @@ package struct FormerMembers {
             remedy: "kho node recover there if the majority is lost; to go back to the backup, stop khod there")
     }
 
-    /// What must be known of the members that run, if the command goes on.
+    /// The warning about the members that run, if the command goes on.
     package var warning: Message? {
         let running = members.filter(\.runs)
         guard !running.isEmpty else { return nil }

@@ -2,17 +2,18 @@ import AdminWire
 import Console
 import KhoClient
 
-/// Takes a node out of its offices for maintenance, and puts it back.
+/// Takes a node out of service for maintenance, and puts it back.
 package enum NodeDraining {
     /// Tells the node, and waits until it leads no more and has no clients, as far as others can take them.
     package static func change(_ node: String, isOn: Bool, _ access: ClusterAccess) async throws -> Report {
         let administration = try await access.administration(of: node)
         let name = try await administration.call(.nodeStatus, target: .verbatim(node)).identity.name
-        let look = isOn ? try? await access.status(at: administration) : nil
-        let member = look?.nodes.first { $0.name.utf8.elementsEqual(name.utf8) }
-        try look?.checkOneCluster()
-        if let member, let warning = try look?.checkDrain(of: member) { StandardStreams.warn(warning) }
-        let sendsClientsAway = isOn && member.map { $0.servesClients && look?.isOnlyQueryNode($0) == false } ?? false
+        let clusterStatus = isOn ? try? await access.status(at: administration) : nil
+        let member = clusterStatus?.nodes.first { $0.name.utf8.elementsEqual(name.utf8) }
+        try clusterStatus?.checkOneCluster()
+        if let member, let warning = try clusterStatus?.checkDrain(of: member) { StandardStreams.warn(warning) }
+        let sendsClientsAway =
+            isOn && member.map { $0.servesClients && clusterStatus?.isOnlyQueryNode($0) == false } ?? false
         if isOn, member?.servesClients == true, !sendsClientsAway, member?.replica?.sendsClientsAway != true {
             StandardStreams.warn("no other query node answers, so \(name) keeps its clients")
         }

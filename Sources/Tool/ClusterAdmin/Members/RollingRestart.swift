@@ -10,7 +10,7 @@ package struct RollingRestart {
     let administration: Administration
     /// How long a node may take to come back, and a leader to hand over.
     let patience: TimeSpan
-    /// Is given a line about each step.
+    /// Receives a line about each step.
     let tell: (String) -> Void
 
     /// Restarts nothing until `run`.
@@ -27,8 +27,8 @@ package struct RollingRestart {
 
     /// Restarts these members, all if none is named.
     ///
-    /// - Throws: before anything has happened, if a voter does not follow or a node cannot be restarted this way; later, if a
-    ///   node is not back in time. The others go on as they are then.
+    /// - Throws: before anything has happened, if a voter does not follow or a node cannot be restarted this way;
+    ///   later, if a node is not back in time. The others go on as they are then.
     package func run(_ names: [String]) async throws -> [Row] {
         do { return try await round(names) } catch var error as CommandError {
             // The only node that was asked may be the one that another command restarts.
@@ -41,21 +41,21 @@ package struct RollingRestart {
 
     private func round(_ names: [String]) async throws -> [Row] {
         let begin = ContinuousClock.now
-        var look = try await whole(until: administration.end(), naming: names)
-        // Another command may have waited for the same voter. It goes first, and the next look shows that.
+        var status = try await whole(until: administration.end(), naming: names)
+        // Another command may have waited for the same voter. It goes first, and the next status shows that.
         try await Task.sleep(for: min(.now - begin, .seconds(1)))
-        var left = names.isEmpty ? look.nodes.map(\.name) : names
-        try await checkAll(left, look)
+        var left = names.isEmpty ? status.nodes.map(\.name) : names
+        try await checkAll(left, status)
         var rows: [Row] = []
         do {
             var last: String?
             while !left.isEmpty {
-                look = try await whole(since: look, restarted: last)
-                guard let node = look.next(of: left) else { break }
+                status = try await whole(since: status, restarted: last)
+                guard let node = status.next(of: left) else { break }
                 guard !administration.isLate else {
                     throw CommandError.checkFailed("the time of --timeout is over", remedy: Self.command(for: left))
                 }
-                rows.append(try await restart(node, look) { left.removeAll { $0 == node.name } })
+                rows.append(try await restart(node, status) { left.removeAll { $0 == node.name } })
                 last = node.name
             }
         } catch var error as CommandError {
@@ -72,20 +72,20 @@ package struct RollingRestart {
         .verbatim("kho cluster restart " + names.joined(separator: " "))
     }
 
-    /// How the cluster is, once every voter follows: a leader may just have been elected.
+    /// The cluster's status, once every voter follows: a leader may just have been elected.
     private func whole(until end: ContinuousClock.Instant, naming names: [String] = []) async throws -> ClusterStatus {
         while true {
-            let look = try await ClusterStatus.take(administration)
-            try look.checkOneCluster()
-            for name in names { _ = try look.member(name) }
-            try look.checkLevelIsKnown(by: look.voters)
-            if ContinuousClock.now >= end { try look.checkVotersFollow() }
-            if look.missingVoters.isEmpty { return look }
+            let status = try await ClusterStatus.take(administration)
+            try status.checkOneCluster()
+            for name in names { _ = try status.member(name) }
+            try status.checkLevelIsKnown(by: status.voters)
+            if ContinuousClock.now >= end { try status.checkVotersFollow() }
+            if status.missingVoters.isEmpty { return status }
             try await Task.sleep(for: .milliseconds(Self.pollMilliseconds))
         }
     }
 
-    /// A look before an order: every voter follows, and nobody else restarts them.
+    /// The cluster's status before a restart. Throws unless every voter follows, and nobody else restarts them.
     ///
     /// - Parameters:
     ///   - restarted: the node that this command has restarted since the earlier look.
@@ -93,31 +93,31 @@ package struct RollingRestart {
     private func whole(
         since earlier: ClusterStatus, restarted: String? = nil, reserved: String? = nil
     ) async throws -> ClusterStatus {
-        let look = try await whole(until: administration.end(after: patience.duration))
-        try look.checkNoVoterStarted(since: earlier, but: restarted)
-        try look.checkNoVoterReserved(but: reserved)
-        return look
+        let status = try await whole(until: administration.end(after: patience.duration))
+        try status.checkNoVoterStarted(since: earlier, but: restarted)
+        try status.checkNoVoterReserved(but: reserved)
+        return status
     }
 
-    /// Asks every node whether it would, before the first one does.
-    private func checkAll(_ names: [String], _ look: ClusterStatus) async throws {
-        let nodes = look.nodes.filter { names.contains($0.name) }
+    /// Asks every node whether it can restart, before the first one does.
+    private func checkAll(_ names: [String], _ status: ClusterStatus) async throws {
+        let nodes = status.nodes.filter { names.contains($0.name) }
         let answers = await administration.askAll(try nodes.map(endpoint), .nodeRestart, RestartRequest(isDryRun: true))
         // Such a node may agree, and then starts with the release that is installed.
-        try look.checkLevelIsKnown(by: zip(nodes, answers).filter { (try? $1.get()) == nil }.map(\.0))
+        try status.checkLevelIsKnown(by: zip(nodes, answers).filter { (try? $1.get()) == nil }.map(\.0))
         try ClusterStatus.checkRestart(of: nodes, answers: answers)
     }
 
     /// - Parameter ordered: is called once the node has been told to restart.
-    private func restart(_ node: ClusterStatus.Node, _ look: ClusterStatus, ordered: () -> Void) async throws -> Row {
+    private func restart(_ node: ClusterStatus.Node, _ status: ClusterStatus, ordered: () -> Void) async throws -> Row {
         let endpoint = try endpoint(node)
         let only = administration.only(endpoint)
         let role = node.isVoter ? "storage" : node.servesClients ? "query" : "learner"
-        if look.isOnlyQueryNode(node) { tell("\(node.name) is the only query node: clients wait until it is back") }
-        let handsOver = node.name == look.leader?.name && look.voters.count > 1
+        if status.isOnlyQueryNode(node) { tell("\(node.name) is the only query node: clients wait until it is back") }
+        let handsOver = node.name == status.leader?.name && status.voters.count > 1
         do {
-            if handsOver { try await handOver(node, only, look) }
-            let reservation = node.isVoter ? try await reserve(node, only, look) : nil
+            if handsOver { try await handOver(node, only, status) }
+            let reservation = node.isVoter ? try await reserve(node, only, status) : nil
             tell("\(node.name) restarts")
             try await order(node, only, reservation)
         } catch {
@@ -153,16 +153,16 @@ package struct RollingRestart {
     }
 
     /// Reserves a voter's restart, and only then looks at the others: of two commands, at least one sees the other.
-    private func reserve(_ node: ClusterStatus.Node, _ only: Administration, _ look: ClusterStatus) async throws
+    private func reserve(_ node: ClusterStatus.Node, _ only: Administration, _ status: ClusterStatus) async throws
         -> Int64
     {
         let reservation = Int64.random(in: 1 ... .max)
         try await send(RestartRequest(isDryRun: true, reservation: reservation), to: node, only)
-        _ = try await whole(since: look, reserved: node.name)
+        _ = try await whole(since: status, reserved: node.name)
         return reservation
     }
 
-    /// Has the node end. One that ended before its answer was there did what it was told.
+    /// Tells the node to end. A node that ends before it answers has obeyed.
     private func order(_ node: ClusterStatus.Node, _ only: Administration, _ reservation: Int64?) async throws {
         do throws(CommandError) { try await send(RestartRequest(reservation: reservation), to: node, only) } catch {
             guard error.number == WireError(.outcomeUnknown).number else { throw error }
@@ -183,7 +183,7 @@ package struct RollingRestart {
     private func missing(
         _ node: ClusterStatus.Node, _ endpoint: Endpoint
     ) async -> (reason: String, cluster: ClusterStatus?)? {
-        let (limit, before) = (administration.lookLimit, node.identity?.starts)
+        let (limit, before) = (administration.surveyLimit, node.identity?.starts)
         var reason: String?
         switch await administration.ask(endpoint, .nodeRestart, RestartRequest(isDryRun: true), within: limit) {
         case let .failure(error):
@@ -193,13 +193,13 @@ package struct RollingRestart {
         case let .success(answer) where answer.starts == before: return ("it has not ended yet", nil)
         case .success: break
         }
-        guard let look = try? await ClusterStatus.take(administration), let now = try? look.member(node.name) else {
+        guard let status = try? await ClusterStatus.take(administration), let now = try? status.member(node.name) else {
             return ("no node answers", nil)
         }
-        guard let reason = reason ?? (now.isVoter ? look.absence(of: now) : nil) else { return nil }
+        guard let reason = reason ?? (now.isVoter ? status.absence(of: now) : nil) else { return nil }
         let runs = now.identity.map { $0.starts != before } == true
-        let isAlone = look.voters.allSatisfy { $0.name == node.name || look.absence(of: $0) == nil }
-        return (reason, runs && !isAlone ? look : nil)
+        let isAlone = status.voters.allSatisfy { $0.name == node.name || status.absence(of: $0) == nil }
+        return (reason, runs && !isAlone ? status : nil)
     }
 
     /// Has the leader drain, and waits until every voter follows another one.

@@ -6,7 +6,7 @@ extension ClusterStatus {
     /// `kho cluster status`.
     var statusReport: Report { statusReport(since: nil) }
 
-    /// - Parameter before: a look at the same cluster some seconds ago, for what nodes do in a second.
+    /// - Parameter before: the status of the same cluster some seconds ago, for what nodes do in a second.
     package func statusReport(since before: ClusterStatus?) -> Report {
         let rows = nodes.map { row($0, since: before) }
         let queries = nodes.count { !$0.isVoter && $0.servesClients }
@@ -99,13 +99,16 @@ extension ClusterStatus {
         (node.answer?.alarms ?? []).filter { $0 != "DEAF" } + (isDeaf(node) ? ["DEAF"] : [])
     }
 
+    /// A number with its noun, such as `3 voters`.
     package static func counted(_ number: Int, _ noun: String) -> String { "\(number) \(noun)\(number == 1 ? "" : "s")" }
 
     // MARK: Health
 
     /// A question whose answer is yes in a healthy cluster.
     package struct Check: Equatable, Sendable {
+        /// The check's name in the table.
         package var name: String
+        /// Whether the check has passed.
         package var holds: Bool
         /// It holds, and will not for long unless somebody does something.
         package var warns = false
@@ -113,6 +116,7 @@ extension ClusterStatus {
         package var finding: String
     }
 
+    /// The checks of `kho cluster health`.
     package var checks: [Check] {
         let lagging = nodes.filter { $0.answer != nil && lag(of: $0) > Self.lagEntries }
             .map { "\($0.name) by \(HumanText.grouped(lag(of: $0)))" }

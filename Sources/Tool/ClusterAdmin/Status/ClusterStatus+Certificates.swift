@@ -6,7 +6,9 @@ import KhoClient
 extension ClusterStatus {
     /// The certificates besides those of the nodes.
     package struct Holders: Sendable {
+        /// The certificate that this command connects with.
         package var caller: CallerCertificate?
+        /// The certificates that the nodes have seen.
         package var clients = ClientCertificates()
     }
 
@@ -14,12 +16,12 @@ extension ClusterStatus {
     /// was away.
     package static let warningDays: Int64 = 30, urgentDays: Int64 = 7
 
-    /// The same look with the caller's files and the clients that the nodes have seen.
+    /// The same status with the caller's files and the clients that the nodes have seen.
     package func withHolders(_ administration: Administration) async -> ClusterStatus {
-        var look = self
-        look.holders.caller = CallerCertificate(administration.tls)
-        look.holders.clients = await ClientCertificates.ask(self, administration)
-        return look
+        var status = self
+        status.holders.caller = CallerCertificate(administration.tls)
+        status.holders.clients = await ClientCertificates.ask(self, administration)
+        return status
     }
 
     /// The median of the nodes' clocks, in milliseconds since 1970. Older nodes say only the time of their log.
@@ -84,7 +86,7 @@ extension ClusterStatus {
         return findings
     }
 
-    /// Those that are worth a warning. An end that is not known is nil.
+    /// The expiries that are worth a warning. An end that is not known is nil.
     private func expiring(_ ends: [(name: String, end: Int64?)]) -> [(name: String, days: Int64)] {
         ends.compactMap { entry in entry.end.map { (name: entry.name, days: days(until: $0)) } }
             .filter { $0.days < Self.warningDays }

@@ -5,10 +5,10 @@ import Core
 extension ClusterStatus {
     /// Seconds from the other clocks at which one is a warning: well above the time between the nodes' answers.
     private static let clockWarningSeconds: UInt64 = 60
-    /// The same for a failed check, as for the alarm `CLOCK`.
+    /// Seconds from the other clocks at which the check fails, as for the alarm `CLOCK`.
     private static let clockFaultSeconds: UInt64 = 600
 
-    /// Nil while the clocks agree.
+    /// The check of the clocks; nil while the clocks agree.
     var clocks: Check? {
         let told = nodes.compactMap { node in node.identity?.time.map { (name: node.name, seconds: $0 / 1_000) } }
         // This machine's clock decides between two halves.

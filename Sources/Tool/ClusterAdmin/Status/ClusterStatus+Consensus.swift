@@ -12,7 +12,7 @@ extension ClusterStatus {
         return nodes.first { node in node.answer == nil && named.contains { $0.leader == node.member.node } }
     }
 
-    /// Whether it leads, or the leader has its answers.
+    /// Whether the node leads, or the leader has its answers.
     func takesPart(_ node: Node) -> Bool {
         guard let number = (leader ?? silentLeader)?.member.node else { return false }
         guard let follower = follower(node) else { return node.member.node == number || node.replica?.leader == number }
@@ -24,18 +24,18 @@ extension ClusterStatus {
     /// Whether there is a leader with a majority, so that writes can be committed.
     var commits: Bool { workingVoters >= majority || silentLeader != nil }
 
-    /// Whether another node refuses it for good, because its data directory was copied or put back.
+    /// Whether another node refuses this one for good, because its data directory was copied or put back.
     func isRefusedAsCopy(_ node: Node) -> Bool {
         nodes.contains { $0.replica?.copiedMembers?.contains(node.member.node) == true }
     }
 
-    /// Whether it is a query node that knows a leader, and yet cannot confirm its state.
+    /// Whether the node is a query node that knows a leader, and yet cannot confirm its state.
     func isStale(_ node: Node) -> Bool {
         guard node.servesClients, node.answer?.knowsLeader == true else { return false }
         return node.replica?.stalenessMilliseconds ?? 0 > Self.staleMilliseconds
     }
 
-    /// Whether it can answer reads, drained or not.
+    /// Whether the node can answer reads, drained or not.
     func canServe(_ node: Node) -> Bool {
         node.servesClients && node.answer?.isSound == true && node.answer?.knowsLeader == true && !isStale(node)
     }

@@ -8,6 +8,7 @@ extension ClusterStatus {
     /// Marks come every ten minutes.
     static let unmarkedSecondsMax: Int64 = 3_600
 
+    /// Whether a cluster of this level keeps a disclosure log.
     package static func logsDisclosures(at level: Int64) -> Bool {
         Level(rawValue: UInt16(clamping: level)).logsDisclosures
     }
@@ -18,7 +19,8 @@ extension ClusterStatus {
         }
     }
 
-    /// Nil if no node says anything about its log. Before the log begins, what would stop it is a warning.
+    /// The check of the logs; nil if no node says anything about its log. Before the log begins, what would stop it is
+    /// a warning.
     var disclosures: Check? {
         let logs = nodes.compactMap { node in node.replica?.disclosures.map { (name: node.name, status: $0) } }
         guard !logs.isEmpty else { return nil }

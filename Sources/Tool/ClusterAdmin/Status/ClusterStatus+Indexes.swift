@@ -6,7 +6,7 @@ import Localization
 
 /// Whether the indexes do what their definitions promise.
 extension ClusterStatus {
-    /// Nil if no dataset has an index.
+    /// The check of the indexes; nil if no dataset has an index.
     var indexes: Check? {
         guard let status = newestReplica?.indexes, status.total > 0 else { return nil }
         let warnings = status.troubled.flatMap(\.findings)
@@ -18,7 +18,7 @@ extension ClusterStatus {
 }
 
 extension IndexStatistics {
-    /// What somebody should correct, each with its way on.
+    /// What somebody should correct, each with its remedy.
     package var findings: [String] {
         var found: [String] = []
         if duplicates > 0 {

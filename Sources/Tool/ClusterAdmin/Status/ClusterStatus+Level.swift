@@ -4,19 +4,20 @@ import Localization
 
 /// The cluster's level: what entries of its log make, and so which releases can run its nodes.
 extension ClusterStatus {
-    /// The highest that a member names, since no level falls. Nodes of the first release name none and have level 0.
+    /// The highest level that a member names, since no level falls. Nodes of the first release name none and have level
+    /// 0.
     package var level: Int64 { nodes.compactMap { $0.identity?.level }.max() ?? 0 }
 
-    /// The newest level that a member knows which answers.
+    /// The newest level that any answering member knows.
     var newestLevel: Int64 { nodes.compactMap { $0.identity?.newestLevel }.max() ?? 0 }
 
     /// Members that answer and do not know the newest level.
     var behindNewestLevel: [Node] { nodes.filter { $0.identity.map { $0.newestLevel < newestLevel } == true } }
 
-    /// Whether it answers with a release that does not know the cluster's level, so that the leader refuses it.
+    /// Whether the node answers with a release that does not know the cluster's level, so that the leader refuses it.
     func lacksLevel(_ node: Node) -> Bool { node.identity.map { $0.newestLevel < level } == true }
 
-    /// What is wrong with such a node and the way on; nil for any other node.
+    /// What is wrong with such a node and the remedy; nil for any other node.
     func levelFinding(of node: Node) -> Message? {
         guard lacksLevel(node) else { return nil }
         return
@@ -33,7 +34,7 @@ extension ClusterStatus {
             remedy: "install the new release on \(names), then systemctl restart khod there")
     }
 
-    /// For the heading of `kho cluster status`; nil while there is only one level.
+    /// The level for the heading of `kho cluster status`; nil while there is only one level.
     var levelText: String? {
         guard newestLevel > 0 else { return nil }
         let names = behindNewestLevel.map(\.name)
@@ -44,14 +45,15 @@ extension ClusterStatus {
         return newestLevel > level ? "level \(level) of \(newestLevel): kho cluster upgrade" : "level \(level)"
     }
 
-    /// Whether the cluster could have a later level. Until somebody raises it the way back is open, so it is no failure.
+    /// Whether the cluster could have a later level. Until somebody raises it the way back is open, so it is no
+    /// failure.
     var upgrade: Check {
         let isPossible = newestLevel > level && behindNewestLevel.isEmpty && nodes.allSatisfy { $0.answer != nil }
         return Check(name: "upgrade", holds: true, warns: isPossible, finding: levelText ?? "level \(level)")
     }
 
-    /// The level to which `kho cluster upgrade` raises the cluster; nil if it has it already. Throws if a member is known
-    /// not to take part: what others have heard of those that do not answer, the leader knows.
+    /// The level to which `kho cluster upgrade` raises the cluster; nil if it has it already. Throws if a member is
+    /// known not to take part: what others have heard of those that do not answer, the leader knows.
     package func nextLevel(without: [String]) throws(CommandError) -> Int64? {
         for name in without { _ = try member(name) }
         guard newestLevel > level else { return nil }

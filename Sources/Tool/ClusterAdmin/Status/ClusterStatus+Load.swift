@@ -4,7 +4,7 @@ import KhoClient
 
 /// How full nodes are, and how much they do.
 extension ClusterStatus {
-    /// Of its state's limit, or of its disk, from which a node is said to be nearly full.
+    /// The percentage of its state's limit, or of its disk, from which a node counts as nearly full.
     static let fullPercent = 80
 
     /// How full the state and the disk of a node are, from 0 to 1; nil if it does not say.
@@ -41,7 +41,7 @@ extension ClusterStatus {
 
     // MARK: In the table of nodes
 
-    /// - Parameter isWatched: whether there was a look before, and so figures for each second.
+    /// - Parameter isWatched: whether there is an earlier status, from which rates follow.
     func loadColumns(isWatched: Bool) -> [Table.Column] {
         let perSecond: [Table.Column] = [
             .init("READS/S", "readsPerSecond", .count), .init("WRITES/S", "writesPerSecond", .count),

@@ -3,14 +3,14 @@ import Core
 import KhoClient
 import Localization
 
-/// Why a change of the members, or of their offices, is not made.
+/// Why a change of the members, or of their roles, is not made.
 package struct Obstacle: Error {
     enum Kind {
         /// The command names the wrong member. A node would answer with this code.
         case mistake(ErrorCode)
-        /// It stays until somebody acts.
+        /// The obstacle stays until somebody acts.
         case lasting
-        /// It may go by itself, as an election or a node that catches up.
+        /// The obstacle may pass, as during an election or while a node catches up.
         case passing
     }
 
@@ -36,6 +36,7 @@ package struct Obstacle: Error {
 
 /// What is checked before the members change. The leader checks the quorum again when it makes the change.
 extension ClusterStatus {
+    /// Throws unless the member is a voter, or a storage node that has caught up.
     package func checkPromotion(of name: String) throws(Obstacle) {
         let node = try named(name)
         if let refusal = refusal(ofDirectoryOf: node) { throw Obstacle(kind: .lasting, error: refusal) }
@@ -56,6 +57,7 @@ extension ClusterStatus {
         leader?.name == name && successors.contains { unfitness(of: $0) == nil }
     }
 
+    /// Throws unless the other voters keep a working majority and an intact state.
     package func checkRemoval(of name: String) throws(Obstacle) {
         let node = try named(name)
         let others = voters.filter { $0.name != node.name }
@@ -66,6 +68,7 @@ extension ClusterStatus {
         try checkRemaining(others, without: node)
     }
 
+    /// Throws unless the successor can take over this voter's vote.
     package func checkReplacement(of name: String, by successor: String) throws(Obstacle) {
         if (try? member(name)) == nil, (try? member(successor))?.isVoter == true {
             var obstacle = unknown(name)
@@ -228,20 +231,20 @@ extension Administration {
     /// How long a change of the members may take, and how long an obstacle gets to pass.
     package static let memberPatience = Duration.seconds(15)
 
-    /// Looks at the cluster until `check` finds no obstacle, or one that will not pass in time.
+    /// Polls the cluster until `check` finds no obstacle, or one that will not pass in time.
     ///
     /// - Parameter isConfirmed: whether the change would be sent. A mistake then ends with the number and the exit
     ///   status of the node's refusal, and otherwise as wrong usage.
-    package func look(
+    package func status(
         isConfirmed: Bool = true, passing check: (ClusterStatus) throws(Obstacle) -> Void
     ) async throws(CommandError) -> ClusterStatus {
         let end = self.end(atLeast: Self.memberPatience)
         while true {
-            let look = try await ClusterStatus.take(self)
-            try look.checkOneCluster()
+            let status = try await ClusterStatus.take(self)
+            try status.checkOneCluster()
             do throws(Obstacle) {
-                try check(look)
-                return look
+                try check(status)
+                return status
             } catch {
                 var refusal = error.error
                 switch error.kind {

@@ -26,7 +26,7 @@ extension ClusterStatus {
             remedy: "kho cluster health")
     }
 
-    /// Throws if a voter other than `expected` has started since an earlier look. Two commands that wait for the same
+    /// Throws if a voter other than `expected` has started since an earlier status. Two commands that wait for the same
     /// voter would go on in the same moment, each with another one.
     func checkNoVoterStarted(since earlier: ClusterStatus, but expected: String?) throws(CommandError) {
         for voter in voters where voter.name != expected {
@@ -43,7 +43,7 @@ extension ClusterStatus {
         throw .checkFailed("another command is about to restart \(voter.name)", remedy: Self.whoElse)
     }
 
-    /// The way on when another command restarts nodes.
+    /// The remedy when another command restarts nodes.
     static let whoElse: Message = "kho audit --since 1h shows who else restarts nodes; wait until that has ended"
 
     /// Throws unless every node agrees to a restart.
@@ -79,7 +79,7 @@ extension ClusterStatus {
         if case .failure(.node(let wire)) = answer, wire.path == RestartRequest.startCheckPath {
             return ("\(node.name): \(wire.detail)", .cannotStart)
         }
-        // Release 0.3.0 agrees without a look at its files.
+        // Release 0.3.0 agrees without checking its files.
         if node.identity?.version == "0.3.0", let fault = node.identity?.certificateFault {
             return ("\(node.name) does not use its new files: \(fault)", .cannotStart)
         }
@@ -96,7 +96,7 @@ extension ClusterStatus {
         return ("\(node.name): \(node.trouble ?? CommandError(error).headline.description)", cause)
     }
 
-    /// Of these members the one that restarts next: query nodes first, then learners, then voters, and the leader last.
+    /// The member that restarts next: query nodes first, then learners, then voters, and the leader last.
     func next(of names: [String]) -> Node? {
         func turn(_ node: Node) -> Int { node.name == leader?.name ? 3 : node.isVoter ? 2 : node.servesClients ? 0 : 1 }
         return nodes.filter { names.contains($0.name) }.min { turn($0) < turn($1) }

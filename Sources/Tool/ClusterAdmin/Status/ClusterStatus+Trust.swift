@@ -2,7 +2,8 @@ import AdminWire
 import KhoClient
 
 extension NodeDescription {
-    /// Nil if the node does not say. Release 0.3.0 says only when its newest authority begins, and how many it has.
+    /// Whether the node trusts the authority; nil if it does not say. Release 0.3.0 says only when its newest authority
+    /// begins, and how many it has.
     func trusts(_ authority: Authority) -> Bool? {
         if let trusted { return trusted.contains { $0.fingerprint == authority.fingerprint } }
         return authorityStart.map { authority.start == $0 || authority.start < $0 && authorities != 1 }
@@ -26,7 +27,7 @@ extension ClusterStatus {
         nodes.filter { $0.identity?.trusts(authority) == false }
     }
 
-    /// Those that the caller or a node trusts, each once, the newest first.
+    /// The authorities that the caller or a node trusts, each once, the newest first.
     package var authorities: [NodeDescription.Authority] {
         var known: Set<String> = []
         return (callersAuthorities + nodes.flatMap { $0.identity?.trusted ?? [] })

@@ -9,18 +9,24 @@ import Localization
 package struct ClusterStatus: Sendable {
     /// One member.
     package struct Node: Sendable {
+        /// The node's entry in the membership.
         package var member: ClusterMember
         /// What it says of itself, or why it says nothing.
         var status: Result<NodeStatus, KhoError>
         /// It answers under its name, but has no place in any cluster. `status` is a failure then.
         var hasEmptyDirectory = false
 
+        /// The member's name.
         package var name: String { member.name }
+        /// Whether the member votes.
         package var isVoter: Bool { member.isVoter }
+        /// Whether the member is a query node.
         package var servesClients: Bool { member.servesClients }
         /// Its administration port; nil if that is not `host:port`.
         package var endpoint: Endpoint? { Endpoint(member.admin) }
+        /// The member's status; nil if it does not answer.
         package var answer: NodeStatus? { try? status.get() }
+        /// The member's description of itself; nil if it does not answer.
         package var identity: NodeDescription? { answer?.identity }
         /// Nil if it does not answer, or has lost its state.
         package var replica: NodeStatus.Replica? { answer?.replica }
@@ -40,8 +46,11 @@ package struct ClusterStatus: Sendable {
         }
     }
 
+    /// All members, whether they answer or not.
     package var nodes: [Node]
+    /// The name in the cluster's certificates.
     package var clusterName: String
+    /// The cluster's id, in hexadecimal.
     package var clusterID: String
     /// When the answers had come.
     var taken = MonotonicTime.now()
@@ -61,20 +70,20 @@ package struct ClusterStatus: Sendable {
     /// - Parameter isBrief: for a caller that needs the membership alone. Slow members may then seem not to answer.
     package static func take(_ administration: Administration, isBrief: Bool = false) async throws(CommandError) -> ClusterStatus {
         var survey = await administration.survey(isBrief: isBrief)
-        var look = try ClusterStatus(survey, of: administration.endpoints)
-        let end = ContinuousClock.now + min(settling, administration.lookLimit / 2)
-        while !isBrief, look.isUnsettled, ContinuousClock.now < end {
+        var status = try ClusterStatus(survey, of: administration.endpoints)
+        let end = ContinuousClock.now + min(settling, administration.surveyLimit / 2)
+        while !isBrief, status.isUnsettled, ContinuousClock.now < end {
             try? await Task.sleep(for: .milliseconds(100))
             await survey.refresh(administration)
-            look = try ClusterStatus(survey, of: administration.endpoints)
+            status = try ClusterStatus(survey, of: administration.endpoints)
         }
-        return look
+        return status
     }
 
     /// Throws what a change would be refused with, for a command that looks before it asks or acts.
     package func checkOneCluster() throws(CommandError) { try ContextWatch.admit(sightings, isChange: true) }
 
-    /// The same look, after a warning if the addresses answer as different clusters or as a former one.
+    /// The same status, after a warning if the addresses answer as different clusters or as a former one.
     package func warningOfOtherClusters() -> ClusterStatus {
         try? ContextWatch.admit(sightings, isChange: false)
         return self
@@ -124,6 +133,7 @@ package struct ClusterStatus: Sendable {
         .usage("there is no member \"\(name)\"; the members are \(nodes.map(\.name).joined(separator: ", "))", remedy: "kho member list")
     }
 
+    /// The members that vote.
     package var voters: [Node] { nodes.filter(\.isVoter) }
     var answeringVoters: Int { voters.filter { $0.answer != nil }.count }
     var majority: Int { voters.count / 2 + 1 }

@@ -13,6 +13,7 @@ package struct DigestComparison: Sendable {
     /// Whether a mark will do, where the nodes were at no index at the same time.
     package var takesMarks = false
 
+    /// Begins a comparison of these nodes.
     package init(nodes: [String]) { self.nodes = nodes }
 
     /// Takes a node's answer to `cluster.figures`: what it is now, and what it was at its last marks, which are the same indexes on all nodes. (A node of a version before
@@ -35,12 +36,14 @@ package struct DigestComparison: Sendable {
 
     /// One dataset on all nodes.
     package struct Row: Equatable, Sendable {
+        /// The dataset's code.
         package var code: String
         /// What most nodes say; nil if most do not know the dataset.
         package var usual: Digests.Dataset?
         /// The nodes that say something else.
         var different: [String]
 
+        /// Whether all nodes agree.
         package var isEqual: Bool { different.isEmpty }
 
         var document: Document {

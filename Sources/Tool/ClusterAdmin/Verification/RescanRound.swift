@@ -10,6 +10,7 @@ package struct RescanRound: Sendable {
     /// By node: what `cluster.rescan` said last.
     private var answers: [String: RescanStatus] = [:]
 
+    /// Begins a round of these nodes.
     package init(nodes: [String]) { self.nodes = nodes }
 
     /// Takes a node's answer to `cluster.rescan`.

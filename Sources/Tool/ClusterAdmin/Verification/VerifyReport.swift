@@ -13,6 +13,7 @@ package struct VerifyReport: Sendable {
         self.rescans = rescans
     }
 
+    /// The answer of the command.
     package var report: Report {
         let index = comparison.commonIndex
         let nodes = comparison.nodes

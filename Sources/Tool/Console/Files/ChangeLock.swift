@@ -11,6 +11,7 @@ package enum ChangeLock {
         fileprivate let path: String
         fileprivate let descriptor: Int32
 
+        /// Removes the lock file and unlocks it.
         package func release() {
             unlink(path)
             FileLock.release(descriptor)
@@ -22,7 +23,7 @@ package enum ChangeLock {
     /// - Returns: nil if the folder is missing or read-only, or has no locks. A write reports what is wrong there.
     package static func take(of file: String) -> Held? { try? take(of: file, waits: true) }
 
-    /// The same without waiting: nil if another command holds it. Throws if the lock cannot be made.
+    /// Takes the lock without waiting; nil if another command holds it. Throws if the lock cannot be made.
     package static func takeIfFree(of file: String) throws(FileError) -> Held? { try take(of: file, waits: false) }
 
     private static func take(of file: String, waits: Bool) throws(FileError) -> Held? {

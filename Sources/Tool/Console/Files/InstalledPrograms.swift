@@ -5,6 +5,7 @@ import Glibc
 package enum InstalledPrograms {
     /// This program, without symbolic links.
     package static let own = SymbolicLinks.resolved("/proc/self/exe") ?? "./kho"
+    /// The folder of this program.
     package static let folder = String(SymbolicLinks.split(own).folder.dropLast())
 
     /// How a person calls this program: by its name if the shell finds it so.
@@ -14,7 +15,9 @@ package enum InstalledPrograms {
         return candidates.first { access($0, X_OK) == 0 }.flatMap(SymbolicLinks.resolved) == own ? "kho" : own
     }
 
+    /// Where the program of this name is expected.
     package static func path(_ name: String) -> String { "\(folder)/\(name)" }
+    /// Whether the program of this name is installed.
     package static func has(_ name: String) -> Bool { access(path(name), X_OK) == 0 }
 
     /// Throws unless all are there. Each is in the Debian package of its name.

@@ -18,7 +18,8 @@ package enum SymbolicLinks {
         return path
     }
 
-    /// The same, but `path` itself if it leads to a device or the like, which a rename must not replace.
+    /// The name that the links lead to, but `path` itself if it leads to a device or the like, which a rename must not
+    /// replace.
     package static func file(at path: String) -> String {
         var status = stat()
         return target(of: path) { stat($0, &status) == 0 && status.st_mode & S_IFMT != S_IFREG }
@@ -31,7 +32,7 @@ package enum SymbolicLinks {
         return String(cString: real)
     }
 
-    /// The folder ends with a slash.
+    /// Splits a path at its last slash. The folder ends with a slash.
     package static func split(_ path: String) -> (folder: String, name: String) {
         guard let slash = path.utf8.lastIndex(of: UInt8(ascii: "/")) else { return ("./", path) }
         return (

@@ -8,9 +8,9 @@ import Records
 package struct DuplicateSearch {
     /// Records with the same values.
     package struct Group: Equatable {
-        /// As they are written in a file; of a folded column, folded.
+        /// The values as they are written in a file; of a folded column, folded.
         package var values: [String]
-        /// Two or more, in the order in which they came.
+        /// Two or more keys, in the order in which they came.
         package var keys: [[UInt8]]
     }
 
@@ -20,7 +20,7 @@ package struct DuplicateSearch {
         let valueBytes: UInt32, keyBytes: UInt32
     }
 
-    /// After each value; UTF-8 has no such byte.
+    /// The byte after each value; UTF-8 has no such byte.
     private static let separator: UInt8 = 0xFF
 
     private let columns: [Column]
@@ -64,7 +64,7 @@ package struct DuplicateSearch {
         bytes += key
     }
 
-    /// In the order of the values' bytes.
+    /// The groups of duplicates, in the order of the values' bytes.
     package mutating func groups() -> [Group] {
         compareRows()
         func joined(_ group: Group) -> [UInt8] { group.values.flatMap { Array($0.utf8) + [Self.separator] } }

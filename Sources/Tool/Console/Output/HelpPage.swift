@@ -2,7 +2,7 @@ import Localization
 
 /// A page of `--help` in the reader's language. The argument parser writes it in English; its form is kept.
 package struct HelpPage {
-    /// What the argument parser is to take as the terminal's width, so that each sentence stands in one line.
+    /// What the argument parser is to take as the terminal's width, so that each sentence is on one line.
     package static let unwrapped = 1_000_000
 
     /// Columns before the texts beside arguments and commands, as the parser has them.
@@ -56,7 +56,9 @@ package struct HelpPage {
     private func beside(_ line: String) -> String {
         let bytes = Array(line.utf8)
         let start = bytes.firstIndex { $0 != UInt8(ascii: " ") } ?? 0
-        func text(from place: Int) -> String { localization.sentence(String(decoding: bytes[place...], as: UTF8.self)) }
+        func text(from offset: Int) -> String {
+            localization.sentence(String(decoding: bytes[offset...], as: UTF8.self))
+        }
         // The last line of a page speaks in a sentence.
         if bytes[start...].starts(with: "See '".utf8) {
             return String(repeating: " ", count: start) + text(from: start)

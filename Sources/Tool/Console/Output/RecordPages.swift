@@ -26,7 +26,7 @@ package struct RecordPages {
 
     private static let schema = "kho.records/1"
 
-    /// What comes before the first record.
+    /// Returns the text before the first record.
     package mutating func begin() -> String {
         switch format {
         case .table: ""
@@ -37,13 +37,13 @@ package struct RecordPages {
         }
     }
 
-    /// What is to be printed now.
+    /// Returns the text that is ready to print.
     package mutating func take(_ record: Record) -> String {
         page.append(rows.document(of: record))
         return page.count == Self.pageRows ? flush() : ""
     }
 
-    /// What is not printed yet.
+    /// Returns the text of the records that are held back.
     package mutating func flush() -> String {
         defer { page = [] }
         switch format {
@@ -69,7 +69,7 @@ package struct RecordPages {
         }
     }
 
-    /// The rest, and what comes after the last record.
+    /// Returns the remaining records and the text after the last record.
     package mutating func end() -> String {
         let rest = flush()
         return switch format {

@@ -44,10 +44,10 @@ private struct SectionWriter {
     }
 
     private func table(_ section: ReportSection, _ rows: [[ReportCell]]) -> String {
-        let columns = section.columns.enumerated().map { place, column in
+        let columns = section.columns.enumerated().map { index, column in
             Table.Column.named(
-                HumanText.escaped(column.title(in: localization)).uppercased(), "\(place)",
-                alignment: section.isNumeric(place) ? .right : .left)
+                HumanText.escaped(column.title(in: localization)).uppercased(), "\(index)",
+                alignment: section.isNumeric(index) ? .right : .left)
         }
         let documents = rows.map { row in
             Document.object(section.filled(row).enumerated().map { Document.Member("\($0)", value(of: $1)) })

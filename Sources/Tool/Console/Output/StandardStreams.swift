@@ -4,22 +4,22 @@ import Localization
 
 /// Data goes to the standard output, everything else to the standard error.
 package enum StandardStreams {
-    /// Writes everything, unbuffered. A reader that went away (`kho … | head`) is no error: the process ends quietly. Any other failure ends it
-    /// with KHO-8003 on the standard error.
+    /// Writes everything, unbuffered. A reader that went away (`kho … | head`) is no error: the process ends quietly.
+    /// Any other failure ends it with KHO-8003 on the standard error.
     package static func write(_ text: String) { write(text, to: STDOUT_FILENO) }
-    /// Data for a person's eyes, or what is in the reader's language already.
+    /// Writes to the standard error without translating: data, or a text that is in the reader's language already.
     package static func writeError(asItIs text: String) { write(text, to: STDERR_FILENO) }
-    /// A line to the standard error, in the reader's language.
+    /// Writes a line to the standard error, in the reader's language.
     package static func tell(_ message: Message) { write(shown(message) + "\n", to: STDERR_FILENO) }
-    /// The same after `kho: `.
+    /// Writes such a line after `kho: `.
     package static func note(_ message: Message) { tell("kho: \(message)") }
-    /// The same after `kho: warning: `.
+    /// Writes such a line after `kho: warning: `.
     package static func warn(_ message: Message) { tell("kho: warning: \(message)") }
-    /// A question after `kho: `. The answer is typed in the same line.
+    /// Writes a question after `kho: `. The answer is typed in the same line.
     package static func prompt(_ message: Message) { write("kho: \(shown(message)) ", to: STDERR_FILENO) }
-    /// A line to the standard output, where most is data.
+    /// Writes a line to the standard output, where most is data.
     package static func say(_ message: Message) { write(shown(message) + "\n") }
-    /// The same of a file's bytes, whatever they are.
+    /// Writes arbitrary bytes to the standard output.
     package static func write(_ bytes: [UInt8]) { bytes.withUnsafeBufferPointer { write($0, to: STDOUT_FILENO) } }
 
     private static func shown(_ message: Message) -> String { HumanText.escaped(Localization.current.text(message)) }

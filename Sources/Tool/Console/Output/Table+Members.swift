@@ -13,7 +13,7 @@ extension Table {
     ]
     /// Last words of members whose large numbers are milliseconds since 1970.
     private static let moments: Set<String> = ["time", "start", "end", "at", "until", "since"]
-    /// In 1973. No duration is as long.
+    /// A moment in 1973. No duration is as long.
     private static let momentMin: Int64 = 100_000_000_000
 
     /// The value of the member with this name.
@@ -35,7 +35,7 @@ extension Table {
         }
     }
 
-    /// The same in a list of members, where objects are spelled out.
+    /// The value in a list of members, where objects are spelled out.
     ///
     /// - Parameter words: members whose texts are words of Kho's own.
     static func text(of member: Document.Member, words: Set<String>, _ localization: Localization) -> String {

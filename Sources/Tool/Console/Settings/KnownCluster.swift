@@ -3,9 +3,9 @@ import Core
 /// The cluster that has answered at a context's addresses, and those that did before it. Ids are 32 hexadecimal digits.
 package struct KnownCluster: Equatable, Sendable {
     package private(set) var id: String
-    /// The newest first.
+    /// The ids of the former clusters, the newest first.
     package private(set) var former: [String] = []
-    /// What the context has named meanwhile. A context that names none of them any more knows no cluster.
+    /// The addresses that the context has named meanwhile. A context that names none of them any more knows no cluster.
     package var addresses: [String]
 
     /// More than the restores and recoveries in a cluster's life.
@@ -23,7 +23,7 @@ package struct KnownCluster: Equatable, Sendable {
         id = next
     }
 
-    /// From `ID,FORMER,… ADDRESS …`.
+    /// Parses `ID,FORMER,… ADDRESS …`.
     fileprivate init?(words: ArraySlice<Substring>) {
         let ids = words.first?.split(separator: ",").map(String.init) ?? []
         guard let first = ids.first, ids.allSatisfy({ ClusterID($0) != nil }) else { return nil }
@@ -40,7 +40,7 @@ package struct KnownCluster: Equatable, Sendable {
 package struct ClusterMemory: Equatable, Sendable {
     package let context: String
     private let path: String
-    /// What the context names now.
+    /// The addresses that the context names now.
     private let addresses: [String]
 
     package init(of context: ContextFile.Context, in file: ContextFile) {
@@ -49,7 +49,8 @@ package struct ClusterMemory: Equatable, Sendable {
         addresses = (context.reach.adminEndpoints ?? []) + (context.reach.endpoints ?? [])
     }
 
-    /// Nil if nothing is known, the file cannot be read, or the context has been given wholly other addresses.
+    /// The known cluster; nil if there is none, the file cannot be read, or the context has been given wholly other
+    /// addresses.
     package var known: KnownCluster? {
         let known = lines.first { $0.first == context[...] }.flatMap { KnownCluster(words: $0.dropFirst()) }
         return known?.addresses.contains(where: addresses.contains) == true ? known : nil
@@ -63,7 +64,7 @@ package struct ClusterMemory: Equatable, Sendable {
         if let new = news(id) { try write(new) }
     }
 
-    /// For a context that is removed.
+    /// Deletes the line of a context that is removed.
     package func forget() throws(FileError) {
         let lock = ChangeLock.take(of: path)
         defer { lock?.release() }

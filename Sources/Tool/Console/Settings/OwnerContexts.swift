@@ -2,9 +2,9 @@ import Core
 
 /// The contexts `owner`, `owner-2` and so on that `kho start` saves, and which of them is for the current cluster.
 package struct OwnerContexts: Equatable {
-    /// The one with the authority and a query node of the current context; nil if none or several have these.
+    /// The context with the authority and a query node of the current context; nil if none or several have these.
     package private(set) var chosen: String?
-    /// All the others.
+    /// The owner contexts of other clusters.
     package private(set) var others: [String]
 
     package init(in file: ContextFile, environment: (String) -> String? = Environment.value) {

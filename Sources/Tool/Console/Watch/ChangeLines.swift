@@ -41,11 +41,11 @@ package struct ChangeLines: Sendable {
     ) throws(RecordError) {
         let view = try RecordView(record)
         try view.verify(key: key)
-        var (place, withheld) = (view.start, [String]())
+        var (offset, withheld) = (view.start, [String]())
         text.name("fields")
         text.begin()
         for field in fields {
-            guard let slot = view.slot(of: field.id, from: &place), !slot.isNull else {
+            guard let slot = view.slot(of: field.id, from: &offset), !slot.isNull else {
                 text.name(field.name)
                 text.null()
                 continue

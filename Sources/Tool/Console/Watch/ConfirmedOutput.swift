@@ -14,7 +14,7 @@ package struct ConfirmedOutput: Sendable {
     /// Throws if the descriptor is not open.
     package init(_ descriptor: Int32 = STDOUT_FILENO) throws(FileError) {
         var status = stat()
-        // One that closes on exec was not inherited: the runtime has taken the number of a closed stream.
+        // A descriptor that closes on exec was not inherited: the runtime has taken the number of a closed stream.
         guard fcntl(descriptor, F_GETFD) == 0, fstat(descriptor, &status) == 0 else { throw Self.failure(EBADF) }
         (self.descriptor, type) = (descriptor, status.st_mode & S_IFMT)
     }
@@ -55,7 +55,8 @@ package struct ConfirmedOutput: Sendable {
         }
     }
 
-    /// Also true of a file that cannot be read: an empty line loses nothing.
+    /// Whether the file's last line may be incomplete. Also true of a file that cannot be read: an empty line loses
+    /// nothing.
     private var mayEndInHalfALine: Bool {
         guard type == S_IFREG, size > 0 else { return false }
         // The shell's `>>` opens for writing only.

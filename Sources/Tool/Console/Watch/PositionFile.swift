@@ -12,7 +12,7 @@ package struct PositionFile: Sendable {
     /// What a position is bound to. A node can only say that it does not fit; this says why.
     package struct Subject: Sendable {
         package var cluster: String, principal: String, dataset: String, prefix: String
-        /// Nil for all.
+        /// The selected fields; nil for all.
         package var fields: [(name: String, number: Int64)]?
         /// The records that were there at the beginning were left out.
         package var fromNow: Bool
@@ -26,9 +26,9 @@ package struct PositionFile: Sendable {
         }
     }
 
-    /// As the user gave it.
+    /// The path as the user gave it.
     package let path: String
-    /// After symbolic links.
+    /// The path after symbolic links.
     private let target: String
     private let lock: ChangeLock.Held
     /// The remedy of a file that is of no use.
@@ -36,7 +36,7 @@ package struct PositionFile: Sendable {
     private var saved: (subject: Subject, position: [UInt8])?
 
     private static let schema = "kho.watch.position/1"
-    /// More than one with 255 fields has.
+    /// The largest size in bytes, more than a file with 255 fields has.
     private static let bytesMax = 1 << 17
 
     /// Takes the lock and reads the file. One that is missing or empty has no position.
@@ -69,7 +69,7 @@ package struct PositionFile: Sendable {
     /// Releases the lock. To be called once.
     package func close() { lock.release() }
 
-    /// Of the saved position; nil if there is none.
+    /// The subject of the saved position; nil if there is none.
     package var subject: Subject? { saved?.subject }
 
     /// The position to go on from; empty for none. Throws if it is of another subject.

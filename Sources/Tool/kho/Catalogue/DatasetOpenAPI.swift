@@ -45,7 +45,7 @@ struct DatasetOpenAPI: AsyncParsableCommand {
             .catalogueShow, ShowRequest(kind: "dataset", code: code), target: "dataset \(code)")
         var codes: [DatasetID: String] = [:]
         var fields: [FieldDefinition] = []
-        for (place, member) in (object["fields"]?.array ?? []).enumerated() {
+        for (index, member) in (object["fields"]?.array ?? []).enumerated() {
             let list = member["codeList"]?.string.map { list in
                 let id = codes.first { $0.value == list }?.key ?? DatasetID(UInt32(codes.count + 1))
                 codes[id] = list
@@ -53,7 +53,7 @@ struct DatasetOpenAPI: AsyncParsableCommand {
             }
             fields.append(
                 FieldDefinition(
-                    id: FieldID(UInt16(place + 1)), name: member["name"]?.string ?? "",
+                    id: FieldID(UInt16(index + 1)), name: member["name"]?.string ?? "",
                     title: member["title"]?.string ?? "",
                     kind: ValueKind(name: member["kind"]?.string ?? "") ?? .string,
                     scale: UInt8(clamping: member["scale"]?.int ?? 0), required: member["required"]?.bool ?? false,

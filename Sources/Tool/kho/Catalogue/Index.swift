@@ -12,7 +12,7 @@ struct IndexCommand: ParsableCommand {
         discussion: "Indexes are listed in a dataset's file, under indexes, and are added or dropped by kho apply.",
         subcommands: [List.self, Explain.self, Advise.self, Duplicates.self])
 
-    /// Says a node's refusal with the way on.
+    /// A node's refusal with its remedy.
     static func told(_ refusal: WireError) -> CommandError? {
         if refusal.code == .unsupported { return .olderNodes("use indexes") }
         guard refusal.code == .notFound else { return nil }
@@ -23,9 +23,9 @@ struct IndexCommand: ParsableCommand {
 
     /// What each query node answers. One that does not is left out with a warning, since its requests are missing.
     private static func askQueryNodes<Request, Row>(
-        _ call: AdminCall<Request, [Row]>, _ request: Request, _ look: ClusterStatus, _ administration: Administration
+        _ call: AdminCall<Request, [Row]>, _ request: Request, _ status: ClusterStatus, _ administration: Administration
     ) async -> [Row] {
-        let nodes = look.nodes.filter { $0.servesClients && $0.endpoint != nil }
+        let nodes = status.nodes.filter { $0.servesClients && $0.endpoint != nil }
         var rows: [Row] = []
         for (node, answer) in zip(nodes, await administration.askAll(nodes.compactMap(\.endpoint), call, request)) {
             switch answer {
@@ -52,11 +52,11 @@ struct IndexCommand: ParsableCommand {
         func run() async throws {
             let (administration, request) = (try cluster.administration(), IndexListRequest(dataset: dataset))
             let indexes = try await administration.call(.indexList, request, told: IndexCommand.told)
-            let look = try await ClusterStatus.take(administration, isBrief: true)
-            let served = await IndexCommand.askQueryNodes(.indexList, request, look, administration)
+            let status = try await ClusterStatus.take(administration, isBrief: true)
+            let served = await IndexCommand.askQueryNodes(.indexList, request, status, administration)
             output.print(Self.report(indexes, served: served))
             for finding in indexes.flatMap(\.findings) { StandardStreams.warn(.relayed(finding)) }
-            guard indexes.contains(where: { $0.state == .building }), let leader = look.leader,
+            guard indexes.contains(where: { $0.state == .building }), let leader = status.leader,
                 leader.answer?.alarms.contains("LOW_SPACE") == true
             else { return }
             StandardStreams.warn("building waits: the leader \(leader.name) is low on space (kho help KHO-5006)")
@@ -102,29 +102,29 @@ struct IndexCommand: ParsableCommand {
             let administration = try cluster.administration()
             // A refusal must not look as if there were nothing to advise.
             _ = try await administration.call(.indexAdvise, NoBody(), told: IndexCommand.told)
-            let look = try await ClusterStatus.take(administration, isBrief: true)
-            let questions = await IndexCommand.askQueryNodes(.indexAdvise, NoBody(), look, administration)
-            output.print(Self.report(questions, rowsMax: output.output == .table ? Self.tableRows : .max))
+            let status = try await ClusterStatus.take(administration, isBrief: true)
+            let queries = await IndexCommand.askQueryNodes(.indexAdvise, NoBody(), status, administration)
+            output.print(Self.report(queries, rowsMax: output.output == .table ? Self.tableRows : .max))
         }
 
         private static let tableRows = 20
 
-        /// Adds up what several nodes say of one question.
-        static func report(_ questions: [CostlyQuestion], rowsMax: Int = .max) -> Report {
+        /// Adds up what several nodes say of one query.
+        static func report(_ queries: [CostlyQuestion], rowsMax: Int = .max) -> Report {
             var sums: [CostlyQuestion] = []
-            for one in questions {
-                let place = sums.firstIndex {
+            for one in queries {
+                let index = sums.firstIndex {
                     ($0.dataset, $0.question) == (one.dataset, one.question) && $0.needs == one.needs
                 }
-                guard let place else {
+                guard let index else {
                     sums.append(one)
                     continue
                 }
-                sums[place].requests += one.requests
-                sums[place].microseconds += one.microseconds
+                sums[index].requests += one.requests
+                sums[index].microseconds += one.microseconds
             }
             let rows = sums.sorted { $0.microseconds > $1.microseconds }.prefix(rowsMax).map { sum -> Document in
-                // A node that began to keep a question in mid-scan has not counted that request.
+                // A node that began to keep a query in mid-scan has not counted that request.
                 let requests = max(1, sum.requests)
                 return [
                     "dataset": .string(sum.dataset), "question": .string(sum.question), "requests": .int(requests),

@@ -38,7 +38,7 @@ extension IndexCommand {
             }
             let groups = search.groups()
             output.print(Self.report(groups, dataset: dataset.code))
-            // Only a caller that sees everything is told the figures.
+            // Only a caller that sees everything is told the dataset's statistics.
             if dataset.summary != nil, dataset.summary?.figures == nil {
                 StandardStreams.warn("only what you may see was compared: the dataset's owner may find more duplicates")
             }

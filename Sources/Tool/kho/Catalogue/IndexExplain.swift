@@ -36,10 +36,10 @@ extension IndexCommand {
         }
 
         func run() async throws {
-            var question = IndexQuestion()
-            (question.principal, question.dataset) = (principal, dataset)
-            (question.filter, question.order, question.group) = (filter, order, by)
-            let reply = try await cluster.administration().reply(.indexExplain, question, told: IndexCommand.told)
+            var query = IndexQuestion()
+            (query.principal, query.dataset) = (principal, dataset)
+            (query.filter, query.order, query.group) = (filter, order, by)
+            let reply = try await cluster.administration().reply(.indexExplain, query, told: IndexCommand.told)
             let answer = reply.answer
             output.print(Self.report(reply.document, principal: principal))
             if let refusal = Self.refusal(answer, principal: principal) { throw refusal }
@@ -48,7 +48,7 @@ extension IndexCommand {
             if let advice = Self.advice(answer) { StandardStreams.note(advice) }
         }
 
-        /// Why the question would be refused, with the way on; nil if it would be answered.
+        /// Why the query would be refused, with the remedy; nil if it would be answered.
         static func refusal(_ answer: IndexExplanation, principal: String) -> CommandError? {
             guard let reason = answer.refusal else { return nil }
             var error = CommandError.checkFailed("this question would be refused", details: [.relayed(reason)])
@@ -58,7 +58,7 @@ extension IndexCommand {
                     ? "kho dataset show \(answer.dataset)"
                     : "kho access explain --as \(principal) --dataset \(answer.dataset)"
             } else if answer.indexes.contains(where: { $0.ranges != nil }) {
-                // It would serve, but is not in use.
+                // The index would serve, but is not in use.
                 error.remedy = "kho index list \(answer.dataset)"
             } else if let advice = advice(answer) {
                 error.remedy = advice

@@ -15,7 +15,7 @@ struct DeleteObject<Noun: CatalogueNoun>: AsyncParsableCommand {
                 """)
     }
 
-    /// What must be gone before.
+    /// What must be deleted before this kind of object can be.
     private static var condition: String {
         switch Noun.kind {
         case .agency: "An agency can be deleted when it has no datasets and no principals."

@@ -12,7 +12,7 @@ struct VerbRequest {
 
     init(_ verb: StewardVerb) { self.verb = verb }
 
-    /// The same with this member, if it has a value.
+    /// The request with this member, if it has a value.
     func with(_ member: StewardVerb.Member, _ value: Document?) -> VerbRequest {
         invariant(verb.allowedMembers(forAdministrator: true).contains(member), "\(verb) has no member \(member)")
         var request = self
@@ -20,12 +20,12 @@ struct VerbRequest {
         return request
     }
 
-    /// The same with this text in normalisation form C: some keyboards write accents apart from their letters.
+    /// The request with this text in normalisation form C: some keyboards write accents apart from their letters.
     func with(_ member: StewardVerb.Member, text: String?) -> VerbRequest {
         with(member, text.map { .string(TextRules.isNFC($0) ? $0 : TextRules.normalised($0)) })
     }
 
-    /// The same with the day or moment of the option that has the member's name.
+    /// The request with the day or moment of the option that has the member's name.
     func with(_ member: StewardVerb.Member, moment text: String?) throws(CommandError) -> VerbRequest {
         with(member, text: try TimeOption.catalogueText(text, of: "--" + member.rawValue))
     }

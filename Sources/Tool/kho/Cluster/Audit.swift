@@ -57,7 +57,7 @@ struct AuditCommand: AsyncParsableCommand {
 }
 
 extension AuditAct {
-    /// `agency/system`.
+    /// The caller, as `agency/system`.
     var actor: String { String(Substring(principal.utf8.drop { $0 != UInt8(ascii: "/") }.dropFirst())) }
 
     /// Whether the node could not serve the request, so that `kho` asked again or elsewhere.
@@ -82,7 +82,7 @@ extension AuditAct {
 }
 
 extension AuditTrail {
-    /// `kho audit`.
+    /// The answer of `kho audit`.
     var report: Report {
         let rows = acts.map { act -> Document in
             var changes = (act.changes ?? []) + (act.level.map { ["level \($0)"] } ?? [])

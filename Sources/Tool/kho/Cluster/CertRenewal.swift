@@ -17,7 +17,7 @@ extension CertCommand {
                 Before a certificate changes its authority, the nodes of the context are asked whether they trust it.
                 """)
 
-        /// Days before its end from which a certificate is renewed without being named.
+        /// Days before its expiry from which a certificate is renewed without being named.
         private static let dueDays: Int64 = 60
 
         @Argument(help: "Certificates to renew, by their file names without extension.")

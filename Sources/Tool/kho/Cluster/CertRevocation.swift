@@ -36,21 +36,21 @@ extension CertCommand {
                 throw CommandError.certificate("\(olderThan) is not the certificate of a node or client")
             }
             let administration = try cluster.administration()
-            let look = try await ClusterStatus.take(administration)
-            try expectTrusted(info, chain: text, look)
-            guard look.mayBeValid(from: info.notBefore, until: info.notAfter) else {
+            let status = try await ClusterStatus.take(administration)
+            try expectTrusted(info, chain: text, status)
+            guard status.mayBeValid(from: info.notBefore, until: info.notAfter) else {
                 throw CommandError.certificate(
                     "\(olderThan) is not valid by the nodes' clocks, so its holder would be locked out",
                     remedy: "check this machine's clock, then issue another successor with kho cert renew")
             }
             let inForce = await Self.cutOff(of: name, administration) ?? .min, isRevoked = info.notBefore < inForce
-            let age = (look.clusterTime - info.notBefore) / 86_400_000
+            let age = (status.clusterTime - info.notBefore) / 86_400_000
             guard yes || isRevoked || age < Self.usualDays else {
                 throw CommandError.usage(
                     "\(olderThan) was issued \(age) days ago: is it the lost one? It would stay valid",
                     remedy: "kho cert renew, then repeat the command; --yes if this is the successor")
             }
-            if name.role == "node", !isRevoked { try expectInUse(info, by: name.system, look) }
+            if name.role == "node", !isRevoked { try expectInUse(info, by: name.system, status) }
             let time = TimestampText.write(max(info.notBefore, inForce))
             let change = ApplyRequest(
                 kind: "revocation", object: ["code": .string(name.description), "before": .string(time)])
@@ -84,13 +84,13 @@ extension CertCommand {
         /// Days after which a certificate is more likely the lost one than its successor.
         private static let usualDays: Int64 = 30
 
-        /// A query node that is behind still forwards writes of who was connected before.
+        /// A query node that is behind still forwards the writes of a client that was connected before.
         private func waitForAll(_ index: Int64, _ administration: Administration) async {
             let end = administration.end()
             var behind = ["query nodes"]
             repeat {
-                if let look = try? await ClusterStatus.take(administration) {
-                    behind = look.nodes.filter {
+                if let status = try? await ClusterStatus.take(administration) {
+                    behind = status.nodes.filter {
                         $0.servesClients && $0.replica.map { $0.policyIndex >= index } != true
                     }.map(\.name)
                     if behind.isEmpty { return }
@@ -107,14 +107,15 @@ extension CertCommand {
         }
 
         /// A successor that the nodes refuse would leave its holder without a certificate.
-        private func expectTrusted(_ info: CertificateInfo, chain: String, _ look: ClusterStatus) throws(CommandError) {
+        private func expectTrusted(_ info: CertificateInfo, chain: String, _ status: ClusterStatus) throws(CommandError)
+        {
             let path = try cluster.settings().ca?.value ?? ""
             guard let authority = info.authority(among: try Self.text(of: path), chain: chain) else {
                 throw .certificate(
                     "\(olderThan) was not issued by an authority in \(path), so its holder would be locked out",
                     remedy: "--context of the cluster that the certificate is for, or --ca with the current ca.crt")
             }
-            let names = look.distrusting(authority.listed).map(\.name).joined(separator: ", ")
+            let names = status.distrusting(authority.listed).map(\.name).joined(separator: ", ")
             guard names.isEmpty else {
                 throw .certificate(
                     "the authority of \(olderThan) is not trusted on \(names), so its holder would be locked out",
@@ -123,8 +124,9 @@ extension CertCommand {
         }
 
         /// A node that still uses an older certificate would be cut off by its own cluster.
-        private func expectInUse(_ info: CertificateInfo, by name: String, _ look: ClusterStatus) throws(CommandError) {
-            guard let node = look.nodes.first(where: { $0.name.utf8.elementsEqual(name.utf8) }) else { return }
+        private func expectInUse(_ info: CertificateInfo, by name: String, _ status: ClusterStatus) throws(CommandError)
+        {
+            guard let node = status.nodes.first(where: { $0.name.utf8.elementsEqual(name.utf8) }) else { return }
             guard let begin = node.identity?.certificateStart else {
                 if yes { return }
                 throw .usage(

@@ -21,25 +21,26 @@ extension CertCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            let look = try await ClusterStatus.take(administration).warningOfOtherClusters().withHolders(administration)
-            async let principals = Self.list("principal", look, administration)
-            async let issuers = Self.list("issuer", look, administration)
+            let status = try await ClusterStatus.take(administration).warningOfOtherClusters().withHolders(
+                administration)
+            async let principals = Self.list("principal", status, administration)
+            async let issuers = Self.list("issuer", status, administration)
             let catalogue = await (principals: principals, issuers: issuers)
-            output.print(look.expiryReport(principals: catalogue.principals ?? [], issuers: catalogue.issuers ?? []))
-            for node in look.nodes {
-                guard node.answer == nil || look.holders.clients.unasked.contains(node.name) else { continue }
+            output.print(status.expiryReport(principals: catalogue.principals ?? [], issuers: catalogue.issuers ?? []))
+            for node in status.nodes {
+                guard node.answer == nil || status.holders.clients.unasked.contains(node.name) else { continue }
                 StandardStreams.warn("\(node.name) does not answer, so the clients that only it has seen have no date")
             }
             if catalogue.issuers == nil { StandardStreams.warn("no leader answers, so issuers' keys are not listed") }
-            let check = look.certificates()
+            let check = status.certificates()
             if check.warns || !check.holds { StandardStreams.warn(.relayed(check.finding)) }
         }
 
-        /// Nil without a leader.
+        /// The catalogue's objects of one kind; nil without a leader.
         private static func list(
-            _ kind: String, _ look: ClusterStatus, _ administration: Administration
+            _ kind: String, _ status: ClusterStatus, _ administration: Administration
         ) async -> [Document]? {
-            guard let leader = look.leader?.endpoint else { return nil }
+            guard let leader = status.leader?.endpoint else { return nil }
             return try? await administration.ask(leader, .catalogueList, ListRequest(kind: kind)).get()
         }
     }

@@ -28,14 +28,14 @@ struct ClusterCommand: ParsableCommand {
             let administration = try cluster.administration()
             var before: ClusterStatus?
             while true {
-                let look = try await ClusterStatus.take(administration)
+                let status = try await ClusterStatus.take(administration)
                 // The columns stay the same from the first table on.
-                let report = look.statusReport(since: before ?? (watch ? look : nil))
-                before = look
+                let report = status.statusReport(since: before ?? (watch ? status : nil))
+                before = status
                 // Homes the cursor and clears what is below, so that a terminal shows one table that changes.
                 if watch, Terminal.current().outputIsTerminal { StandardStreams.write("\u{1B}[H\u{1B}[2J") }
                 output.print(report)
-                if output.output != .table { try ContextWatch.admit(look.sightings, isChange: false) }
+                if output.output != .table { try ContextWatch.admit(status.sightings, isChange: false) }
                 guard watch else { return }
                 try await Task.sleep(for: .seconds(2))
                 CommandClock.restart()
@@ -53,13 +53,13 @@ struct ClusterCommand: ParsableCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            let look = try await ClusterStatus.take(administration).withHolders(administration)
-            output.print(look.healthReport)
-            let failed = look.checks.filter { !$0.holds }
+            let status = try await ClusterStatus.take(administration).withHolders(administration)
+            output.print(status.healthReport)
+            let failed = status.checks.filter { !$0.holds }
             guard failed.isEmpty else {
                 throw CommandError.checkFailed(
                     "the cluster is not healthy", details: failed.map { "\(Message.word($0.name)): \(Message.word($0.finding))" },
-                    remedy: look.sightings.objection?.remedy ?? "kho cluster status")
+                    remedy: status.sightings.objection?.remedy ?? "kho cluster status")
             }
         }
     }

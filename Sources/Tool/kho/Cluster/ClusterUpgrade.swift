@@ -31,26 +31,26 @@ extension ClusterCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            var look = try await ClusterStatus.take(administration)
-            try look.checkOneCluster()
-            let level = look.level
-            guard let next = try look.nextLevel(without: without) else {
+            var status = try await ClusterStatus.take(administration)
+            try status.checkOneCluster()
+            let level = status.level
+            guard let next = try status.nextLevel(without: without) else {
                 StandardStreams.note("the nodes know no level above \(level), which the cluster has")
                 return output.print(Self.report(["from": .int(level), "level": .int(level)]))
             }
-            if (try? look.checkAllAreHeard(without: without)) == nil {
-                look = try await administration.look { look throws(Obstacle) in
-                    try look.checkAllAreHeard(without: without)
+            if (try? status.checkAllAreHeard(without: without)) == nil {
+                status = try await administration.status { status throws(Obstacle) in
+                    try status.checkAllAreHeard(without: without)
                 }
             }
-            if try look.beginsDisclosures(at: next) {
+            if try status.beginsDisclosures(at: next) {
                 StandardStreams.note(
                     "level \(next) begins the disclosure log: a node that cannot write it shows no personal data")
             }
-            if !yes { try Self.confirm(look.clusterName, from: level, to: next) }
+            if !yes { try Self.confirm(status.clusterName, from: level, to: next) }
             let request = UpgradeRequest(level: next, without: without.isEmpty ? nil : without)
             // Only the leader knows why not. Others would say no more than that they do not lead.
-            let leading = look.leader?.endpoint.map { administration.only($0) } ?? administration
+            let leading = status.leader?.endpoint.map { administration.only($0) } ?? administration
             output.print(Self.report(try await leading.reply(.clusterUpgrade, request, told: Self.told).document))
         }
 

@@ -27,29 +27,29 @@ extension ClusterCommand {
         func run() async throws {
             let administration = try cluster.administration()
             let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
-            let look = try await everyNode(administration, until: end)
-            try look.checkLevelIsKnown(by: look.nodes)
-            let addresses = look.nodes.compactMap(\.endpoint)
-            var result = VerifyReport(comparison: try await compared(look.nodes.map(\.name), addresses, administration, until: end))
-            if !quick { result.rescans = await rescanned(look.nodes.map(\.name), addresses, administration) }
+            let status = try await everyNode(administration, until: end)
+            try status.checkLevelIsKnown(by: status.nodes)
+            let addresses = status.nodes.compactMap(\.endpoint)
+            var result = VerifyReport(comparison: try await compared(status.nodes.map(\.name), addresses, administration, until: end))
+            if !quick { result.rescans = await rescanned(status.nodes.map(\.name), addresses, administration) }
             output.print(result.report)
             guard result.findings.isEmpty else { throw CommandError.checkFailed(.relayed(result.verdict), details: result.findings.map(Message.relayed), remedy: .relayed(result.remedy)) }
         }
 
         /// A look at a cluster of which every member answers; a node that is starting gets its time.
         private func everyNode(_ administration: Administration, until end: MonotonicTime) async throws -> ClusterStatus {
-            var look = try await ClusterStatus.take(administration).warningOfOtherClusters()
-            while look.nodes.contains(where: { $0.answer == nil }), MonotonicTime.now() < end {
+            var status = try await ClusterStatus.take(administration).warningOfOtherClusters()
+            while status.nodes.contains(where: { $0.answer == nil }), MonotonicTime.now() < end {
                 try await Task.sleep(for: .milliseconds(200))
-                look = try await ClusterStatus.take(administration)
+                status = try await ClusterStatus.take(administration)
             }
-            let silent = look.nodes.filter { $0.answer == nil }
+            let silent = status.nodes.filter { $0.answer == nil }
             guard silent.isEmpty else {
                 throw CommandError.checkFailed(
                     "not every node answers", details: silent.map { "\($0.name)  \($0.member.admin)  \(Message.relayed($0.trouble ?? ""))" },
                     remedy: "kho cluster status")
             }
-            return look
+            return status
         }
 
         /// Milliseconds after which a mark will do: that nodes agreed then says nothing of what came since, so an index at which they are now is better.

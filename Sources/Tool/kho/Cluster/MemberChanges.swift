@@ -21,8 +21,8 @@ extension MemberCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            let look = try await administration.look { look throws(Obstacle) in try look.checkPromotion(of: name) }
-            if let warning = look.warning(ofPromoting: try look.member(name)) { StandardStreams.warn(warning) }
+            let status = try await administration.status { status throws(Obstacle) in try status.checkPromotion(of: name) }
+            if let warning = status.warning(ofPromoting: try status.member(name)) { StandardStreams.warn(warning) }
             output.print(try await MemberChange.carryOut(.memberPromote, MemberRequest(name: name), of: name, administration))
         }
     }
@@ -44,14 +44,14 @@ extension MemberCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            let look = try await administration.look(isConfirmed: yes) { look throws(Obstacle) in
-                try look.checkRemoval(of: name)
+            let status = try await administration.status(isConfirmed: yes) { status throws(Obstacle) in
+                try status.checkRemoval(of: name)
                 guard let context = administration.watch?.memory?.context else { return }
-                try look.checkContext(context, administration.endpoints, without: name)
+                try status.checkContext(context, administration.endpoints, without: name)
             }
-            if let warning = look.warning(ofRemoving: try look.member(name)) { StandardStreams.warn(warning) }
-            guard yes else { throw MemberChange.unconfirmed("\(name) would be removed from", "kho member remove \(name) --yes", look) }
-            output.print(try await MemberChange.takeOut(name, .memberRemove, MemberRequest(name: name), look, administration))
+            if let warning = status.warning(ofRemoving: try status.member(name)) { StandardStreams.warn(warning) }
+            guard yes else { throw MemberChange.unconfirmed("\(name) would be removed from", "kho member remove \(name) --yes", status) }
+            output.print(try await MemberChange.takeOut(name, .memberRemove, MemberRequest(name: name), status, administration))
         }
     }
 
@@ -74,15 +74,15 @@ extension MemberCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            let look = try await administration.look(isConfirmed: yes) { look throws(Obstacle) in
-                try look.checkReplacement(of: name, by: by)
+            let status = try await administration.status(isConfirmed: yes) { status throws(Obstacle) in
+                try status.checkReplacement(of: name, by: by)
                 guard let context = administration.watch?.memory?.context else { return }
-                try look.checkContext(context, administration.endpoints, without: name, successor: by)
+                try status.checkContext(context, administration.endpoints, without: name, successor: by)
             }
             guard yes else {
-                throw MemberChange.unconfirmed("\(name) would be replaced by \(by) in", "kho member replace \(name) --by \(by) --yes", look)
+                throw MemberChange.unconfirmed("\(name) would be replaced by \(by) in", "kho member replace \(name) --by \(by) --yes", status)
             }
-            output.print(try await MemberChange.takeOut(name, .memberReplace, ReplaceMemberRequest(name: name, by: by), look, administration))
+            output.print(try await MemberChange.takeOut(name, .memberReplace, ReplaceMemberRequest(name: name, by: by), status, administration))
         }
     }
 
@@ -98,7 +98,7 @@ extension MemberCommand {
 
         func run() async throws {
             let administration = try cluster.administration()
-            _ = try await administration.look { look throws(Obstacle) in try look.checkTransfer(to: name) }
+            _ = try await administration.status { status throws(Obstacle) in try status.checkTransfer(to: name) }
             let reply = try await administration.reply(.memberTransfer, TransferRequest(name: name), target: name.map(Message.verbatim))
             output.print(Report(schema: "kho.member.transfer/1", body: reply.document))
         }
@@ -124,16 +124,16 @@ enum MemberChange {
     /// Carries out a change by which a member leaves. A leader hands over first, since an act is only in the audit
     /// file of the node that answers it.
     static func takeOut<Request>(
-        _ member: String, _ call: AdminCall<Request, MembersAnswer>, _ request: Request, _ look: ClusterStatus,
+        _ member: String, _ call: AdminCall<Request, MembersAnswer>, _ request: Request, _ status: ClusterStatus,
         _ administration: Administration
     ) async throws(CommandError) -> Report {
         // Only a member can give the cluster its marks.
         var lacksMarks = false
-        if ClusterStatus.logsDisclosures(at: look.level) {
-            let node = try look.member(member)
-            lacksMarks = await !ClusterLogs.mark(node, administration, within: administration.lookLimit) && node.servesClients
+        if ClusterStatus.logsDisclosures(at: status.level) {
+            let node = try status.member(member)
+            lacksMarks = await !ClusterLogs.mark(node, administration, within: administration.surveyLimit) && node.servesClients
         }
-        if look.canHandOver(member) {
+        if status.canHandOver(member) {
             // If this fails, the leader can still take itself out.
             _ = try? await administration.call(.memberTransfer, TransferRequest(name: nil))
             // Finds the new leader, which the settings need not name.
@@ -151,7 +151,7 @@ enum MemberChange {
     }
 
     /// The error of a change that was not confirmed, with how the cluster is.
-    static func unconfirmed(_ what: Message, _ command: Message, _ look: ClusterStatus) -> CommandError {
-        .usage("\(what) a cluster of \(Message.relayed(ClusterStatus.counted(look.voters.count, "voter"))); \(Message.relayed(look.answering))", remedy: command)
+    static func unconfirmed(_ what: Message, _ command: Message, _ status: ClusterStatus) -> CommandError {
+        .usage("\(what) a cluster of \(Message.relayed(ClusterStatus.counted(status.voters.count, "voter"))); \(Message.relayed(status.answering))", remedy: command)
     }
 }

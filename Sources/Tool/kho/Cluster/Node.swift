@@ -96,14 +96,14 @@ struct NodeCommand: ParsableCommand {
             let name = status.identity.name
             guard status.isSound else {
                 // It has no state to lose, and may not know the members.
-                guard let look = try? await ClusterStatus.take(try cluster.administration()) else { return }
-                guard [nil, look.clusterID].contains(status.identity.place?.clusterID) else { return }
-                if let refusal = look.refusal(ofDirectoryOf: try look.member(name)) { throw refusal }
+                guard let clusterStatus = try? await ClusterStatus.take(try cluster.administration()) else { return }
+                guard [nil, clusterStatus.clusterID].contains(status.identity.place?.clusterID) else { return }
+                if let refusal = clusterStatus.refusal(ofDirectoryOf: try clusterStatus.member(name)) { throw refusal }
                 return
             }
-            let look = try await cluster.access.status(at: target)
-            try look.checkOneCluster()
-            try look.checkRebuild(of: name)
+            let clusterStatus = try await cluster.access.status(at: target)
+            try clusterStatus.checkOneCluster()
+            try clusterStatus.checkRebuild(of: name)
         }
     }
 }

@@ -1,10 +1,10 @@
 import Console
 import Localization
 
-/// `kho help KHO-2003` and `kho help errors`. All other words behind `kho help` name commands, which the argument
+/// `kho help KHO-2003` and `kho help errors`. All other words after `kho help` name commands, which the argument
 /// parser explains.
 enum ErrorHelp {
-    /// Nil if these words do not ask for errors.
+    /// The page that these words ask for; nil if they do not ask for errors.
     static func page(
         for words: [String], in localization: Localization = .current, columns: Int = Terminal.current().columns
     ) throws(CommandError) -> String? {

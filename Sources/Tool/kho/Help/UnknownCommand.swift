@@ -5,7 +5,8 @@ import Localization
 
 /// The error of a command line that names no command, with the commands that do what was probably meant.
 enum UnknownCommand {
-    /// What people type, and what does it. A word that is a command elsewhere (`kho health`) needs no entry, and neither has one with a typing error.
+    /// What people type, and what does it. A word that is a command elsewhere (`kho health`) needs no entry, and
+    /// neither has one with a typing error.
     static let known: [String: String] = [
         "add": "kho put DATASET KEY FIELD=VALUE",
         "agencies": "kho agency list",
@@ -56,9 +57,9 @@ enum UnknownCommand {
     ]
 
     /// A word that is a command in more places than this says too little.
-    private static let placesMax = 3
+    private static let pathsMax = 3
 
-    /// Nil if every word that must name a command does.
+    /// The error for the first unknown command; nil if every word that must name a command does.
     static func error(in words: [String]) -> CommandError? {
         var path: [String] = []
         var commands = Kho.all
@@ -84,7 +85,7 @@ enum UnknownCommand {
         return nil
     }
 
-    /// The error of an option before the command that it is of.
+    /// The error of an option before the command that it belongs to.
     private static func misplaced(_ option: String, _ words: [String]) -> CommandError? {
         guard option.hasPrefix("-"), let command = words.first(where: { word in Kho.all.contains { $0.name == word } })
         else { return nil }
@@ -93,16 +94,16 @@ enum UnknownCommand {
 
     private static func remedy(_ word: String, _ path: [String], _ neighbours: [String]) -> String? {
         if let command = known[(path + [word]).joined(separator: " ")] { return command }
-        let places = places(of: word, in: Kho.all, below: "kho")
-        if (1...placesMax).contains(places.count) { return places.joined(separator: " or ") }
+        let paths = paths(of: word, in: Kho.all, below: "kho")
+        if (1...pathsMax).contains(paths.count) { return paths.joined(separator: " or ") }
         return NearestName.of(word, among: neighbours).map { (["kho"] + path + [$0]).joined(separator: " ") }
     }
 
     /// Every command of this name, with the names above it.
-    private static func places(of name: String, in commands: [Kho.Named], below path: String) -> [String] {
+    private static func paths(of name: String, in commands: [Kho.Named], below path: String) -> [String] {
         commands.flatMap { command in
             (command.name == name ? ["\(path) \(name)"] : [])
-                + places(of: name, in: subcommands(of: command.command), below: "\(path) \(command.name)")
+                + paths(of: name, in: subcommands(of: command.command), below: "\(path) \(command.name)")
         }
     }
 

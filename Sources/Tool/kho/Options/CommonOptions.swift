@@ -1,11 +1,11 @@
-/// Options that nearly every command takes, each with a value. The parser finds them behind the sub-command only.
+/// Options that nearly every command takes, each with a value. The parser finds them after the sub-command only.
 enum CommonOptions {
     private static let names = [
         "--context", "--endpoints", "--admin-endpoints", "--cert", "--key", "--ca", "--timeout", "--output", "-o",
     ]
 
-    /// The same command line with these options at its end where they stood before a sub-command: `--context a cluster status` becomes
-    /// `cluster status --context a`.
+    /// The same command line with these options at its end where they stood before a sub-command: `--context a cluster
+    /// status` becomes `cluster status --context a`.
     static func moved(_ words: [String]) -> [String] {
         let path = words.prefix { !$0.hasPrefix("-") }
         // Two words name a command of any depth.

@@ -3,8 +3,8 @@ import Imports
 import Inference
 import Tabular
 
-/// What somebody says of a file that is read. Each is asked for by name where the file leaves it open, so `--help-hidden`
-/// alone shows them, except for `--key-from`.
+/// The options that say how a file is read. An error names the one that a file needs, so only `--help-hidden` lists
+/// them, except for `--key-from`.
 struct ReadingArguments: ParsableArguments {
     @Option(
         help: ArgumentHelp(

@@ -22,7 +22,7 @@ struct RepeatedArguments {
         return kept.joined(separator: " ")
     }
 
-    /// Those of an export, without the file and its format.
+    /// The arguments of an export, without the file and its format.
     var ofAnyFormat: String {
         without(options: ["-f", "--file", "-o", "--output", "--format", "--separator"], flags: ["--bom", "--resume"])
     }

@@ -37,7 +37,7 @@ struct ReportOptions: ParsableArguments {
     }
 }
 
-/// The place of one report. An earlier file stays as it is unless `write` succeeds.
+/// The destination of one report. An earlier file stays as it is unless `write` succeeds.
 struct ReportOutput {
     fileprivate let file: OutputFile?
     fileprivate let options: OutputOptions

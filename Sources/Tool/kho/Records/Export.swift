@@ -75,10 +75,10 @@ struct ExportCommand: AsyncParsableCommand {
         let chosen = try dataset.fields(named: fields).filter { fields != nil || !dataset.writeOnly.contains($0.id) }
         let total = format == .xlsx ? try await countForWorkbook(client, dataset, filter) : nil
         var writer = RecordWriter(recordFormat(format, dataset), RecordColumns(keyName: dataset.keyName, fields: chosen))
-        let question = ExportFile.Question(
+        let query = ExportFile.Query(
             dataset: dataset.code, format: format.rawValue + (separator == .comma ? "" : separator.rawValue) + (bom ? "+bom" : ""),
             filter: filter, fields: chosen.map(\.name).joined(separator: ","))
-        var output = try ExportFile.open(file, format == .xlsx ? nil : question, resuming: resume)
+        var output = try ExportFile.open(file, format == .xlsx ? nil : query, resuming: resume)
         let last = output.lastKey
         let selection = Selection(from: last ?? [], filter: filter)
         let old = output.records

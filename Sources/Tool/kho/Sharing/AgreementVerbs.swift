@@ -127,7 +127,7 @@ extension AgreementCommand {
         }
     }
 
-    /// The same for the verbs that an administrator has at every level, and on nodes of every release.
+    /// The arguments of the verbs that an administrator has at every level, and on nodes of every release.
     struct State: ParsableArguments {
         @OptionGroup var why: ReasonOption
         @Flag(help: "For administrators: show what would change; change nothing.") var dryRun = false

@@ -228,8 +228,8 @@ struct DisclosureCommand: ParsableCommand {
                 StandardStreams.warn("the copy has no file of the log \(Hex.encode(log)) of \(node)")
             }
             let keptFrom = LocalDay(rawValue: Int32(clamping: page.keptFrom))
-            return .of(copy, keptFrom: keptFrom, isCopy: true) { log, place in
-                Array(byLog[log, default: []].drop { $0.mark.position <= place })
+            return .of(copy, keptFrom: keptFrom, isCopy: true) { log, position in
+                Array(byLog[log, default: []].drop { $0.mark.position <= position })
             }
         }
 
@@ -294,12 +294,12 @@ struct DisclosureCommand: ParsableCommand {
 
 extension LogWalk {
     /// Walks to the end in this process.
-    func run(at place: String, _ take: ([Document]) -> Void) -> [LogGap] {
+    func run(at node: String, _ take: ([Document]) -> Void) -> [LogGap] {
         var gaps: [LogGap] = []
         while true {
             let step = step()
             take(step.rows)
-            gaps += step.gaps.map { LogGap(node: place, reason: $0) }
+            gaps += step.gaps.map { LogGap(node: node, reason: $0) }
             if step.isLast { return gaps }
         }
     }

@@ -103,14 +103,15 @@ extension ReportCommand {
                 warnings = try await ClusterLogs(administration).prepareStatistics(of: period.start..<period.end)
             }
             let request = MonthRequest(month: month, agency: selection.agency)
-            let figures = try await port.call(.sharing, request.document, as: SharingStatistics.self)
-            let body = (figures.document.members ?? []) + [.init("warnings", warnings.map(\.description).document)]
+            let statistics = try await port.call(.sharing, request.document, as: SharingStatistics.self)
+            let body = (statistics.document.members ?? []) + [.init("warnings", warnings.map(\.description).document)]
             let members = [
                 "agency", "name", "datasets", "agreements", "requests", "records", "downloads", "proposals", "approved",
                 "refused", "late",
             ]
             try output.write(
-                ReportDocument(figures, in: output.language).lacking(warnings.map { "Reads may be missing: \($0)." }),
+                ReportDocument(statistics, in: output.language).lacking(
+                    warnings.map { "Reads may be missing: \($0)." }),
                 data: ReportCommand.data("sharing", .object(body), rows: "owners", members))
         }
     }

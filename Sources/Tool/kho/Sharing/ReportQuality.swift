@@ -30,10 +30,10 @@ extension ReportCommand {
             }
             if !datasets.isEmpty { output.selections.append("Only the chosen datasets are in this report.") }
             let codes = try await chosen(administration)
-            let look = try await ClusterStatus.take(administration)
+            let status = try await ClusterStatus.take(administration)
             // Each step has the whole time limit.
             let node = administration.limited(to: selection.cluster.timeout.duration).only(
-                try Self.storageNode(of: look))
+                try Self.storageNode(of: status))
             let state = try await node.call(.clusterFigures).now
             let total = state.datasets.filter { codes.contains($0.code) }.reduce(0) { $0 + Int($1.records) }
             var progress = Progress(
@@ -53,7 +53,7 @@ extension ReportCommand {
             try output.write(result.document, data: result.data(as: selection.report.output.output))
         }
 
-        /// The codes, by owner.
+        /// The codes of the datasets to inspect, by owner.
         private func chosen(_ administration: Administration) async throws(CommandError) -> [String] {
             let all = try await administration.call(.catalogueList, ListRequest(kind: "dataset")).map {
                 (owner: $0["owner"]?.string ?? "", code: $0["code"]?.string ?? "")
@@ -70,12 +70,12 @@ extension ReportCommand {
                 .sorted { $0 < $1 }.map(\.code)
         }
 
-        /// Best one that neither leads nor serves clients.
-        private static func storageNode(of look: ClusterStatus) throws(CommandError) -> Endpoint {
+        /// The node that inspects: preferably one that neither leads nor serves clients.
+        private static func storageNode(of status: ClusterStatus) throws(CommandError) -> Endpoint {
             func load(_ node: ClusterStatus.Node) -> Int {
                 (node.servesClients ? 2 : 0) + (node.answer?.isLeader == true ? 1 : 0)
             }
-            let fit = look.nodes.filter { $0.isVoter && $0.replica != nil && $0.answer?.damage == nil }
+            let fit = status.nodes.filter { $0.isVoter && $0.replica != nil && $0.answer?.damage == nil }
             guard let endpoint = fit.min(by: { load($0) < load($1) })?.endpoint else {
                 throw CommandError(
                     ErrorCode.unavailable.rawValue, "no storage node answers", remedy: "kho cluster status",

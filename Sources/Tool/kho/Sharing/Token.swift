@@ -88,7 +88,8 @@ struct TokenCommand: ParsableCommand {
                 as: UTF8.self)
         }
 
-        /// More than any token, so that the node can say of a long one how long it is.
+        /// The most bytes that are read. This exceeds any token, so that the node can report the length of an overlong
+        /// one.
         private static let fileBytes = 1 << 18
 
         static func report(_ reply: AdminClient.Reply<TokenCheckAnswer>) -> Report {
@@ -156,14 +157,14 @@ struct TokenCommand: ParsableCommand {
             if let aud { members.append(.init("aud", .string(aud))) }
             for text in claim {
                 // A name may be a URL with its own `=`; a value rarely has one.
-                guard let place = text.utf8.lastIndex(of: UInt8(ascii: "=")), place > text.startIndex else {
+                guard let index = text.utf8.lastIndex(of: UInt8(ascii: "=")), index > text.startIndex else {
                     throw CommandError.usage("--claim takes NAME=TEXT, not \"\(text)\"")
                 }
-                members.append(.init(String(text[..<place]), .string(String(text[text.index(after: place)...]))))
+                members.append(.init(String(text[..<index]), .string(String(text[text.index(after: index)...]))))
             }
             members += [.init("iat", .int(now)), .init("exp", .int(end))]
-            for (place, member) in members.enumerated()
-            where members[..<place].contains(where: { $0.name.utf8.elementsEqual(member.name.utf8) }) {
+            for (index, member) in members.enumerated()
+            where members[..<index].contains(where: { $0.name.utf8.elementsEqual(member.name.utf8) }) {
                 throw CommandError.usage(
                     "the claim \(member.name) is given twice; --issuer, --aud, --subject and --expires set iss, aud, sub and exp"
                 )
