@@ -117,8 +117,8 @@ package final class DisclosureGate: @unchecked Sendable {
     /// Appends the error that ends a request or the connection. It is held if it depends on a logged record, or follows
     /// held batches of its scan.
     ///
-    /// - Returns: the error that was appended. A `DUPLICATE` without its line becomes `OUTCOME_UNKNOWN`, so that a retry
-    ///   gets the session's answer from a node that can write the line.
+    /// - Returns: the error that was appended. A `DUPLICATE` without its line becomes `OUTCOME_UNKNOWN`, so that a
+    ///   retry gets the session's answer from a node that can write the line.
     @discardableResult
     package func append(_ error: WireError, on stream: UInt32, to outbox: Outbox) -> WireError {
         let lacksLine: Bool = error.number == WireError.duplicate.number && outbox.loggedDuplicate.take() != stream

@@ -27,8 +27,8 @@ import Wire
         let (batches, error) = try await near.batches(of: scan)
         #expect(error == nil)
         #expect(batches.flatMap(\.rows).count == 3)
-        let logged = try world.lines().filter { $0.fields.contains("capital") }.flatMap { $0.keys ?? [] }
-        #expect(logged.count == 3)
+        let logged = try world.lines().filter { $0.fields.contains("capital") }.map(\.keys.count)
+        #expect(logged.reduce(0, +) == 3)
         await world.stop()
     }
 }
