@@ -274,9 +274,9 @@ let testTargets: [Target] = [
     tests(
         "Tests/ProcessTests",
         uses: [
-            "kho", "Demo", "Standalone", "Inquiries", "ClusterAdmin", "Authority", "Console", "DemoData", "Imports",
-            "Inference", "Localization", "Tabular", "AdminClient", "AdminWire", "KhoClient", "Wire", "Transport",
-            "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport", "TestSeed",
+            "kho", "Demo", "Standalone", "Inquiries", "ClusterAdmin", "Authority", "Console", "DemoData", "kho-http",
+            "Imports", "Inference", "Localization", "Tabular", "khod", "AdminClient", "AdminWire", "KhoClient", "Wire",
+            "Transport", "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport", "TestSeed",
         ]),
     tests(
         "Tests/ManualTests",
@@ -323,9 +323,9 @@ let testTargets: [Target] = [
     tests(
         "Tests/HTTP/HTTPGatewayTests",
         uses: [
-            "kho-http", "HTTPGateway", "OpenAPI", "Imports", "Inference", "Reports", "Localization", "AdminWire",
-            "KhoClient", "Wire", "Transport", "Records", "Configuration", "JSON", "Core", "Harness", "TestTLS",
-            "TestSupport", "TestSeed", http1, nio, tls,
+            "kho", "kho-http", "HTTPGateway", "OpenAPI", "Imports", "Inference", "Reports", "Localization", "khod",
+            "AdminWire", "KhoClient", "Wire", "Transport", "Records", "Configuration", "JSON", "Core", "Harness",
+            "TestTLS", "TestSupport", "TestSeed", http1, nio, tls,
         ]),
 
     // Formats.

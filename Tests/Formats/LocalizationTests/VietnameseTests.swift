@@ -109,7 +109,8 @@ import Testing
                 #expect(Array(word.utf8).withUnsafeBytes(VietnameseSyllable.matches), "\(word) in: \(pair.vietnamese)")
             }
             // Typed too: `from` as a member in `kho diff` or a parameter, and a command as `kho audit` names it.
-            let text = pair.vietnamese.replacing(/`[^`]*`|kho( [a-z-]+){1,2}|^[~-] from|(^|bỏ )from|^node backup/, with: "")
+            let text = pair.vietnamese.replacing(
+                /`[^`]*`|kho( [a-z-]+){1,2}|^[~-] from|(^|bỏ )from|^node backup/, with: "")
             for word in text.split(separator: " ") where !word.hasPrefix("--") {
                 let bare = word.trimmingCharacters(in: .punctuationCharacters)
                 #expect(!Self.english.contains(bare), "\(bare) in: \(pair.vietnamese)")

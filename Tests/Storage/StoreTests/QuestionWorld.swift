@@ -167,8 +167,7 @@ final class QuestionWorld {
 
     func question(_ asked: Asked, _ plan: AccessPlan) -> Query? {
         guard plan.actions.contains(asked.action) else { return nil }
-        return try? Query(asked.action, filter: asked.filter, order: asked.order, group: asked.group, through: plan)
-        {
+        return try? Query(asked.action, filter: asked.filter, order: asked.order, group: asked.group, through: plan) {
             _ in true
         }
     }
