@@ -11,7 +11,7 @@ struct FixedLogOfLevel3 {
     private(set) var entries: [LogEntry] = []
     private var time: Int64 = 1_700_000_000_000
     private var lastCatalogueEntry = 0
-    private var lastMarks: [DisclosureMark.Place] = [.zero, .zero]
+    private var lastMarks: [DisclosureMark.Position] = [.zero, .zero]
 
     // Objects are numbered in the order in which the log makes them.
     private static let admin = PrincipalID(2), owner = PrincipalID(4), consumer = PrincipalID(6)
@@ -140,7 +140,7 @@ struct FixedLogOfLevel3 {
     }
 
     private mutating func stewardCommand() {
-        let verb: StewardCommand.Verb = some([
+        let verb: StewardVerb = some([
             .propose, .withdraw, .approve, .approve, .approve, .approve, .refuse, .suspend, .revoke, .pauseAgreement,
             .pauseAgreement, .pauseDataset, .review, .confirm,
         ])
@@ -175,14 +175,14 @@ struct FixedLogOfLevel3 {
 
     private mutating func mark() {
         let log: Int = number(below: lastMarks.count), today = LocalDay(at: time)
-        let last: DisclosureMark.Place = lastMarks[log]
-        let previous: DisclosureMark.Place = some([last, last, last, .zero])
-        let end = DisclosureMark.Place(file: UInt32(1 + entries.count / 1_000), bytes: UInt64(entries.count))
+        let last: DisclosureMark.Position = lastMarks[log]
+        let previous: DisclosureMark.Position = some([last, last, last, .zero])
+        let end = DisclosureMark.Position(file: UInt32(1 + entries.count / 1_000), bytes: UInt64(entries.count))
         if previous == last { lastMarks[log] = end }
         let reader = UsageKey(owner: "a", dataset: "licences", principal: some(["consumer/b/sys", "anonymous"]))
         let counts = ReadCounts(requests: 1, records: UInt64(number(below: 9)), notFound: 3, downloads: 4)
         let mark = DisclosureMark(
-            log: UInt64(log + 1), node: "q\(log)", previous: previous, place: end,
+            log: UInt64(log + 1), node: "q\(log)", previous: previous, position: end,
             hash: [UInt8](repeating: 5, count: 32), usage: [.init(day: today, key: reader, counts: counts)],
             agreements: [.init(day: today, agreement: some(["g1", "g2"]), records: 2)])
         add(.mark(mark))
