@@ -48,7 +48,7 @@ struct Checkout {
 
     func swiftFiles(of target: String) throws -> [SourceFile] { try swiftFiles(below: self.target(target).path) }
 
-    /// The files in the order of their paths. Fails if there is none, so that no rule passes on a folder that has moved.
+    /// The files in the order of their paths. Fails if there is none, so that no rule passes on a moved folder.
     func swiftFiles(below folder: String) throws -> [SourceFile] {
         let files =
             folder.hasPrefix("Sources")

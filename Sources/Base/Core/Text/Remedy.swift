@@ -1,4 +1,4 @@
-/// What a person can do, in one wording where several rooms have to say it.
+/// What a person can do, in one wording where several modules have to say it.
 package enum Remedy {
     /// A node's log, state or identity is damaged or incomplete, so that it cannot start. (A damaged state is mended from another node, if there is one.)
     package static let damagedDirectory = """

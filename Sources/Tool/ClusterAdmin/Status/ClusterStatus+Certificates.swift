@@ -45,14 +45,16 @@ extension ClusterStatus {
         let faults = nodes.compactMap { node in
             node.identity?.certificateFault.map { "\(node.name) does not use its new files: \($0)" }
         }
-        var findings = faults + authorityChange
+        let change = authorityChange, others = expiringHolders
+        var findings = faults
+        if let change { findings.append(change.finding) }
         if !own.isEmpty { findings.append("nodes' certificates end: \(Self.list(own)); kho cert renew") }
         if !authorities.isEmpty {
             findings.append("the authority ends: \(Self.list(authorities)); kho cert ca --next")
         }
-        findings += expiringHolders
+        findings += others
         // The directory in which they are renewed may be on another machine.
-        if findings.contains(where: { $0.hasSuffix("kho cert renew") }) {
+        if change?.isRenewal == true || !own.isEmpty || !others.isEmpty {
             findings.append("copy the new files if they are renewed already")
         }
         guard !findings.isEmpty else {

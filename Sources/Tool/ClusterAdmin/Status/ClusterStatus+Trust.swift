@@ -38,31 +38,29 @@ extension ClusterStatus {
         (holders.caller?.trusted ?? []).filter { $0.end > clusterTime }
     }
 
-    /// The next step of a change of the authority; none if all trust the same one alone.
-    var authorityChange: [String] {
-        guard let newest = authorities.first else { return [] }
+    /// The next step of a change of the authority; nil if all trust the same one alone.
+    var authorityChange: (finding: String, isRenewal: Bool)? {
+        guard let newest = authorities.first else { return nil }
         let unaware = distrusting(newest)
-        guard unaware.isEmpty else { return [Self.unaware(unaware)] }
+        guard unaware.isEmpty else { return (Self.unaware(unaware), false) }
         if holders.caller?.trusts(newest) == false {
-            return ["your ca.crt lacks the new authority of the nodes: copy the current ca.crt here"]
+            return ("your ca.crt lacks the new authority of the nodes: copy the current ca.crt here", false)
         }
         let behind = nodes.filter { $0.identity?.isIssued(by: newest) == false }
         guard behind.isEmpty else {
-            return ["\(Self.subject(behind, "has", "have")) a certificate of the old authority: kho cert renew"]
+            return ("\(Self.subject(behind, "has", "have")) a certificate of the old authority: kho cert renew", true)
         }
         let counts = nodes.map { $0.identity?.authorityCount ?? 0 }
         let both = zip(nodes, counts).filter { $0.1 > 1 }.map(\.0)
         guard !both.isEmpty else {
-            guard counts.contains(1), callersAuthorities.contains(where: { $0 != newest }) else { return [] }
-            return ["your ca.crt still holds the old authority: copy the current ca.crt here"]
+            guard counts.contains(1), callersAuthorities.contains(where: { $0 != newest }) else { return nil }
+            return ("your ca.crt still holds the old authority: copy the current ca.crt here", false)
         }
         let subject = Self.subject(both, "still trusts", "still trust")
         let isRemoved = counts.contains(1) || callersAuthorities == [newest]
-        return [
-            isRemoved
-                ? "\(subject) the old authority too: copy ca.crt there"
-                : "\(subject) the old authority too: kho cert ca --only-new"
-        ]
+        return isRemoved
+            ? ("\(subject) the old authority too: copy ca.crt there", false)
+            : ("\(subject) the old authority too: kho cert ca --only-new", false)
     }
 
     /// The finding about nodes that lack the new authority.
