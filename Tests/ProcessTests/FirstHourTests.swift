@@ -26,6 +26,17 @@ import Testing
         return stat(path, &status) == 0 ? status.st_mode & 0o777 : 0
     }
 
+    @Test func insideItsFolderTheRepositoryIsTheDefault() throws {
+        let user = try StartedFolder()
+        try user.expect(user.start())
+        try user.expect(user.runInside("stop"))
+        try #require(user.arePortsFree)
+        try user.expect(user.runInside("start", "--background"))
+        #expect(!user.arePortsFree)
+        #expect(!Files.exists(user.path + "/kho-data"))
+        try user.expect(user.runInside("stop"))
+    }
+
     @Test func aFolderKeepsItsRecordsAndIsNeverFormedAgain() throws {
         let user = try StartedFolder()
         expect(try user.run("stop", user.path), 0, "nothing runs")

@@ -50,6 +50,11 @@ final class StartedFolder {
         return try ChildProcess.run(programs + "/kho", words, environment: environment)
     }
 
+    /// Runs `kho` with the repository as its working directory.
+    func runInside(_ words: String...) throws -> CommandResult {
+        try ChildProcess.run("/usr/bin/env", ["-C", path, programs + "/kho"] + words, environment: environment)
+    }
+
     /// Runs a command that must succeed.
     @discardableResult
     func expect(_ result: CommandResult, at line: SourceLocation = #_sourceLocation) throws -> CommandResult {

@@ -19,8 +19,12 @@ package struct StartFolder: Sendable {
         case done
     }
 
-    /// The folder that is used if none is named.
-    package static let usualPath = "kho-data"
+    private static let usualPath = "kho-data"
+
+    /// The folder that is used if none is named. Inside a repository it is that one, unless it already holds another.
+    package static var defaultPath: String {
+        Files.exists(stageName) && !Files.exists(usualPath) ? "." : usualPath
+    }
 
     /// The folder's absolute path.
     let path: String

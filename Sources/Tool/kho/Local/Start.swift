@@ -14,7 +14,7 @@ struct StartCommand: AsyncParsableCommand {
             """)
 
     @Argument(help: "Directory of the repository.", completion: .directory)
-    var folder = StartFolder.usualPath
+    var folder = StartFolder.defaultPath
     @Option(help: ArgumentHelp("First of nine ports in a row, at the first start (default: 7400).", valueName: "n"))
     var port: Int?
     @Option(

@@ -7,7 +7,7 @@ struct StopCommand: ParsableCommand {
         commandName: "stop", abstract: "Stop the repository that kho start runs. Its data is kept.")
 
     @Argument(help: "Directory of the repository.", completion: .directory)
-    var folder = StartFolder.usualPath
+    var folder = StartFolder.defaultPath
 
     func run() throws { try StandaloneRepository.stop(folder: folder) }
 }
