@@ -17,7 +17,9 @@ import Testing
         #expect(try TimeOption.catalogueText(text, of: "--until") == "2027-03-01")
     }
 
-    @Test(arguments: ["2027-03-01T01:30:00Z", "2027-03-01T08:30:00+07:00", "2027-03-01T10:30:00+09:00"])
+    @Test(arguments: [
+        "2027-03-01T01:30:00Z", "2027-03-01T08:30:00+07:00", "2027-03-01T10:30:00+09:00", "01/03/2027 08:30:00",
+    ])
     func aMomentIsIncludedAtTheEnd(_ text: String) throws {
         #expect(try moment(text) == "2027-03-01T01:30:00Z")
         #expect(try moment(text, isEnd: true) == "2027-03-01T01:30:00.001Z")

@@ -6,7 +6,7 @@ import Records
 package enum TimeOption: Equatable, Sendable {
     /// A day in Vietnam: `2027-03-01`, `01/03/2027` or `1/3/2027`.
     case day(CalendarDate)
-    /// Milliseconds since 1970: `2027-03-01T01:30:00Z` or `2027-03-01T08:30:00+07:00`.
+    /// Milliseconds since 1970: `2027-03-01T01:30:00Z`, `2027-03-01T08:30:00+07:00` or `01/03/2027 08:30:00`.
     case moment(Int64)
     /// Milliseconds before now: `30m`, `12h` or `7d`.
     case age(Int64)
@@ -20,7 +20,7 @@ package enum TimeOption: Equatable, Sendable {
         let day: String = String(text.prefix { $0 != "T" })
         if let date = CalendarDate(text: Self.yearFirst(text)) {
             self = .day(date)
-        } else if let moment = TimestampText.parse(withOffset: text) {
+        } else if let moment = TimestampText.parse(withOffset: Self.withOffset(text)) {
             self = .moment(moment)
         } else if let unit = units[text.last], let count = UInt16(text.dropLast()) {
             self = .age(Int64(count) * unit)
@@ -42,7 +42,8 @@ package enum TimeOption: Equatable, Sendable {
         case .age(let age): return now - age
         case .impossibleDay(let day): throw .usage(noSuchDay(day, of: option))
         case .malformed:
-            throw .usage("\(option) must be a time such as 2026-12-01, 2026-12-01T08:30:00Z or 7d, not \"\(text)\"")
+            throw .usage(
+                "\(option) must be a time such as 2026-12-01, 1/12/2026, 2026-12-01T08:30:00Z or 7d, not \"\(text)\"")
         }
     }
 
@@ -68,6 +69,15 @@ package enum TimeOption: Equatable, Sendable {
         let parts: [Substring] = text.split(separator: "/")
         guard parts.last?.count == 4 else { return text }
         return parts.reversed().map { $0.count == 1 ? "0\($0)" : "\($0)" }.joined(separator: "-")
+    }
+
+    /// Turns a time in Vietnam, as `kho` prints it in Vietnamese, into one with its offset. Other texts are unchanged.
+    private static func withOffset(_ text: String) -> String {
+        let parts: [Substring] = text.split(separator: " ")
+        guard parts.count == 2, parts[0].contains("/"),
+            let local = TimestampText.parse(withOffset: "\(yearFirst(String(parts[0])))T\(parts[1])Z")
+        else { return text }
+        return TimestampText.write(local - LocalDay.zoneMilliseconds)
     }
 
     private static func isImpossible(_ day: String) -> Bool {

@@ -24,7 +24,8 @@ struct DeleteCommand: AsyncParsableCommand {
     @Option(
         name: .customLong("if"),
         help: ArgumentHelp(
-            "Delete only if the record is absent, present, or unchanged since index:N.", valueName: "condition"))
+            "Delete only if the record is absent, present, or at index:N, its modifiedAt in kho get -o json.",
+            valueName: "condition"))
     var condition: ConditionArgument?
     @Flag(help: "Skip the confirmation.") var yes = false
     @Flag(help: "Show whether there is a record that you may see, or with --all how many; delete nothing.")

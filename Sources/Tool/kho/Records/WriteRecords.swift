@@ -25,7 +25,7 @@ struct WritingOptions: ParsableArguments {
     @Argument(help: "Dataset code.") var dataset: String
     @Argument(help: "Record key.") var key: String
     @Option(name: .customLong("if"), help: ArgumentHelp(
-        "Write only if the record is absent, present, or unchanged since index:N.", valueName: "condition"))
+        "Write only if the record is absent, present, or at index:N, its modifiedAt in kho get -o json.", valueName: "condition"))
     var condition: ConditionArgument?
     @OptionGroup var disclosure: DisclosureOptions
     @OptionGroup var cluster: ClusterOptions
