@@ -15,7 +15,7 @@ import Testing
             try page.write(to: path, atomically: true, encoding: .utf8)
         }
         let isCurrent: Bool = try String(contentsOf: path, encoding: .utf8) == page
-        #expect(isCurrent, "docs/reference/commands.md is stale: KHO_REWRITE=1 swift test --filter CommandReference")
+        #expect(isCurrent, "docs/reference/commands.md is stale: KHO_REWRITE=1 Tests/run --filter CommandReference")
     }
 
     private static func page(of programs: [Command]) throws -> String {

@@ -24,10 +24,10 @@ struct KhoHTTP: ParsableCommand {
     @Option(
         name: .long,
         help: ArgumentHelp("Wait no longer than so many milliseconds for anybody; for tests.", visibility: .private))
-    var timeouts: Int?
+    var patience: Int?
 
     mutating func run() throws {
-        let timeouts = timeouts.map { HTTPTimeouts(milliseconds: $0) } ?? HTTPTimeouts()
+        let timeouts = patience.map { HTTPTimeouts(milliseconds: $0) } ?? HTTPTimeouts()
         guard check else { throw ExitCode(WebProcess.run(configurationPath: config, timeouts: timeouts)) }
         do throws(ConfigurationError) {
             let configuration = try WebConfiguration.load(config)
