@@ -87,7 +87,7 @@ final class ServedCluster: @unchecked Sendable {
             """
         try Files.write(configuration, to: name + ".toml")
         let process = try ChildProcess(
-            cluster.programs + "/kho-http", ["--config", name + ".toml", "--timeouts", "\(timeouts)"],
+            cluster.programs + "/kho-http", ["--config", name + ".toml", "--patience", "\(timeouts)"],
             output: name + ".out", errors: name + ".err")
         let service = Service(port: ports[0], monitor: ports[1], log: name + ".out", process: process)
         services.append(service)
