@@ -39,12 +39,22 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - There are rules, stewards, listed datasets, stamps and pauses (`knowsStewardship`).
     package static let three = Level(rawValue: 3)
 
+    /// From release 0.5.0 on:
+    /// - Voters compare their clocks, and no single one moves the log's time (`comparesClocks`).
+    /// - Every value of the state has a checksum (`checksEverything`).
+    /// - Members report their free space to the leader (`reportsSpace`).
+    /// - The state knows where a disclosure log may be incomplete, and which losses were recorded (`knowsLogGaps`).
+    /// - A position of WATCH names the history that it is from (`knowsHistories`).
+    /// - A replaced index stays in force until its successor is built (`keepsReplacedIndexes`).
+    /// - A write of unique values is judged by all grants together, and refused for its true reason (`joinsGrants`).
+    package static let four = Level(rawValue: 4)
+
     /// The newest level that this build knows.
-    package static let newest = three
+    package static let newest = four
 
     /// The first release that knows the level; nil for a level that this build does not know.
     package var release: String? {
-        let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0"]
+        let releases = ["0.1.0", "0.2.0", "0.3.0", "0.4.0", "0.5.0"]
         return Int(rawValue) < releases.count ? releases[Int(rawValue)] : nil
     }
 
@@ -102,6 +112,27 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether the catalogue holds rules, stewards, listed datasets, references, stamps and pauses.
     package var knowsStewardship: Bool { self >= .three }
+
+    /// Whether every member reads the messages in which voters tell their clocks.
+    package var comparesClocks: Bool { self >= .four }
+
+    /// Whether every value of the state has a checksum.
+    package var checksEverything: Bool { self >= .four }
+
+    /// Whether every member reads the messages in which members tell their free space.
+    package var reportsSpace: Bool { self >= .four }
+
+    /// Whether the state holds the times for which a disclosure log may be incomplete.
+    package var knowsLogGaps: Bool { self >= .four }
+
+    /// Whether the state can tell its own history from one that was lost.
+    package var knowsHistories: Bool { self >= .four }
+
+    /// Whether a replaced index stays in force until its successor is built.
+    package var keepsReplacedIndexes: Bool { self >= .four }
+
+    /// Whether a write of unique values is judged by all grants of its writer together.
+    package var joinsGrants: Bool { self >= .four }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }
