@@ -14,13 +14,13 @@ package struct AppliedState: Equatable, Sendable {
 
     static let key = Array("applied".utf8)
     static let membershipKey = Array("membership".utf8)
-    /// The level of the state, u16; absent for the first.
-    static let levelKey = Array("level".utf8)
+    /// Bytes of the value without a checksum.
+    static let encodedBytes = 41
 
     // Layout: format u8 (1), index u64, term u64, time i64, policy index u64, membership index u64.
 
     func encoded() -> [UInt8] {
-        var out = ByteWriter(capacity: 41)
+        var out = ByteWriter(capacity: Self.encodedBytes)
         out.write(UInt8(1))
         out.write(position.index.rawValue)
         out.write(position.term.rawValue)
@@ -44,11 +44,19 @@ package struct AppliedState: Equatable, Sendable {
 
     /// As of the transaction; of an empty store, zero.
     static func read(_ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases) throws(StoreError) -> AppliedState {
+        let key = key
         do {
-            guard let bytes = try transaction.get(databases.meta, key.span.bytes) else { return AppliedState() }
+            guard let bytes = try transaction.get(databases.meta.unchecked, key.span.bytes) else {
+                guard try transaction.count(databases.meta.unchecked) == 0 else { throw StoreError.otherRows(in: "meta") }
+                return AppliedState()
+            }
+            // Its length says whether it has a checksum, which saves every snapshot a lookup of the level.
+            if bytes.byteCount != encodedBytes { try databases.meta.verify(key.span.bytes, bytes) }
             return try AppliedState(decoding: bytes)
         } catch let error as LMDBError {
             throw .environment(error)
+        } catch let error as StoreError {
+            throw error
         } catch {
             throw .corrupt(path: "meta/applied", what: "\(error)")
         }
@@ -56,18 +64,14 @@ package struct AppliedState: Equatable, Sendable {
 
     /// The level as of the transaction.
     static func readLevel(_ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases) throws(StoreError) -> Level {
-        let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in try transaction.copied(databases.meta, levelKey) }
-        guard let bytes else { return .first }
-        guard bytes.count == 2 else { throw .corrupt(path: "meta/level", what: "\(bytes.count) bytes") }
-        return Level(rawValue: UInt16(bytes[0]) << 8 | UInt16(bytes[1]))
+        try StoredLevel.read(transaction, meta: databases.meta.unchecked)
     }
 
     /// The membership in force as applied; of an empty store, none.
     static func readMembership(
         _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
     ) throws(StoreError) -> Membership {
-        let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in try transaction.copied(databases.meta, membershipKey) }
-        guard let bytes else { return .empty }
+        guard let bytes = try databases.meta.value(of: membershipKey, transaction) else { return .empty }
         do throws(DecodingError) { return try Membership(decoding: bytes) } catch { throw .corrupt(path: "meta/membership", what: "\(error)") }
     }
 }

@@ -16,6 +16,7 @@ extension ReadView {
         guard let bytes else { return nil }
         do throws(RecordError) {
             let record = try RecordView(bytes.span.bytes)
+            try record.verify(key: key.span.bytes)
             guard let slot = record.slot(of: field), slot.length >= 0 else { return nil }
             return record.content(slot).withUnsafeBytes { text in
                 // Cut as the lines of reads are.

@@ -65,16 +65,16 @@ final class ReaderPool: Sendable {
 }
 
 enum CatalogueLoader {
-    static func load(_ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases) throws(StoreError) -> Catalogue {
+    static func load(_ transaction: borrowing ReadTransaction, _ databases: Databases) throws(StoreError) -> Catalogue {
         var entries: [(key: [UInt8], value: [UInt8])] = []
-        do {
-            let cursor = try transaction.cursor(databases.catalogue)
-            var more = try cursor.first()
-            while more {
-                entries.append((cursor.key.withUnsafeBytes { [UInt8]($0) }, cursor.value.withUnsafeBytes { [UInt8]($0) }))
-                more = try cursor.next()
-            }
-            return try Catalogue(loading: entries, level: try AppliedState.readLevel(transaction, databases))
-        } catch let error as LMDBError { throw .environment(error) } catch let error as StoreError { throw error } catch { throw .corrupt(path: "catalogue", what: "\(error)") }
+        try databases.catalogue.forEach(transaction) { key, value in
+            entries.append((key.withUnsafeBytes { [UInt8]($0) }, value.withUnsafeBytes { [UInt8]($0) }))
+        }
+        let level = try AppliedState.readLevel(transaction, databases)
+        let catalogue: Catalogue
+        do { catalogue = try Catalogue(loading: entries, level: level) } catch { throw .corrupt(path: "catalogue", what: "\(error)") }
+        // The rows of an earlier catalogue fit their checksums too, and an empty one has none that could fail.
+        guard try AppliedState.read(transaction, databases).policyIndex == catalogue.policyIndex else { throw .otherRows(in: "catalogue") }
+        return catalogue
     }
 }

@@ -60,7 +60,8 @@ package struct RecordQuestions: Sendable {
             var more = try cursor.seek(start.bytes.span.bytes)
             for left in (0..<Limits.questionRecords).reversed() {
                 guard more, cursor.key.withUnsafeBytes({ DatasetID(ofStored: $0) }) == dataset else { return false }
-                let record = try RecordView(cursor.value)
+                let record = try RecordView(cursor.value), key = cursor.key
+                try record.verify(key: key.extracting(min(4, key.byteCount)..<key.byteCount))
                 if record.modifiedAt > writtenAfter {
                     count(writtenAt: record.modifiedTime)
                     try answer(about: record, transaction, databases)

@@ -24,7 +24,7 @@ package struct RescannedDataset: Equatable, Sendable {
 extension ReadView {
     /// Reads every stored record, checks it against its checksum and adds up the digests anew. By dataset, ascending: those that have figures
     /// and those that have records. The snapshot lives as long as it takes: about a microsecond for a record, so seconds for millions, while which
-    /// LMDB cannot use freed pages again. Throws damage if the rows of a `SummedDatabase` are not those that were written,
+    /// LMDB cannot use freed pages again. Throws damage if the rows of another database are not those that were written,
     /// or if an index does not hold the entries of its sound records.
     ///
     /// - Parameter goOn: asked after each `every` records with their number so far; false ends it, and the answer is nil.
@@ -47,6 +47,7 @@ extension RescannedDataset {
         _ transaction: borrowing ReadTransaction, _ databases: Databases, _ catalogue: Catalogue? = nil, every: Int = 10_000,
         _ goOn: (_ examined: UInt64) -> Bool = { _ in true }
     ) throws(StoreError) -> [RescannedDataset]? {
+        try databases.verifyCheckedRows(transaction)
         let kept = try DatasetStatistics.readAll(transaction, databases)
         var audit = try IndexAudit(transaction, databases)
         guard var all = try records(transaction, databases, catalogue, &audit, every, goOn) else { return nil }

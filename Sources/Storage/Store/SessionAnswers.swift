@@ -20,6 +20,6 @@ extension ReadView {
     }
 
     private func copied(_ key: [UInt8]) throws(StoreError) -> [UInt8]? {
-        try lmdbBorrowing(reader.transaction) { [databases] transaction throws(LMDBError) in try transaction.copied(databases.sessions, key) }
+        try databases.sessions.value(of: key, reader.transaction)
     }
 }

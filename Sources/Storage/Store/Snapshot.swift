@@ -77,7 +77,7 @@ package final class SnapshotSource: @unchecked Sendable {
     let reader: Reader
     private var database = 0
     private var after: [UInt8]?
-    /// What the rows of the current database add up to so far, if it is a `SummedDatabase`.
+    /// What the rows of the current database add up to so far, if it is `records` or a `SummedDatabase`.
     private var found = DatasetStatistics()
     private var number: UInt32 = 0
     /// Entries in the chunks so far, of `header.entries`.
@@ -133,16 +133,18 @@ package final class SnapshotSource: @unchecked Sendable {
 
     /// Adds entries of the current database until the chunk is full or the database ends.
     private func fill(_ transaction: borrowing ReadTransaction, _ out: inout ByteWriter) throws(StoreError) {
-        let summed = SummedDatabase(number: database)
+        let summed = SummedDatabase(number: database), current = generation.databases.all[database]
+        let checked = header.level.checksEverything ? generation.databases.checked.first { $0.unchecked == current } : nil
         do {
-            let cursor = try transaction.cursor(generation.databases.all[database])
+            let cursor = try transaction.cursor(current)
             var more: Bool
             if let after { more = try cursor.seek((after + [0]).span.bytes) } else { more = try cursor.first() }
             while more {
                 out.write(UInt8(database))
                 let key = cursor.key.withUnsafeBytes { [UInt8]($0) }
                 if database == Databases.recordsPlace { try Self.verify(key, cursor.value) }
-                if summed != nil { found.add(key: cursor.key, value: cursor.value) }
+                try checked?.verify(cursor.key, cursor.value)
+                if summed != nil || database == Databases.recordsPlace { found.add(key: cursor.key, value: cursor.value) }
                 out.write16(key)
                 out.write(UInt32(cursor.value.byteCount))
                 out.write(raw: cursor.value)
@@ -154,9 +156,16 @@ package final class SnapshotSource: @unchecked Sendable {
         } catch let error as LMDBError { throw .environment(error) } catch { throw (error as? StoreError) ?? .corrupt(path: generation.folder, what: "\(error)") }
         // Like a record's damage, this is found where the state can be repaired.
         try summed?.expect(found, transaction, generation.databases)
+        if database == Databases.recordsPlace { try expectRecords(transaction) }
         found = DatasetStatistics()
         database += 1
         after = nil
+    }
+
+    /// A record's checksum does not cover the dataset's number in its key. The digests do.
+    private func expectRecords(_ transaction: borrowing ReadTransaction) throws(StoreError) {
+        for (_, figures) in try DatasetStatistics.readAll(transaction, generation.databases) { found.remove(figures) }
+        guard found.hasRecords(of: DatasetStatistics()) else { throw .otherRows(in: "records") }
     }
 
     /// A record that does not fit its checksum is found here, where its state can be mended, and not by whoever receives it.
@@ -269,6 +278,7 @@ package final class SnapshotSink: @unchecked Sendable {
         guard held.applied == header.applied else { throw .badSnapshot("it holds the state at \(held.applied.index), not at \(header.applied.index)") }
         guard held == header else { throw .badSnapshot("it holds another time or membership than its header says") }
         let reader = try lmdb { [generation] () throws(LMDBError) in try Reader(generation.environment) }
+        try generation.databases.verifyCheckedRows(reader.transaction)
         _ = try CatalogueLoader.load(reader.transaction, generation.databases)
         _ = try SummedDatabase.verifyAll(reader.transaction, generation.databases)
         let stated = try DatasetStatistics.readAll(reader.transaction, generation.databases).filter { !$0.1.hasRecords(of: DatasetStatistics()) }

@@ -31,6 +31,10 @@ extension StateStore {
         // The name that was found may sit only in the page cache, and the folders of others are about to go.
         try files.syncFolder(directory)
         let generation = try Generation.restore(number, in: directory, cluster: cluster, options: options, files: files, knownLevel: knownLevel)
+        // A damaged number may name an unfinished installation, and the true state would be removed.
+        if number > 1, generation.checkpointed == .zero, summary(in: directory, cluster, files)?.applied ?? .zero != .zero {
+            throw .corrupt(path: path, what: "it does not name a generation")
+        }
         // What an installation left that was cut short, before the switch or after it. Before a damaged state there may be what is left of a worse one.
         removeGenerations(of: directory, files) { $0 > number || $0 < number && generation.damage == nil }
         return generation

@@ -243,6 +243,9 @@ package final class StateStore: Sendable {
     /// Why the state must not be used any more; nil if nothing is known against it. Survives any stop; a snapshot's installation ends it.
     package var damage: String? { current.withLock { $0.generation }.damage }
 
+    /// The first damage that `withReadView` has thrown for this state, whatever its caller did about it.
+    package var damageMetByReaders: String? { open.generation.damageMetByReaders.withLock { $0 } }
+
     /// What was found when the state was looked through at its opening; nil if there was no reason to.
     package var look: Look? { current.withLock { $0.generation }.look }
 
@@ -268,7 +271,7 @@ package final class StateStore: Sendable {
             digested.withLock { marks in
                 guard self.open.generation === open.generation else { return }
                 marks.removeAll { $0.index >= index }
-                marks.append(StatisticsAtIndex(index: index, figures: figures))
+                marks.append(StatisticsAtIndex(index: index, stateDigest: digest.description, figures: figures))
                 if marks.count > Self.marksMax { marks.removeFirst() }
             }
             return digest
@@ -295,7 +298,10 @@ package final class StateStore: Sendable {
         let open = open
         let reader = try open.readers.take()
         defer { withExtendedLifetime(open.generation) { open.readers.give(reader) } }
-        return try body(open, reader)
+        do throws(StoreError) { return try body(open, reader) } catch {
+            if error.isDamage { open.generation.damageMetByReaders.withLock { $0 = $0 ?? "\(error)" } }
+            throw error
+        }
     }
 
     // MARK: Snapshots

@@ -53,7 +53,7 @@ package struct DatasetStatistics: Equatable, Sendable {
     }
 
     static func read(_ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases, _ dataset: DatasetID) throws(StoreError) -> DatasetStatistics {
-        let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in try transaction.copied(databases.meta, key(dataset)) }
+        let bytes = try databases.meta.value(of: key(dataset), transaction)
         return try bytes.map { bytes throws(StoreError) in try DatasetStatistics(decoding: bytes) } ?? DatasetStatistics()
     }
 
@@ -64,24 +64,16 @@ package struct DatasetStatistics: Equatable, Sendable {
 
     /// The same as bytes.
     static func stored(_ transaction: borrowing ReadTransaction, _ databases: Databases) throws(StoreError) -> [(dataset: DatasetID, bytes: [UInt8])] {
-        var all: [(dataset: DatasetID, bytes: [UInt8])] = []
-        do throws(LMDBError) {
-            let cursor = try transaction.cursor(databases.meta)
-            var more = try cursor.seek(prefix.span.bytes)
-            while more {
-                let key = cursor.key.withUnsafeBytes { [UInt8]($0) }
-                guard key.starts(with: prefix), key.count == prefix.count + 4 else { break }
-                let id = key[prefix.count...].reduce(UInt32(0)) { $0 << 8 | UInt32($1) }
-                all.append((DatasetID(id), cursor.value.withUnsafeBytes { [UInt8]($0) }))
-                more = try cursor.next()
-            }
-        } catch { throw .environment(error) }
-        return all
+        try databases.meta.rows(prefix, transaction).prefix { $0.key.count == prefix.count + 4 }.map {
+            (DatasetID(ofStored: Array($0.key.suffix(4))), $0.value)
+        }
     }
 }
 
 /// What the datasets of a state added up to at an index, by number.
 package struct StatisticsAtIndex: Sendable {
     package let index: LogIndex
+    /// `StateStore.digest`, in hexadecimal.
+    package let stateDigest: String
     package let figures: [(dataset: DatasetID, figures: DatasetStatistics)]
 }

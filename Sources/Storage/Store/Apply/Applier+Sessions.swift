@@ -142,8 +142,13 @@ extension Applier {
         return try Session(decoding: bytes)
     }
 
-    func copied(_ transaction: borrowing WriteTransaction, _ database: Database, _ key: [UInt8]) throws(StoreError) -> [UInt8]? {
-        do throws(LMDBError) { return try transaction.copied(database, key) } catch { throw .environment(error) }
+    func copied(_ transaction: borrowing WriteTransaction, _ database: CheckedDatabase, _ key: [UInt8]) throws(StoreError) -> [UInt8]? {
+        try database.value(of: key, transaction)
+    }
+
+    func delete(_ transaction: inout WriteTransaction, _ database: CheckedDatabase, _ key: [UInt8]) throws(StoreError) {
+        // A damaged key must not keep the row from being deleted.
+        if try database.value(of: key, transaction) != nil { try delete(&transaction, database.unchecked, key) }
     }
 
     func delete(_ transaction: inout WriteTransaction, _ database: Database, _ key: [UInt8]) throws(StoreError) {

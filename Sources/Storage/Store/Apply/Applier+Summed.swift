@@ -20,7 +20,10 @@ extension Applier {
             if let old = try transaction.copied(databases[database], key) {
                 statistics.remove(key: key.span.bytes, value: old.span.bytes)
             }
-            if let value {
+            if var value {
+                if database == .usage, catalogue.level.checksEverything {
+                    value = RowChecksum.appended(to: value, key: key)
+                }
                 try transaction.put(databases[database], key, value)
                 statistics.add(key: key.span.bytes, value: value.span.bytes)
             } else {

@@ -29,6 +29,8 @@ final class Applier {
     var sessions = KeptSessions()
     /// A key of the sessions' database and an answer that are about to be written: kept for their memory.
     var sessionKey = ByteWriter(capacity: 16), answer = ByteWriter(capacity: 64)
+    /// The same of a value with its checksum.
+    private var checkedValue = ByteWriter(capacity: 64)
     /// The last entry with an operation on a dataset that has changes or indexes: `pending` and `entries` are of it.
     /// Unchecked because every write looks at it, and no access goes on while another begins.
     @exclusivity(unchecked) var noted = LogIndex(0)
@@ -253,14 +255,20 @@ final class Applier {
         if level > old {
             guard level <= knownLevel else { throw .laterLevel(level) }
             catalogue.raise(to: level, at: entry.index)
-            try put(&transaction, databases.meta, AppliedState.levelKey, [UInt8(level.rawValue >> 8), UInt8(truncatingIfNeeded: level.rawValue)])
+            if level.checksEverything, !old.checksEverything {
+                let usage = try ChecksumMigration.run(usage: try statistics(of: .usage, transaction), &transaction, databases)
+                if usage.records > 0 { summed[SummedDatabase.usage.rawValue] = usage }
+            }
+            try put(&transaction, databases.meta, StoredLevel.key, StoredLevel.encoded(level))
             try put(&transaction, databases.catalogue, Catalogue.metaKey, catalogue.metaBytes)
         }
         return .catalogueChanged(["level": .int(Int64(catalogue.level.rawValue)), "from": .int(Int64(old.rawValue))])
     }
 
-    func put(_ transaction: inout WriteTransaction, _ database: Database, _ key: [UInt8], _ value: [UInt8]) throws(StoreError) {
-        do throws(LMDBError) { try transaction.put(database, key, value) } catch { throw .environment(error) }
+    func put(_ transaction: inout WriteTransaction, _ database: CheckedDatabase, _ key: [UInt8], _ value: [UInt8]) throws(StoreError) {
+        let isChecked = catalogue.level.checksEverything
+        if isChecked { RowChecksum.write(value, key: key, over: &checkedValue) }
+        do throws(LMDBError) { try transaction.put(database.unchecked, key, isChecked ? checkedValue.bytes : value) } catch { throw .environment(error) }
     }
 
     // MARK: Figures

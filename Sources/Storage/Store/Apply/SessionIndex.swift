@@ -94,33 +94,15 @@ extension Applier {
 
     /// The ids that the first keys of an index end with.
     private func ids(under prefix: [UInt8], most: Int, _ transaction: borrowing WriteTransaction) throws(StoreError) -> [SessionID] {
-        var ids: [SessionID] = []
-        do throws(LMDBError) {
-            let cursor = try transaction.cursor(databases.sessions)
-            var more = try cursor.seek(prefix.span.bytes)
-            while more, ids.count < most {
-                let key = cursor.key.withUnsafeBytes { [UInt8]($0) }
-                guard key.starts(with: prefix) else { break }
-                ids.append(SessionID(key.suffix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) }))
-                more = try cursor.next()
-            }
-        } catch { throw .environment(error) }
-        return ids
+        try databases.sessions.rows(prefix, max: most, transaction).map { row in
+            SessionID(row.key.suffix(8).reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
+        }
     }
 
     private func end(_ id: SessionID, _ session: Session, _ transaction: inout WriteTransaction) throws(StoreError) {
-        var keys = [SessionIndex.key(of: session.principal, id), SessionIndex.key(due: session.due, id)]
-        do throws(LMDBError) {
-            let cursor = try transaction.cursor(databases.sessions)
-            var more = try cursor.seek(Session.key(id).span.bytes)
-            while more {
-                let key = cursor.key.withUnsafeBytes { [UInt8]($0) }
-                guard key.starts(with: Session.key(id)) else { break }
-                keys.append(key)
-                more = try cursor.next()
-            }
-        } catch { throw .environment(error) }
-        for key in keys { try delete(&transaction, databases.sessions, key) }
+        try delete(&transaction, databases.sessions, SessionIndex.key(of: session.principal, id))
+        try delete(&transaction, databases.sessions, SessionIndex.key(due: session.due, id))
+        for row in try databases.sessions.rows(Session.key(id), transaction) { try delete(&transaction, databases.sessions.unchecked, row.key) }
         try count(by: -1, &transaction)
     }
 

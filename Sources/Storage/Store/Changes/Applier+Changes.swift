@@ -129,10 +129,7 @@ enum Since {
     static func read(
         _ object: UInt32, _ transaction: borrowing ReadTransaction, _ databases: Databases
     ) throws(StoreError) -> LogIndex {
-        let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in
-            try transaction.copied(databases.meta, key(object))
-        }
-        guard let bytes else { return LogIndex(0) }
+        guard let bytes = try databases.meta.value(of: key(object), transaction) else { return LogIndex(0) }
         guard bytes.count == 8 else { throw .corrupt(path: "meta/since", what: "\(bytes.count) bytes") }
         return LogIndex(bytes.reduce(UInt64(0)) { $0 << 8 | UInt64($1) })
     }

@@ -9,11 +9,11 @@ struct Databases: Sendable {
     static let indexesName: StaticString = "indexes"
 
     /// Applied state, membership, figures of each dataset.
-    var meta: Database
+    var meta: CheckedDatabase
     /// The catalogue's objects.
-    var catalogue: Database
+    var catalogue: CheckedDatabase
     /// Client sessions and their stored answers.
-    var sessions: Database
+    var sessions: CheckedDatabase
     /// dataset u32, then the record's key → record.
     var records: Database
     /// One for each `SummedDatabase`. Inline, since every read copies this value.
@@ -21,16 +21,31 @@ struct Databases: Sendable {
 
     subscript(database: SummedDatabase) -> Database { summed[database.rawValue] }
 
+    /// Marks of the disclosure logs, and their sums.
+    var usage: CheckedDatabase { CheckedDatabase(.usage, self[.usage], meta: meta.unchecked) }
+
+    /// All but those whose rows have checksums in their own formats: records, changes and indexes.
+    var checked: [CheckedDatabase] { [meta, catalogue, sessions, usage] }
+
+    /// Reads every row of these, and throws the damage that it finds.
+    func verifyCheckedRows(_ transaction: borrowing some ReadableTransaction & ~Copyable) throws(StoreError) {
+        for database in checked { try database.forEach(transaction) { _, _ in } }
+    }
+
     /// In the order of a snapshot.
-    var all: [Database] { [meta, catalogue, sessions, records] + SummedDatabase.allCases.map { self[$0] } }
+    var all: [Database] { [meta.unchecked, catalogue.unchecked, sessions.unchecked, records] + SummedDatabase.allCases.map { self[$0] } }
     static let count = 4 + SummedDatabase.allCases.count
     /// Where the records stand in it.
     static let recordsPlace = 3
 
     init(_ environment: Environment) throws(StoreError) {
-        meta = try lmdb { () throws(LMDBError) in try environment.openDatabase("meta") }
-        catalogue = try lmdb { () throws(LMDBError) in try environment.openDatabase("catalogue") }
-        sessions = try lmdb { () throws(LMDBError) in try environment.openDatabase("sessions") }
+        func open(_ name: CheckedDatabase.Name) throws(StoreError) -> Database {
+            try lmdb { () throws(LMDBError) in try environment.openDatabase(name.rawValue) }
+        }
+        let first = try open(.meta)
+        meta = CheckedDatabase(.meta, first, meta: first)
+        catalogue = CheckedDatabase(.catalogue, try open(.catalogue), meta: first)
+        sessions = CheckedDatabase(.sessions, try open(.sessions), meta: first)
         records = try lmdb { () throws(LMDBError) in try environment.openDatabase("\(Databases.recordsName)") }
         // Made if they are missing. Releases that do not know them leave them alone.
         summed = InlineArray(repeating: records)
@@ -70,6 +85,8 @@ final class Generation: @unchecked Sendable {
     private(set) var look: Look?
     /// Why the state must not be used any more; nil if nothing is known against it. In the folder too: it ends with the generation.
     private let knownDamage: Mutex<String?>
+    /// See `StateStore.damageMetByReaders`.
+    let damageMetByReaders = Mutex<String?>(nil)
 
     private final class Pin {
         let transaction: ReadTransaction
@@ -114,7 +131,18 @@ final class Generation: @unchecked Sendable {
             generation.look = Look(why: suspicion.why, found: try suspicion.look(through: generation.environment, generation.databases))
             generation.suspicion = suspicion
         }
+        try generation.expect(checkpoint)
         return generation
+    }
+
+    /// Throws damage unless the state agrees with its checkpoint, which has a checksum at every level.
+    private func expect(_ checkpoint: Checkpoint) throws(StoreError) {
+        let reader = try lmdb { [environment] () throws(LMDBError) in try Reader(environment) }
+        // A database whose name is damaged has just been created again, empty. Only older states may lack one.
+        let isComplete = reader.transaction.id == checkpoint.transaction || !checkpoint.level.checksEverything
+        guard isComplete, try AppliedState.readLevel(reader.transaction, databases) == checkpoint.level,
+            try AppliedState.read(reader.transaction, databases).position == checkpoint.applied
+        else { throw .otherRows(in: dataFile) }
     }
 
     private init(
@@ -178,9 +206,9 @@ final class Generation: @unchecked Sendable {
         try generation.markDamaged(damage)
         try lmdb { () throws(LMDBError) in
             var transaction = try generation.environment.beginWrite()
-            try transaction.put(generation.databases.meta, AppliedState.key, summary.state.encoded())
+            try transaction.put(generation.databases.meta.unchecked, AppliedState.key, summary.state.encoded())
             if summary.membershipIndex > LogIndex(0) {
-                try transaction.put(generation.databases.meta, AppliedState.membershipKey, summary.membership.encoded())
+                try transaction.put(generation.databases.meta.unchecked, AppliedState.membershipKey, summary.membership.encoded())
             }
             try transaction.commit()
         }
@@ -197,12 +225,10 @@ final class Generation: @unchecked Sendable {
         state.membershipIndex = founding.position.index
         writer.lock()
         defer { writer.unlock() }
-        do throws(LMDBError) {
-            var transaction = try environment.beginWrite()
-            try transaction.put(databases.meta, AppliedState.key, state.encoded())
-            try transaction.put(databases.meta, AppliedState.membershipKey, founding.membership.encoded())
-            try transaction.commit()
-        } catch { throw .environment(error) }
+        var transaction = try lmdb { [environment] () throws(LMDBError) in try environment.beginWrite() }
+        try databases.meta.put(AppliedState.key, state.encoded(), &transaction)
+        try databases.meta.put(AppliedState.membershipKey, founding.membership.encoded(), &transaction)
+        do throws(LMDBError) { try transaction.commit() } catch { throw .environment(error) }
     }
 
     /// Makes what is applied now survive any stop. Writing goes on meanwhile, but for the moment of taking the pin. The log

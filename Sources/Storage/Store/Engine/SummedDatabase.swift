@@ -27,10 +27,7 @@ enum SummedDatabase: Int, CaseIterable {
     func statistics(
         _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
     ) throws(StoreError) -> DatasetStatistics {
-        let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in
-            try transaction.copied(databases.meta, metaKey)
-        }
-        guard let bytes else { return DatasetStatistics() }
+        guard let bytes = try databases.meta.value(of: metaKey, transaction) else { return DatasetStatistics() }
         return try DatasetStatistics(decoding: bytes)
     }
 
@@ -38,9 +35,7 @@ enum SummedDatabase: Int, CaseIterable {
     func expect(
         _ found: DatasetStatistics, _ transaction: borrowing ReadTransaction, _ databases: Databases
     ) throws(StoreError) {
-        guard try statistics(transaction, databases).hasRecords(of: found) else {
-            throw .corrupt(path: name, what: "the stored rows are not those that were written")
-        }
+        guard try statistics(transaction, databases).hasRecords(of: found) else { throw .otherRows(in: name) }
     }
 
     /// Reads every row of all these databases, and throws damage unless they add up to what `meta` states, for each

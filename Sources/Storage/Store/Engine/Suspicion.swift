@@ -38,7 +38,7 @@ final class Suspicion: Sendable {
     func look(through environment: Environment, _ databases: Databases) throws(StoreError) -> String? {
         do throws(StoreError) {
             let reader = try lmdb { () throws(LMDBError) in try Reader(environment) }
-            for database in [Database.freePages, databases.meta, databases.catalogue, databases.sessions] { try Self.read(database, reader.transaction) }
+            for database in [Database.freePages, databases.meta.unchecked, databases.catalogue.unchecked, databases.sessions.unchecked] { try Self.read(database, reader.transaction) }
             let unsound = try RescannedDataset.read(reader.transaction, databases)?.first { !$0.isSound }
             return unsound.map { "the records of dataset \($0.dataset) are not what was written" }
         } catch {

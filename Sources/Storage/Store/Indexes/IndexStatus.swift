@@ -61,10 +61,7 @@ package struct IndexStatus: Equatable, Sendable {
     static func read(
         _ index: UInt32, _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
     ) throws(StoreError) -> IndexStatus? {
-        let bytes = try lmdbBorrowing(transaction) { transaction throws(LMDBError) in
-            try transaction.copied(databases.meta, key(index))
-        }
-        guard let bytes else { return nil }
+        guard let bytes = try databases.meta.value(of: key(index), transaction) else { return nil }
         return try IndexStatus(decoding: bytes.span.bytes)
     }
 
@@ -73,18 +70,10 @@ package struct IndexStatus: Equatable, Sendable {
         _ transaction: borrowing ReadTransaction, _ databases: Databases
     ) throws(StoreError) -> [(index: UInt32, status: IndexStatus)] {
         var all: [(index: UInt32, status: IndexStatus)] = []
-        let prefix = prefix
-        do {
-            let cursor = try transaction.cursor(databases.meta)
-            var more = try cursor.seek(prefix.span.bytes)
-            while more, cursor.key.starts(with: prefix) {
-                // The statistics of the whole database, `indexes`, begin alike.
-                if cursor.key.byteCount == prefix.count + 4 {
-                    all.append((cursor.key.number(at: prefix.count), try IndexStatus(decoding: cursor.value)))
-                }
-                more = try cursor.next()
-            }
-        } catch { throw IndexEntries.failure(error) }
+        // The statistics of the whole database, `indexes`, begin alike.
+        for (key, value) in try databases.meta.rows(prefix, transaction) where key.count == prefix.count + 4 {
+            all.append((key.span.bytes.number(at: prefix.count), try IndexStatus(decoding: value.span.bytes)))
+        }
         return all
     }
 }

@@ -128,9 +128,7 @@ enum UsageRows {
     static func value(
         of key: [UInt8], _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
     ) throws(StoreError) -> [UInt8]? {
-        try lmdbBorrowing(transaction) { transaction throws(LMDBError) in
-            try transaction.copied(databases[.usage], key)
-        }
+        try databases.usage.value(of: key, transaction)
     }
 
     /// Copies of the rows whose keys begin with `prefix`, ascending.
@@ -142,18 +140,6 @@ enum UsageRows {
         _ prefix: [UInt8], from start: [UInt8]? = nil, to end: [UInt8]? = nil, max: Int = .max,
         _ transaction: borrowing some ReadableTransaction & ~Copyable, _ databases: Databases
     ) throws(StoreError) -> [Row] {
-        var rows: [Row] = []
-        let first = start ?? prefix
-        do throws(LMDBError) {
-            let cursor = try transaction.cursor(databases[.usage])
-            var more = try cursor.seek(first.span.bytes)
-            while more, rows.count < max {
-                let key = cursor.key.withUnsafeBytes { [UInt8]($0) }
-                guard key.starts(with: prefix), end.map({ key.lexicographicallyPrecedes($0) }) ?? true else { break }
-                rows.append((key, cursor.value.withUnsafeBytes { [UInt8]($0) }))
-                more = try cursor.next()
-            }
-        } catch { throw .environment(error) }
-        return rows
+        try databases.usage.rows(prefix, from: start, to: end, max: max, transaction)
     }
 }
