@@ -41,6 +41,7 @@ groups:
           cause: >-
             {{ $alarm := $labels.alarm }}
             {{- if eq $alarm "DAMAGED" }}its state is damaged, and it cannot rebuild it from another node
+            {{- else if eq $alarm "DISPUTED" }}its state differs from a voter's, and no majority says which is right
             {{- else if eq $alarm "LOW_SPACE" }}its disk or its state is nearly full
             {{- else if eq $alarm "CLOCK" }}its clock and the log's time disagree
             {{- else if eq $alarm "AUDIT" }}lines of its audit file cannot be written

@@ -12,7 +12,7 @@ import Testing
 /// Records that rot on a disk: no client sees one, and the node makes itself whole.
 extension ProcessTests {
     /// Turns one bit of every copy of the text in the data files of the node's state, while it runs, as a bad sector would.
-    private func rot(_ text: String, at node: LocalCluster.Node) throws -> Int {
+    func rot(_ text: String, at node: LocalCluster.Node) throws -> Int {
         let wanted = Array(text.utf8)
         var count = 0
         for (path, bytes) in try dataFiles(of: node) {
@@ -51,7 +51,7 @@ extension ProcessTests {
         }
     }
 
-    private func audit(_ node: LocalCluster.Node, _ event: String) -> Int {
+    func audit(_ node: LocalCluster.Node, _ event: String) -> Int {
         let lines = ((try? Files.text(node.dataFolder + "/audit.jsonl")) ?? "").split(separator: "\n")
         return lines.count { $0.contains("\"event\":\"\(event)\"") || $0.contains("\"event\": \"\(event)\"") }
     }

@@ -189,4 +189,6 @@ package struct ReplicaStatus: Sendable {
     package var snapshotsInstalled: UInt64
     /// Why it is out of service until it is rebuilt; nil if it serves.
     package var damage: String?
+    /// Whether its state differs from a voter's, and no majority says which is right.
+    package var isDisputed = false
 }

@@ -3,15 +3,18 @@ package struct NodeDigests: AdminObject {
     package var now = Digests()
     /// The digests at earlier indexes, which are the same on all nodes.
     package var marks: [Digests]?
+    /// The damage that the node met while it made the digests, which are then incomplete.
+    package var damage: String?
 
     package init() {}
-    package init(now: Digests, marks: [Digests]?) {
-        (self.now, self.marks) = (now, marks)
+    package init(now: Digests, marks: [Digests]?, damage: String? = nil) {
+        (self.now, self.marks, self.damage) = (now, marks, damage)
     }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
         now.codeMembers(&coder)
         coder.optional("marks", &marks)
+        coder.optional("damage", &damage)
     }
 }
 
@@ -19,15 +22,18 @@ package struct NodeDigests: AdminObject {
 package struct Digests: AdminObject {
     package var appliedIndex: Int64 = 0
     package var datasets: [Dataset] = []
+    /// The digest that replicas compare, which covers the catalogue too. Releases up to 0.4.0 do not send it.
+    package var state: String?
 
     package init() {}
-    package init(appliedIndex: Int64, datasets: [Dataset]) {
-        (self.appliedIndex, self.datasets) = (appliedIndex, datasets)
+    package init(appliedIndex: Int64, datasets: [Dataset], state: String? = nil) {
+        (self.appliedIndex, self.datasets, self.state) = (appliedIndex, datasets, state)
     }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
         coder.required("appliedIndex", &appliedIndex)
         coder.required("datasets", &datasets)
+        coder.optional("state", &state)
     }
 
     /// A dataset's number of records and their digest.

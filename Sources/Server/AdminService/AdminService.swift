@@ -92,7 +92,10 @@ struct AdminService: Sendable {
     }
 
     func view<T>(_ stack: any AdministeredStack, _ body: (borrowing ReadView) throws(StoreError) -> T) throws(Failure) -> T {
-        do throws(StoreError) { return try stack.store.withReadView(body) } catch { throw Failure(.internal, "\(error)") }
+        do throws(StoreError) { return try stack.store.withReadView(body) } catch {
+            guard error.isDamage, stack.replica.reportDamage("\(error)") else { throw Failure(.internal, "\(error)") }
+            throw Failure(.unavailable, "this node's state is damaged and is being rebuilt: \(error)", retryAfterMilliseconds: 200)
+        }
     }
 
     /// Waits until the state here is as new as this moment.

@@ -80,6 +80,20 @@ import Testing
         #expect(comparison.finding(on: NodeID(1), in: membership) == nil)
     }
 
+    @Test func aDisputeLastsUntilTheStatesAgreeOrThisOneIsReplaced() {
+        var comparison = StateComparison()
+        for (index, told) in zip(UInt64(1)..., [UInt64(1), 2, 2, 1, 2]) {
+            comparison.note(Self.digest(index, 1))
+            comparison.hear(Self.digest(index, told), from: NodeID(1))
+            for _ in 0..<2 {
+                _ = comparison.finding(on: NodeID(9), in: Self.membership(voters: 1))
+                #expect(comparison.isDisputed == (told != 1))
+            }
+        }
+        comparison.forgetOwn()
+        #expect(!comparison.isDisputed)
+    }
+
     /// A dispute is told once for a mark; what is past the bound is forgotten.
     @Test func isToldOnce() {
         let membership = Self.membership(voters: 2)

@@ -46,6 +46,20 @@ struct BackupJobTests {
         }
     }
 
+    @Test func aRepeatedRequestIsToldOfTheDamageThatEndedIt() async throws {
+        try await with { store in
+            let raise = Command.level(.newest, actor: PrincipalID(2)).encoded()
+            _ = try store.apply([LogEntry(index: LogIndex(2), term: Term(1), kind: .command, time: LogTime(milliseconds: 2), payload: raise)])
+            let file = try SystemDisk.shared.open(store.directory + "/g-1/data.mdb", .readWrite)
+            for range in try file.read(1 << 20, at: 0).ranges(of: Array("thu".utf8)) { try file.write(Array("u".utf8), at: range.lowerBound) }
+            let job = BackupJob(), number = try begin(job, store)
+            for _ in 0..<2 {
+                let refusal = await #expect(throws: BackupJob.Refusal.self) { try await job.piece(0, of: number, for: "admin") }
+                #expect(String(describing: refusal).contains("catalogue is damaged"))
+            }
+        }
+    }
+
     /// An image that nobody draws any more is let go, since it keeps pages of the state's file from being used again.
     @Test func whoStopsAskingLosesIt() async throws {
         try await with { store in

@@ -20,6 +20,17 @@ import Testing
         #expect(BackupLedger(directory: folder.path, cluster: ClusterID(high: 1, low: 3)).newest() == nil)
     }
 
+    @Test(arguments: [Level.three, .four]) func theFileHasAChecksumFromLevel4On(_ level: Level) throws {
+        let folder = try TemporaryFolder(prefix: "kho-ledger")
+        defer { folder.remove() }
+        let ledger = BackupLedger(directory: folder.path, cluster: cluster), path: String = folder.path + "/backup-time"
+        ledger.begin(1, moment: 2_000, isConfirmed: false)
+        #expect(ledger.sent(1))
+        #expect(try ledger.count(1, at: level))
+        try FileAccess.exchange(path, Array(FileAccess.text(path).replacing(" 2000", with: " 3000").utf8))
+        #expect(BackupLedger(directory: folder.path, cluster: cluster).newest() == (level == .three ? 3_000 : nil))
+    }
+
     @Test func aClockThatWasAheadDoesNotHideLaterBackups() throws {
         let folder = try TemporaryFolder(prefix: "kho-ledger")
         defer { folder.remove() }

@@ -37,7 +37,7 @@ import Testing
         change(&status)
         let alarms = [
             "DAMAGED", "LOW_SPACE", "CLOCK", "AUDIT", "SLOW_DISK", "TOKENS", "DEAF", "NO_SPARE", "CERTIFICATE",
-            "DISCLOSURES",
+            "DISCLOSURES", "DISPUTED",
         ]
         var requests = RequestMetrics()
         requests.refused(.get, .badBody)

@@ -209,7 +209,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
             isLowOnSpace: disk.isLowOnSpace || machine.fullness != .roomy,
             stalenessMilliseconds: barriers.stalenessMilliseconds, isClockAlarmed: clockAlarm.isOn(at: host.now()),
             waiting: askers.count + forwarded.count + readers + senders.count + applyLane.waitingCount,
-            isDraining: isDraining, snapshotsInstalled: snapshotsInstalled, damage: context.standing.damage)
+            isDraining: isDraining, snapshotsInstalled: snapshotsInstalled, damage: context.standing.damage,
+            isDisputed: comparison.isDisputed && context.standing.hasOthers)
     }
 
     // MARK: Effects

@@ -26,6 +26,8 @@ struct StateComparison {
     private var others: [(node: NodeID, digests: [StateDigest])] = []
     /// The last mark at which own and others' were found to differ without a majority.
     private var disputed = LogIndex(0)
+    /// Whether that dispute lasts: no majority has had this node's digest since.
+    private(set) var isDisputed = false
     /// When the owner told of a dispute last.
     var toldOfDispute: MonotonicTime?
 
@@ -47,7 +49,7 @@ struct StateComparison {
     }
 
     /// Another state took the place of this node's: what was known of the old one is nothing to it.
-    mutating func forgetOwn() { own = [] }
+    mutating func forgetOwn() { (own, isDisputed) = ([], false) }
 
     private static func add(_ digest: StateDigest, to digests: inout [StateDigest]) {
         // After a restart entries are applied again; what was told last holds.
@@ -64,11 +66,14 @@ struct StateComparison {
             let all = membership.isVoter(node) ? told + [(node, mine.value)] : told
             /// Whether a majority tells this.
             func isTrue(_ value: Digest) -> Bool { membership.isQuorum { voter in all.contains { $0.node == voter && $0.value == value } } }
-            if isTrue(mine.value) { return nil }
+            if isTrue(mine.value) {
+                if mine.index >= disputed { isDisputed = false }
+                return nil
+            }
             // Of one voter alone nobody knows whether it is the one that is wrong.
             if told.contains(where: { other in other.value != mine.value && isTrue(other.value) && told.count { $0.value == other.value } > 1 }) { return .isWrong(at: mine.index) }
             guard mine.index > disputed, told.contains(where: { $0.value != mine.value }), membership.hasHeard(from: all.map(\.node)) else { continue }
-            disputed = mine.index
+            (disputed, isDisputed) = (mine.index, true)
             return .isDisputed(at: mine.index)
         }
         return nil

@@ -113,11 +113,18 @@ package final class BackupJob: Sendable {
         let result: Result<Piece, Refusal> = await Blocking.run { [pieceBytes] in
             Result { () throws(Refusal) in try cursor.piece(piece, bytes: pieceBytes) }
         }
+        // The client repeats its request, and must find the reason then.
+        if case .failure(.failed(let error)) = result, error.isDamage { abort(forDamage: "\(error)") }
         switch result {
         case .failure(.failed), .failure(.job): jobs.discard(number)
         default: jobs.putBack(cursor, of: number, isDone: cursor.last?.whole != nil, renews: cursor.next != before)
         }
         return try result.get()
+    }
+
+    /// Aborts the backup in progress, because the state is damaged.
+    package func abort(forDamage what: String) {
+        abort("the node's state is damaged (\(what)); repeat the backup after its rebuild, or on another node")
     }
 
     /// Aborts the backup in progress; with a number, only if it is that one.

@@ -2,7 +2,8 @@ import Core
 import Synchronization
 
 /// Which backups of this node count, and the moment of the newest one's data. That moment outlives the process in the
-/// file `backup-time` of the data directory: the cluster's id, a space, and milliseconds since 1970.
+/// file `backup-time` of the data directory: the cluster's id, milliseconds since 1970 and, from
+/// `Level.checksEverything` on, a checksum, separated by spaces.
 package final class BackupLedger: Sendable {
     /// A backup that has begun and is not known to be stored.
     private struct Pending {
@@ -34,9 +35,12 @@ package final class BackupLedger: Sendable {
         path = directory + "/backup-time"
         self.cluster = cluster
         let words = ((try? FileAccess.text(path)) ?? "").split(whereSeparator: \.isWhitespace)
-        let isOwn = words.count == 2 && words[0].utf8.elementsEqual(cluster.description.utf8)
+        let isSound = words.count == 2 || words.count == 3 && words[2] == Self.checksum(of: "\(words[0]) \(words[1])")
+        let isOwn = isSound && words[0].utf8.elementsEqual(cluster.description.utf8)
         state = Mutex(State(newest: isOwn ? Int64(words[1]) : nil))
     }
+
+    private static func checksum(of text: String) -> String { String(CRC32C.of(Array(text.utf8))) }
 
     /// The moment, by this node's clock, up to which a state has everything; nil if that is too long ago.
     ///
@@ -72,13 +76,15 @@ package final class BackupLedger: Sendable {
 
     /// Counts a backup that was sent whole; false for any other. Blocks on the disk. If that fails, the backup counts
     /// until the process ends.
-    func count(_ number: UInt64, now: Int64 = WallClock.now()) throws(FileError) -> Bool {
+    func count(_ number: UInt64, at level: Level = .newest, now: Int64 = WallClock.now()) throws(FileError) -> Bool {
         let found = state.withLock { $0.pending.first { $0.number == number && $0.isSent } }
         guard let found else { return false }
         try writing.withLock { _ throws(FileError) in
             let moment = max(found.moment, newest(now: now) ?? .min)
             state.withLock { $0.newest = moment }
-            try FileAccess.exchange(path, Array("\(cluster) \(moment)\n".utf8))
+            var text = "\(cluster) \(moment)"
+            if level.checksEverything { text += " " + Self.checksum(of: text) }
+            try FileAccess.exchange(path, Array("\(text)\n".utf8))
         }
         return true
     }

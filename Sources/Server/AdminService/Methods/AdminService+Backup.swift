@@ -74,8 +74,8 @@ extension AdminService {
     }
 
     private func count(_ number: UInt64, _ stack: any AdministeredStack) async -> Bool {
-        await Blocking.run { [ledger = stack.backups, logger = runtime.logger] in
-            do throws(FileError) { return try ledger.count(number) } catch {
+        await Blocking.run { [ledger = stack.backups, level = stack.store.level, logger = runtime.logger] in
+            do throws(FileError) { return try ledger.count(number, at: level) } catch {
                 logger.warning("the time of the newest backup is not saved: a restart forgets it", metadata: ["error": "\(error)"])
                 return true
             }

@@ -93,8 +93,19 @@ extension AdminService {
             func row(_ dataset: DatasetID, _ figures: DatasetStatistics) -> Digests.Dataset {
                 .init(code: catalogue.dataset(dataset)?.code ?? "\(dataset)", records: Int64(figures.records), digest: figures.digest.description)
             }
-            let now = Digests(appliedIndex: Int64(view.state.position.index.rawValue), datasets: try view.figures().map { row($0.dataset, $0.figures) })
-            let before = marks.map { mark in Digests(appliedIndex: Int64(mark.index.rawValue), datasets: mark.figures.map { row($0.dataset, $0.figures) }) }
+            var now = Digests(appliedIndex: Int64(view.state.position.index.rawValue), datasets: [])
+            do throws(StoreError) {
+                now.datasets = try view.figures().map { row($0.dataset, $0.figures) }
+                now.state = try view.stateDigest()
+            } catch {
+                guard error.isDamage else { throw error }
+                // After an error the caller would ask again, and see only the rebuilt state.
+                stack.replica.reportDamage("\(error)")
+                return NodeDigests(now: now, marks: nil, damage: "\(error)")
+            }
+            let before = marks.map { mark in
+                Digests(appliedIndex: Int64(mark.index.rawValue), datasets: mark.figures.map { row($0.dataset, $0.figures) }, state: mark.stateDigest)
+            }
             return NodeDigests(now: now, marks: before)
         }
     }

@@ -33,9 +33,8 @@ extension AdminService {
     func status(_: NoBody, _ caller: AdminCaller) async throws(Failure) -> NodeStatus {
         guard let stack = runtime.stack else { return NodeStatus(identity: identify(NoBody(), caller)) }
         let identity = identify(NoBody(), caller)
-        if let damage = stack.replica.damage,
-            try view(stack, { view throws(StoreError) in view.catalogue.agencies.isEmpty })
-        {
+        let hasCatalogue = try? view(stack) { view throws(StoreError) in !view.catalogue.agencies.isEmpty }
+        if let damage = stack.replica.damage, hasCatalogue != true {
             // Without a catalogue the caller's right cannot be checked. Any administrator may know this much.
             return NodeStatus(identity: identity, lostState: .init(damage: damage, alarms: ["DAMAGED"]))
         }

@@ -2,6 +2,7 @@ import AdminWire
 import Core
 import Replica
 import Store
+import Threads
 
 extension AdminService {
     /// Raises the level of the cluster, which nothing lowers again. Without a level to the
@@ -35,7 +36,23 @@ extension AdminService {
                 "--without leaves \(left) of \(membership.voters.count) voters, which is no majority; "
                     + "start these voters with the new khod, then repeat the command without their names")
         }
+        try await expectMigration(to: wanted, stack)
         return try await propose(.level(wanted, actor: actor.id), stack).answer()
+    }
+
+    /// Refuses a level whose migration this node could not apply, for damage or for lack of space.
+    private func expectMigration(to level: Level, _ stack: any AdministeredStack) async throws(Failure) {
+        let checked: Result<Int, Failure> = await Blocking.run {
+            Result { () throws(Failure) in
+                try view(stack) { view throws(StoreError) in try view.bytesNeeded(toRaiseTo: level) }
+            }
+        }
+        let needed: Int = try checked.get(), store: StateStore = stack.store
+        guard needed > store.room + max(0, store.usedBytes - store.filledBytes) else { return }
+        throw Failure(
+            .lowSpace,
+            "level \(level) needs \(needed >> 20 + 1) MiB on every node, which \(runtime.identity.name) lacks: "
+                + "free disk space, or raise [storage] map_size")
     }
 
     private func expect(

@@ -51,7 +51,7 @@ final class NodeMonitor: Sendable {
             ("AUDIT", runtime.audit.isFailing), ("SLOW_DISK", status.isDiskSlow),
             ("TOKENS", stack.queryAudit?.refusedTokens.contains(where: \.isAlarm) ?? false), ("DEAF", deaf),
             ("NO_SPARE", lacksSpare), ("CERTIFICATE", runtime.certificates.alarm() != nil),
-            ("DISCLOSURES", stack.hasDisclosureAlarm),
+            ("DISCLOSURES", stack.hasDisclosureAlarm), ("DISPUTED", status.isDisputed),
         ]
         return all
     }
@@ -61,6 +61,7 @@ final class NodeMonitor: Sendable {
         for event in events { tell(event, status.membership, runtime.logger) }
         MovedMembers.write(status, stack, runtime.logger)
         takeRevocations(stack)
+        if let damage = stack.store.damageMetByReaders { stack.replica.reportDamage(damage) }
         let alarms = judged(status, stack, runtime).filter(\.isRaised).map(\.name)
         let before = seen.withLock { seen in
             defer { seen.alarms = alarms }

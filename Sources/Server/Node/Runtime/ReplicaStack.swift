@@ -89,7 +89,7 @@ final class ReplicaStack: AdministeredStack {
                 alarm: { logger.warning("the clocks disagree", metadata: ["alarm": "\($0)"]) },
                 repair: { [backup] event in
                     // What is known to be damaged goes into no backup.
-                    if case let .damaged(what) = event { backup.abort("the state is damaged: \(what)") }
+                    if case let .damaged(what) = event { backup.abort(forDamage: what) }
                     Self.tell(event, audit, logger)
                 })
         } catch { throw .replica(error) }
@@ -142,7 +142,7 @@ final class ReplicaStack: AdministeredStack {
         case let .disputed(index):
             audit.write("disputed", [("index", .int(Int64(index.rawValue)))])
             logger.critical(
-                "the storage nodes' states differ, and no majority of them agrees; see which is right (kho cluster verify), and rebuild the others (kho node rebuild)",
+                "the nodes' states differ, and no majority of the storage nodes decides; see which is right (kho cluster verify), and rebuild the others (kho node rebuild)",
                 metadata: ["index": "\(index)"])
         }
     }

@@ -13,7 +13,7 @@ struct DescribeHandler {
 
     /// The datasets of which the principal sees something, as it sees them. One that it sees nothing of is as if it
     /// were not there.
-    func describe(_ message: Describe, _ view: borrowing ReadView) {
+    func describe(_ message: Describe, _ view: borrowing ReadView) throws(ReadRefusal) {
         guard exchange.isAuthenticated(view) else { return }
         if message.preamble.dataset != DatasetID(0) || !message.code.isEmpty {
             let asked =
@@ -25,7 +25,7 @@ struct DescribeHandler {
                 guard exchange.isYoungEnough() else { return }
             }
             var found: [DatasetDescription] = []
-            if let asked, let one = description(of: asked, view) { found.append(one) }
+            if let asked, let one = try description(of: asked, view) { found.append(one) }
             return exchange.reply(
                 .description(Description(info: exchange.info(view, found.first?.schema.version ?? 0), datasets: found)))
         }
@@ -39,7 +39,7 @@ struct DescribeHandler {
         // As many as fit the frame, one at the least.
         var freeBytes = exchange.connection.outbox.frameBytesMax - Limits.frameHeaderBytes - 64
         for dataset in view.catalogue.datasets where dataset.id > message.after {
-            guard let one = description(of: dataset, view) else { continue }
+            guard let one = try description(of: dataset, view) else { continue }
             freeBytes -= one.encodedBytes
             guard all.count < Limits.describedDatasets, freeBytes >= 0 || all.isEmpty else {
                 more = true
@@ -67,7 +67,7 @@ struct DescribeHandler {
             principal: exchange.principal, dataset: dataset, in: view.catalogue, at: view.state.time)?.described
     }
 
-    private func description(of dataset: Dataset, _ view: borrowing ReadView) -> DatasetDescription? {
+    private func description(of dataset: Dataset, _ view: borrowing ReadView) throws(ReadRefusal) -> DatasetDescription? {
         guard
             let inForce = exchange.loop.plans.plan(
                 principal: exchange.principal, dataset: dataset.id, in: view.catalogue, at: view.state.time)
@@ -88,6 +88,8 @@ struct DescribeHandler {
             if let list = field.codeList, self.plan(list, view)?.actions.isEmpty != false { field.codeList = nil }
             return field
         }
+        let summary: DatasetSummary
+        do throws(StoreError) { summary = try self.summary(of: dataset, inForce, view) } catch { throw .store(error) }
         var description = DatasetDescription(
             id: dataset.id, code: dataset.code, name: dataset.name,
             owner: view.catalogue.agency(dataset.owner)?.code ?? "",
@@ -95,12 +97,12 @@ struct DescribeHandler {
             // The plan's: no version where fields are hidden, which would tell that they change.
             schema: Schema(version: plan.schema.version, fields: fields),
             writeOnly: fields.map(\.id).filter { !plan.visible.contains($0) },
-            summary: summary(of: dataset, inForce, view))
+            summary: summary)
         description.keyTitle = dataset.keyTitle
         return description
     }
 
-    private func summary(of dataset: Dataset, _ inForce: AccessPlan, _ view: borrowing ReadView) -> DatasetSummary {
+    private func summary(of dataset: Dataset, _ inForce: AccessPlan, _ view: borrowing ReadView) throws(StoreError) -> DatasetSummary {
         let plan = inForce.described
         var summary = DatasetSummary(ownerName: view.catalogue.agency(dataset.owner)?.name ?? "", about: dataset.about)
         summary.keepsChanges = dataset.keepsChanges
@@ -116,12 +118,12 @@ struct DescribeHandler {
         }
         for index in dataset.indexes where IndexPlanner.orders(by: index, through: plan, schema: dataset.schema) {
             guard let column = index.columns.last, let field = plan.schema.field(column.field),
-                (try? view.status(of: index))?.isUsable == true, !summary.orders.contains(column.text(field.name))
+                try view.status(of: index).isUsable, !summary.orders.contains(column.text(field.name))
             else { continue }
             summary.orders.append(column.text(field.name))
         }
-        // Statistics that cannot be read are not worth a refusal: the records will say what is wrong.
-        if inForce.hidesNothing, let statistics = try? view.figures(of: dataset.id) {
+        if inForce.hidesNothing {
+            let statistics: DatasetStatistics = try view.figures(of: dataset.id)
             summary.figures = .init(
                 records: statistics.records, digest: digest(statistics, of: dataset, view),
                 changedAt: statistics.changedAt?.milliseconds)

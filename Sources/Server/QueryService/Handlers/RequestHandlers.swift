@@ -24,7 +24,7 @@ struct RequestHandlers {
             switch exchange.request.body {
             case .gets: break
             case let .bind(message): bind.bind(message, exchange, view)
-            case let .describe(message): DescribeHandler(exchange: exchange).describe(message, view)
+            case let .describe(message): try DescribeHandler(exchange: exchange).describe(message, view)
             case let .multiGet(message): try GetHandler.multiGet(message, exchange, view)
             case let .count(message): try CountHandler(exchange: exchange).begin(message, view)
             case let .countStep(state): try CountHandler(exchange: exchange).step(state, view)

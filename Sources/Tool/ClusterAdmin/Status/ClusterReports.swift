@@ -149,6 +149,7 @@ extension ClusterStatus {
 
     private func detail(of alarm: String, _ node: Node) -> String {
         switch alarm {
+        case "DISPUTED": " (its state differs from a voter's: kho cluster verify)"
         case "TOKENS": Self.refused(node)
         case "DEAF" where node.answer != nil && !isRefusedAsCopy(node):
             levelFinding(of: node).map { " (\($0))" } ?? " (answers here, but not the leader: is \(node.member.peer) open?)"

@@ -8,8 +8,8 @@ package struct DigestComparison: Sendable {
     /// The nodes' names.
     let nodes: [String]
     /// By node: what it said of what it was then, by index; and of marks before.
-    private var answers: [String: [Int64: [Digests.Dataset]]] = [:]
-    private var marks: [String: [Int64: [Digests.Dataset]]] = [:]
+    private var answers: [String: [Int64: Digests]] = [:]
+    private var marks: [String: [Int64: Digests]] = [:]
     /// Whether a mark will do, where the nodes were at no index at the same time.
     package var takesMarks = false
 
@@ -19,8 +19,8 @@ package struct DigestComparison: Sendable {
     /// Takes a node's answer to `cluster.figures`: what it is now, and what it was at its last marks, which are the same indexes on all nodes. (A node of a version before
     /// them tells none.)
     package mutating func take(_ answer: NodeDigests, from node: String) {
-        for mark in answer.marks ?? [] { marks[node, default: [:]][mark.appliedIndex] = mark.datasets }
-        answers[node, default: [:]][answer.now.appliedIndex] = answer.now.datasets
+        for mark in answer.marks ?? [] { marks[node, default: [:]][mark.appliedIndex] = mark }
+        answers[node, default: [:]][answer.now.appliedIndex] = answer.now
     }
 
     /// The newest index at which every node was seen; otherwise, if that will do, the newest mark that all have passed.
@@ -28,10 +28,27 @@ package struct DigestComparison: Sendable {
     /// Whether that is a mark.
     var isMark: Bool { common(answers) == nil && commonIndex != nil }
 
-    private func common(_ looks: [String: [Int64: [Digests.Dataset]]]) -> Int64? {
+    private func common(_ looks: [String: [Int64: Digests]]) -> Int64? {
         guard let first = nodes.first, var common = looks[first].map({ Set($0.keys) }) else { return nil }
         for node in nodes.dropFirst() { common.formIntersection(looks[node].map { Set($0.keys) } ?? []) }
         return common.max()
+    }
+
+    /// The nodes, grouped by the digest of their whole state at that index; the largest group first. Nodes of releases
+    /// that send none are left out.
+    var groups: [[String]] {
+        guard let index = commonIndex else { return [] }
+        let answers = isMark ? marks : answers
+        var groups: [(state: String, nodes: [String])] = []
+        for node in nodes {
+            guard let state = answers[node]?[index]?.state else { continue }
+            if let known = groups.firstIndex(where: { $0.state == state }) {
+                groups[known].nodes.append(node)
+            } else {
+                groups.append((state, [node]))
+            }
+        }
+        return groups.map(\.nodes).sorted { $0.count > $1.count }
     }
 
     /// One dataset on all nodes.
@@ -60,10 +77,10 @@ package struct DigestComparison: Sendable {
         let answers = isMark ? marks : answers
         var codes: [String] = []
         for node in nodes {
-            for row in answers[node]?[index] ?? [] where !codes.contains(row.code) { codes.append(row.code) }
+            for row in answers[node]?[index]?.datasets ?? [] where !codes.contains(row.code) { codes.append(row.code) }
         }
         return codes.map { code in
-            let all: [(node: String, row: Digests.Dataset?)] = nodes.map { node in (node, answers[node]?[index]?.first { $0.code == code }) }
+            let all: [(node: String, row: Digests.Dataset?)] = nodes.map { node in (node, answers[node]?[index]?.datasets.first { $0.code == code }) }
             // What most nodes say is taken for right.
             let votes = all.map { entry in all.filter { $0.row == entry.row }.count }
             let best = votes.indices.max { (votes[$0], $1) < (votes[$1], $0) }.flatMap { all[$0].row }

@@ -1,14 +1,18 @@
 import Console
 import KhoClient
+import Localization
 
 /// What `kho cluster verify` found: the comparison of the nodes with each other, and of each with its own stored bytes.
 package struct VerifyReport: Sendable {
-    var comparison: DigestComparison
+    package var comparison: DigestComparison
+    /// The nodes that raise the alarm `DISPUTED`.
+    private let disputed: [String]
     /// nil if it was not asked for.
     package var rescans: RescanRound?
 
     /// The report on a finished comparison.
-    package init(comparison: DigestComparison, rescans: RescanRound? = nil) {
+    package init(comparison: DigestComparison, rescans: RescanRound? = nil, disputed: [String] = []) {
+        self.disputed = disputed
         self.comparison = comparison
         self.rescans = rescans
     }
@@ -24,6 +28,7 @@ package struct VerifyReport: Sendable {
         var body: [Document.Member] = [
             .init("index", index.map { .int($0) } ?? .null), .init("mark", .bool(comparison.isMark)), .init("nodes", .array(nodes.map { .string($0) })), .init("datasets", .array(datasets)),
         ]
+        if !otherStates.isEmpty { body.append(.init("stateDiffers", .array(otherStates.map { .string($0) }))) }
         if let rescans { body.append(.init("rescans", .array(rescans.rows))) }
         var heading = index.map { "\(ClusterStatus.counted(nodes.count, "node")) compared at log index \(HumanText.grouped($0))" + (comparison.isMark ? ", an earlier index, because writes never paused" : "") }
         if let rescans, let line = heading {
@@ -39,17 +44,36 @@ package struct VerifyReport: Sendable {
             heading: heading, emphasis: { member, value in member == "equal" ? value == .bool(true) ? .good : .bad : nil })
     }
 
+    /// The nodes whose states differ in something other than the records. Alarms last until the nodes' next comparison,
+    /// so they count only where digests are missing.
+    private var otherStates: [String] {
+        let groups = comparison.groups, explained = comparison.rows.flatMap(\.different)
+        let isKnown = groups.count > 1 || groups.first?.count == comparison.nodes.count
+        return (isKnown ? Array(groups.dropFirst().joined()) : disputed).filter { !explained.contains($0) }
+    }
+
+    /// Throws a failed check if anything is wrong.
+    package func check() throws(CommandError) {
+        guard !findings.isEmpty else { return }
+        throw .checkFailed(.relayed(verdict), details: findings.map(Message.relayed), remedy: .relayed(remedy))
+    }
+
     /// What is wrong, a line each; empty if nothing is.
     package var findings: [String] {
         let different = comparison.rows.filter { !$0.isEqual }.map { row in
             "\(row.code)  differs on \(row.different.joined(separator: ", "))"
         }
-        return different + (rescans?.unsound ?? []).flatMap { node, damage in damage.map { "\(node)  \($0)" } }
+        let states = otherStates.map { "\($0)  differs in the catalogue, or in other data beside the records" }
+        return different + states + (rescans?.unsound ?? []).flatMap { node, damage in damage.map { "\(node)  \($0)" } }
     }
 
     /// What is to be done about it: a node whose stored records are damaged rebuilds itself; one that only differs has to be told.
     package var remedy: String {
-        let different = comparison.rows.flatMap(\.different)
+        let sizes = comparison.groups.map(\.count)
+        if !otherStates.isEmpty, sizes.count < 2 || sizes[0] == sizes[1] {
+            return "compare what kho catalogue export writes with each node as --admin-endpoints, then kho node rebuild for the wrong one"
+        }
+        let different = comparison.rows.flatMap(\.different) + otherStates
         guard let node = different.first, different.allSatisfy({ $0 == node }) else { return "kho cluster status" }
         return "kho node rebuild \(node) --yes"
     }
@@ -59,6 +83,7 @@ package struct VerifyReport: Sendable {
         let count = comparison.rows.filter { !$0.isEqual }.count
         var parts: [String] = []
         if count > 0 { parts.append("\(ClusterStatus.counted(count, "dataset")) \(count == 1 ? "differs" : "differ") between nodes") }
+        if count == 0, !otherStates.isEmpty { parts.append("the state differs between nodes") }
         let damaged = (rescans?.unsound ?? []).map(\.node)
         if !damaged.isEmpty { parts.append("the stored records of \(damaged.joined(separator: ", ")) are damaged") }
         return parts.joined(separator: "; ")

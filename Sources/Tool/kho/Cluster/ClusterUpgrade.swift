@@ -47,6 +47,9 @@ extension ClusterCommand {
                 StandardStreams.note(
                     "level \(next) begins the disclosure log: a node that cannot write it shows no personal data")
             }
+            // A migration must not give checksums to a state that is wrong already.
+            let end = MonotonicTime.now().adding(milliseconds: cluster.timeout.milliseconds)
+            try await administration.compare(status, until: end).check()
             if !yes { try Self.confirm(status.clusterName, from: level, to: next) }
             let request = UpgradeRequest(level: next, without: without.isEmpty ? nil : without)
             // Only the leader knows why not. Others would say no more than that they do not lead.

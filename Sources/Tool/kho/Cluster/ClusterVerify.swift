@@ -13,7 +13,7 @@ extension ClusterCommand {
         static let configuration = CommandConfiguration(
             abstract: "Check that all nodes hold the same, undamaged records.",
             discussion: """
-                Compares the digest of every dataset on all nodes at one log index. Then every node reads its stored records and checks them against their digests, \
+                Compares the catalogue and every dataset on all nodes at one log index. Then every node reads its stored records and checks them against their digests, \
                 which finds damage on a disk.
                 Exit status 2 if nodes differ, records are damaged, a node does not answer, or the nodes reach no common index within --timeout.
 
@@ -30,10 +30,14 @@ extension ClusterCommand {
             let status = try await everyNode(administration, until: end)
             try status.checkLevelIsKnown(by: status.nodes)
             let addresses = status.nodes.compactMap(\.endpoint)
-            var result = VerifyReport(comparison: try await compared(status.nodes.map(\.name), addresses, administration, until: end))
+            var result = try await administration.compare(status, until: end)
+            guard result.comparison.commonIndex != nil else {
+                throw CommandError.checkFailed(
+                    "the nodes reached no common log index within \(cluster.timeout)", remedy: "a longer --timeout, or a time with fewer writes")
+            }
             if !quick { result.rescans = await rescanned(status.nodes.map(\.name), addresses, administration) }
             output.print(result.report)
-            guard result.findings.isEmpty else { throw CommandError.checkFailed(.relayed(result.verdict), details: result.findings.map(Message.relayed), remedy: .relayed(result.remedy)) }
+            try result.check()
         }
 
         /// A look at a cluster of which every member answers; a node that is starting gets its time.
@@ -50,29 +54,6 @@ extension ClusterCommand {
                     remedy: "kho cluster status")
             }
             return status
-        }
-
-        /// Milliseconds after which a mark will do: that nodes agreed then says nothing of what came since, so an index at which they are now is better.
-        private static let patienceMilliseconds: Double = 3_000
-
-        /// Asks until every node has spoken of one index.
-        private func compared(
-            _ nodes: [String], _ addresses: [Endpoint], _ administration: Administration, until end: MonotonicTime
-        ) async throws -> DigestComparison {
-            var comparison = DigestComparison(nodes: nodes)
-            let begin = MonotonicTime.now()
-            while true {
-                comparison.takesMarks = MonotonicTime.now().milliseconds(since: begin) > Self.patienceMilliseconds
-                for (node, answer) in zip(nodes, await administration.askAll(addresses, .clusterFigures)) {
-                    if let figures = try? answer.get() { comparison.take(figures, from: node) }
-                }
-                if comparison.commonIndex != nil { return comparison }
-                guard MonotonicTime.now() < end else {
-                    throw CommandError.checkFailed(
-                        "the nodes reached no common log index within \(cluster.timeout)", remedy: "a longer --timeout, or a time with fewer writes")
-                }
-                try await Task.sleep(for: .milliseconds(50))
-            }
         }
 
         /// Has all nodes rescan at the same time, and waits for as long as it takes; a node that is silent for the time of `--timeout` is given up.
