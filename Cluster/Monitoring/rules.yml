@@ -51,7 +51,7 @@ groups:
             {{- range query "kho_member_follows == 0" | sortByLabel "member" }} {{ .Labels.member }}{{ end }}
             {{- else if eq $alarm "NO_SPARE" }}the next failure of a storage node stops all writing
             {{- else if eq $alarm "CERTIFICATE" }}its certificate or authority ends soon, or its new files do not fit
-            {{- else if eq $alarm "DISCLOSURES" }}it cannot write its disclosure log, or files of that log were changed
+            {{- else if eq $alarm "DISCLOSURES" }}it cannot write its disclosure log, or files of that log are changed or missing
             {{- else }}see "Alarms" in docs/operating/monitor.md{{ end }}
           command: kho cluster health
 

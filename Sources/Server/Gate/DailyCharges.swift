@@ -1,27 +1,26 @@
 import Core
 import Synchronization
 
-/// What this node's own log has charged to each agreement today, marked or not. Shared by the event loops.
+/// What this process has charged to each agreement, by day, marked or not. Shared by the event loops.
 package final class DailyCharges: Sendable {
-    private struct State {
-        var day: LocalDay
-        var records: [String: UInt64] = [:]
-    }
+    /// The days that are kept, so that a clock that comes back finds the charges of its day.
+    private static let daysMax: Int = 16
 
-    private let state: Mutex<State>
+    /// The day that was used last is at the end.
+    private let days: Mutex<[(day: LocalDay, records: [String: UInt64])]> = Mutex([])
 
-    /// - Parameter earlier: what was charged before the node started.
-    package init(earlier: [DisclosureMark.AgreementUsage]) {
-        var state = State(day: earlier.map(\.day).max() ?? LocalDay(rawValue: .min))
-        for row in earlier where row.day == state.day { state.records[row.agreement, default: 0] &+= row.records }
-        self.state = Mutex(state)
-    }
+    /// Begins without charges.
+    package init() {}
 
-    /// Calls `body` with the records by agreement, under the lock. A clock that is set back does not begin a new day.
+    /// Calls `body` with the day's records by agreement, under the lock.
     func update(on day: LocalDay, _ body: (inout [String: UInt64]) -> Bool) -> Bool {
-        state.withLock { state in
-            if day > state.day { state = State(day: day) }
-            return body(&state.records)
+        days.withLock { days in
+            if days.last?.day != day {
+                let records: [String: UInt64] = days.first { $0.day == day }?.records ?? [:]
+                days = Array(days.filter { $0.day != day }.suffix(Self.daysMax - 1))
+                days.append((day, records))
+            }
+            return body(&days[days.count - 1].records)
         }
     }
 }

@@ -51,17 +51,16 @@ final class DisclosureBatch {
 
     private let log: DisclosureLog
     private let charges: DailyCharges
-    private let wallClock: @Sendable () -> Int64
-    /// What other nodes' marks have charged to agreements, as of this turn's snapshot.
+    /// What other processes have charged to agreements, as of this turn's snapshot.
     private var chargedElsewhere: [String: UInt64] = [:]
 
     private static let headBytes = 400
 
-    init(log: DisclosureLog, charges: DailyCharges, wallClock: @escaping @Sendable () -> Int64) {
-        (self.log, self.charges, self.wallClock) = (log, charges, wallClock)
+    init(log: DisclosureLog, charges: DailyCharges) {
+        (self.log, self.charges) = (log, charges)
     }
 
-    private var today: LocalDay { LocalDay(at: wallClock()) }
+    private var today: LocalDay { LocalDay(at: log.now) }
 
     /// Returns the lines, and empties the batch.
     func take() -> [DisclosureLine] {
@@ -216,10 +215,13 @@ final class DisclosureBatch {
         return allowances
     }
 
-    /// What other nodes' marks have charged to the agreement today.
+    /// What other nodes' marks, and this node before its start, have charged to the agreement today.
     private func marked(to code: String, _ view: borrowing ReadView) throws(StoreError) -> UInt64 {
-        let own = log.numbers
-        return try view.charges(toAgreement: code, on: today).reduce(0) { own.contains($1.log) ? $0 : $0 &+ $1.records }
+        let (own, today) = (log.numbers, today)
+        var sum: UInt64 = 0
+        for row in log.chargedAtOpening where row.day == today && row.agreement == code { sum &+= row.records }
+        for row in try view.charges(toAgreement: code, on: today) where !own.contains(row.log) { sum &+= row.records }
+        return sum
     }
 
     /// What all nodes, this one included, have charged to the agreement today.

@@ -35,7 +35,6 @@ package final class DisclosureGate: @unchecked Sendable {
     /// An empty buffer that one scan's batch passes on to the next, so that it need not grow again.
     var spareRows: ByteWriter = ByteWriter()
     private let log: DisclosureLog
-    private let wallClock: @Sendable () -> Int64
     private let execute: Executor
     private let backlogBytesMax: Int
     /// The ticket of `batch`.
@@ -50,26 +49,22 @@ package final class DisclosureGate: @unchecked Sendable {
     private var retries: [() -> Void] = []
     /// The log's condition, read once for each batch.
     @exclusivity(unchecked) private var condition: DisclosureLog.Condition?
-    @exclusivity(unchecked) private var hasFailed: Bool = false
 
     /// - Parameter backlogBytesMax: this loop's share of `Limits.disclosureBacklogBytes`.
-    package init(
-        log: DisclosureLog, charges: DailyCharges, backlogBytesMax: Int, wallClock: @escaping @Sendable () -> Int64,
-        execute: @escaping Executor
-    ) {
-        batch = DisclosureBatch(log: log, charges: charges, wallClock: wallClock)
-        (self.log, self.backlogBytesMax, self.wallClock, self.execute) = (log, backlogBytesMax, wallClock, execute)
+    package init(log: DisclosureLog, charges: DailyCharges, backlogBytesMax: Int, execute: @escaping Executor) {
+        batch = DisclosureBatch(log: log, charges: charges)
+        (self.log, self.backlogBytesMax, self.execute) = (log, backlogBytesMax, execute)
     }
 
     // MARK: Admission
 
     /// Whether the log works now. A write that may need a line later is refused otherwise.
-    package var isLogReady: Bool { log.condition == .ready && !hasFailed }
+    package var isLogReady: Bool { log.condition == .ready }
 
     /// Whether `batch` can take lines. It must be called before one is added.
     func openBatch() -> Bool {
         if condition == nil { condition = log.condition }
-        return condition == .ready && !hasFailed
+        return condition == .ready
     }
 
     /// Whether so many lines wait for the disk that requests have to wait too.
@@ -80,7 +75,7 @@ package final class DisclosureGate: @unchecked Sendable {
 
     /// The error at a daily limit, with the time until midnight.
     package var limitReached: WireError {
-        let now: Int64 = wallClock()
+        let now: Int64 = log.now
         var error: WireError = .limitReached
         error.retryAfterMilliseconds = UInt32(clamping: LocalDay(at: now).end - now)
         return error
@@ -157,7 +152,8 @@ package final class DisclosureGate: @unchecked Sendable {
         log.append(lines) { [self] isDurable in
             execute { [self] in
                 unsyncedBytes -= bytes
-                guard isDurable, !hasFailed else { return logFailed() }
+                guard isDurable else { return logFailed() }
+                // The log has also written the lines of earlier tickets that had failed.
                 durableTicket = ticket
                 release()
             }
@@ -171,9 +167,9 @@ package final class DisclosureGate: @unchecked Sendable {
         if !counts.isEmpty { log.count(counts) }
     }
 
-    /// Notices a log that hangs.
+    /// Notices a log that hangs, and frames that were held after their ticket had failed. Call it between turns.
     package func checkLog() {
-        if unsyncedBytes > 0 || hasFailed, log.condition == .failed { logFailed() }
+        if unsyncedBytes > 0 ? log.condition == .failed : !holding.isEmpty { logFailed() }
     }
 
     private func release() {
@@ -188,7 +184,6 @@ package final class DisclosureGate: @unchecked Sendable {
 
     /// Held answers never leave. Their connections end, so that clients ask another node.
     private func logFailed() {
-        hasFailed = true
         for outbox in exchange(&holding, with: []) { outbox.delegate?.heldFramesLost() }
         retryWaiting()
     }

@@ -43,7 +43,7 @@ package final class QueryServer: Sendable {
             connectionsPerPrincipalMax: settings.connectionsPerPrincipalMax, bytesMax: settings.receivedBytesMax,
             bytesPerPrincipalMax: settings.receivedBytesPerPrincipalMax)
         let certificateEnds = certificateEnds
-        let charges = DailyCharges(earlier: disclosures.chargedAtOpening)
+        let charges = DailyCharges()
         let backlogBytes = settings.disclosureBacklogBytes / Array(group.makeIterator()).count
         let service = StewardService(store: store, replica: replica, clock: settings.clock)
         let tell: @Sendable (QueryEvent) async -> Bool = { event in
@@ -54,8 +54,7 @@ package final class QueryServer: Sendable {
         let steward = StewardHandler(service: service, auditDurably: tell)
         workers = group.makeIterator().enumerated().map { number, eventLoop in
             let gate = DisclosureGate(
-                log: disclosures, charges: charges, backlogBytesMax: backlogBytes, wallClock: settings.wallClock,
-                execute: { eventLoop.execute($0) })
+                log: disclosures, charges: charges, backlogBytesMax: backlogBytes, execute: { eventLoop.execute($0) })
             let loop = LoopContext(
                 eventLoop: eventLoop, replica: replica, store: store, settings: settings, gate: gate,
                 occupancy: occupancy, certificateEnds: certificateEnds, audit: audit)

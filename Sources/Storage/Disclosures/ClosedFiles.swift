@@ -49,7 +49,7 @@ struct ClosedFiles {
         guard position.bytes > 0 else { return false }
         // The log's last mark is in this file, perhaps not at its end.
         do throws(DiskError) {
-            let lines = try LogFileReader(file, in: options.folder, on: disk)
+            let lines = try LogFileReader.longerForm(of: file, in: options.folder, on: disk)
             while !isCancelled(), try lines.next({ _ in true }) != nil {}
             return !isCancelled() && lines.offset == position.bytes
         } catch { return false }
@@ -63,15 +63,36 @@ struct ClosedFiles {
         return try opened.read(1, at: size - 1) != [0x0A]
     }
 
-    /// Replaces a plain file by its whole lines, compressed. Does not begin if the disk may lack the space.
-    func compress(_ file: LogFile) throws(DiskError) {
+    /// Replaces a plain file by its whole lines, compressed, or by a compressed form that has more. Does not begin if
+    /// the disk may lack the space. Returns false, and keeps both, if the two forms differ.
+    func compress(_ file: LogFile, marks: KeptMark.Source = { _, _ in [] }) throws(DiskError) -> Bool {
         let (plain, compressed) = (path(file, compressed: false), path(file, compressed: true))
+        guard let stamp = try disk.stamp(of: plain) else { return true }
         let folder = try disk.openFolder(options.folder)
-        guard try folder.freeBytes() > disk.open(plain, .read).size() / 2 else {
-            throw DiskError("make", compressed, ENOSPC)
+        switch try FileForms(file, in: options.folder, on: disk) {
+        case .differ: return false
+        case .compressedHasMore:
+            try disk.open(compressed, .read).syncData()
+            try folder.sync()
+        case .plainHasAll:
+            // A file that was cut short stays plain, or its compressed form would replace the whole one in a copy.
+            let end = DisclosureMark.Position(file: file.number, bytes: UInt64(stamp.bytes))
+            guard let later = marks(file.log, end), later.first?.file != file else { return true }
+            guard try folder.freeBytes() > stamp.bytes / 2 else { throw DiskError("make", compressed, ENOSPC) }
+            try write(file, to: compressed, in: folder)
         }
+        // Somebody may be putting a copy back.
+        guard try disk.stamp(of: plain) == stamp else { throw DiskError("remove", plain, EBUSY) }
+        try disk.remove(plain)
+        try folder.sync()
+        return true
+    }
+
+    private func write(_ file: LogFile, to compressed: String, in folder: any OpenFolder) throws(DiskError) {
         let lines = try LogFileReader(file, in: options.folder, on: disk)
         do throws(DiskError) {
+            // Not in place: a copy may be a hard link of it, or still be written into it.
+            try disk.remove(compressed)
             let out = try disk.makePrivateFile(compressed)
             if try deflate(lines, into: out) > Self.pieceBytes {
                 // The log's own syncs would wait for all of it at once.
@@ -83,8 +104,6 @@ struct ClosedFiles {
             try? disk.remove(compressed)
             throw error
         }
-        try disk.remove(plain)
-        try folder.sync()
     }
 
     /// Returns the bytes written.

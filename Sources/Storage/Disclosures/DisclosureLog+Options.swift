@@ -16,13 +16,17 @@ extension DisclosureLog {
         package var keepDays = 400
         package var fileBytesMax = Limits.disclosureFileBytes
         package var markSumsMax = Limits.disclosureMarkSums
-        /// Asked once, at the opening, what the node's state has of the log in the folder. It may be out of date.
-        package var marked: @Sendable (_ log: UInt64, _ today: LocalDay) -> Marked = { _, _ in Marked() }
+        /// The day of the node's state by the log time; nil without a state.
+        package var stateDay: LocalDay?
+        /// Asked, at the opening, what the node's state has of the log in the folder. It may be out of date.
+        package var marked: @Sendable (_ log: UInt64, _ days: [LocalDay]) -> Marked = { _, _ in Marked() }
         /// Whether a log's last mark is of another node that is still a member. The folder then has a copy of that
         /// node's log, which is not continued.
         package var isOfOtherMember: @Sendable (DisclosureMark) -> Bool = { _ in false }
         /// Told that files of a log are not what was written, with a sentence that says how. Must not block.
         package var broken: @Sendable (_ log: UInt64, _ what: String) -> Void = { _, _ in }
+        /// Told the file's new length after each durable batch, on the log's thread.
+        package var wrote: @Sendable (_ file: LogFile, _ bytes: UInt64, _ time: Int64) -> Void = { _, _, _ in }
 
         package init(folder: String, node: String) { (self.folder, self.node) = (folder, node) }
     }
@@ -30,8 +34,8 @@ extension DisclosureLog {
     /// What one snapshot of the state has of a log.
     package struct Marked: Sendable {
         package var last: DisclosureMark?
-        /// What its marks have charged today, by agreement.
-        package var charges: [String: UInt64] = [:]
+        /// What its marks have charged on the days that were asked for.
+        package var charges: [DisclosureMark.AgreementUsage] = []
 
         package init() {}
     }
@@ -41,8 +45,8 @@ extension DisclosureLog {
         case ready
         /// The disk has too little free space. Lines that were accepted are still written.
         case lowSpace
-        /// A write or a sync failed or hangs, or another process has the folder: until the node starts again. Or the
-        /// folder cannot be written: until it can.
+        /// A write or a sync has failed or hangs, or the folder is locked or cannot be written. The log tries again
+        /// every second.
         case failed
     }
 
@@ -65,8 +69,10 @@ extension DisclosureLog {
         package var syncs = TimeHistogram()
         /// Since when lines have had no mark in the cluster, in milliseconds since 1970.
         package var unmarkedSince: Int64?
-        /// Whether files were found changed or missing in the last 24 hours.
+        /// Whether files are missing, or were found changed in the last 24 hours.
         package var wasBroken = false
+        /// The marked files that `checkFiles` has found absent or too short.
+        package var missing: [LogFile] = []
 
         package init() {}
     }

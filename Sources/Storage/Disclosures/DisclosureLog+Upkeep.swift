@@ -21,7 +21,7 @@ extension DisclosureLog {
         }
         if let last, options.isOfOtherMember(last) {
             update { $0.abandon() }
-            progress.withLock { $0.numbers.removeAll { $0 == log } }
+            progress.withLock { ($0.numbers, $0.charges) = ($0.numbers.filter { $0 != log }, []) }
             submit { $0.leftLog = log }
             return []
         }
@@ -43,7 +43,7 @@ extension DisclosureLog {
             case .misfit(let what):
                 update { $0.abandon() }
                 submit { $0.leftLog = log }
-                tellBroken(log, what)
+                tellBroken(LogFile(log: log, number: max(1, position.file)), what)
                 return []
             }
         }
@@ -63,8 +63,44 @@ extension DisclosureLog {
         }
     }
 
-    /// Removes the files that have expired, and compresses the other closed ones. Costs nothing until another file
-    /// closes or the day changes. Throws the first error, after it has tried every file.
+    /// Compares the folder with the marks, by names and sizes. Sets `Metrics.missing`, and tells `Options.broken` of
+    /// files that were not missing before.
+    ///
+    /// - Parameters:
+    ///   - logs: those that this node has marked last.
+    ///   - today: by a clock that is not behind.
+    ///   - isLost: whether an administrator has recorded the loss of a file, which ends its alarm. A file that was
+    ///     found changed comes with the time of that.
+    package func checkFiles(
+        ofLogs logs: [UInt64], on today: LocalDay, marks: KeptMark.Source,
+        isLost: (LogFile, _ foundAt: Int64?) -> Bool
+    ) throws(DiskError) {
+        var missing: [LogFile] = []
+        for log in logs {
+            missing += try markedFiles.withLock { files throws(DiskError) in
+                try files.missing(ofLog: log, keptFrom: keptFrom(today), marks: marks, options)
+            }
+        }
+        missing.removeAll { isLost($0, nil) }
+        let (before, broken) = progress.withLock { (Set($0.metrics.missing), $0.breaks) }
+        let settled: Set<LogFile> = before.subtracting(missing).union(broken.filter { isLost($0, $1) }.keys)
+        progress.withLock { progress in
+            progress.metrics.missing = missing
+            for file in settled { progress.breaks[file] = nil }
+        }
+        for log in logs {
+            let new: [LogFile] = missing.filter { $0.log == log && !before.contains($0) && broken[$0] == nil }
+            guard let first = new.first else { continue }
+            options.broken(log, "marked files are missing or cut short: \(new.count), the first is \(first.name)")
+        }
+    }
+
+    private func keptFrom(_ today: LocalDay) -> LocalDay {
+        LocalDay(rawValue: Int32(clamping: Int(today.rawValue) - options.keepDays))
+    }
+
+    /// Removes the files that have expired, and compresses the other closed ones. Only lists the folder until its files
+    /// or the day change. Throws the first error, after it has tried every file.
     ///
     /// - Parameters:
     ///   - today: by a clock that is not ahead.
@@ -73,18 +109,23 @@ extension DisclosureLog {
         try tidied.withLock { tidied throws(DiskError) in
             let closed = ClosedFiles(options: options) { self.isStopping.load(ordering: .relaxed) }
             guard !closed.isCancelled(), let open = progress.withLock({ $0.open }) else { return }
-            if let tidied, tidied == (open, today) { return }
+            let names: [String] = try options.disk.names(in: options.folder)
+            if let tidied, tidied == (names, open, today) { return }
             let files = try LogFile.all(in: options.folder, on: options.disk)
                 .filter { ($0.log, $0.number) < (open.log, open.number) }
-            let keptFrom = LocalDay(rawValue: Int32(clamping: Int(today.rawValue) - options.keepDays))
             var failure: DiskError?
-            let kept = try closed.remove(files, before: keptFrom, marks: marks)
+            let kept = try closed.remove(files, before: keptFrom(today), marks: marks)
             for file in kept where !file.isCompressed && !closed.isCancelled() {
-                do throws(DiskError) { try closed.compress(file) } catch { failure = failure ?? error }
+                // It stays as it is while somebody may put it back.
+                if let found = progress.withLock({ $0.breaks[file] }), Self.isRecent(found, at: now) { continue }
+                do throws(DiskError) {
+                    if try closed.compress(file, marks: marks) { continue }
+                    tellBroken(file, "\(file.name) differs from its compressed form")
+                } catch { failure = failure ?? error }
             }
             if closed.isCancelled() { return }
             if let failure { throw failure }
-            tidied = (open, today)
+            tidied = (names, open, today)
         }
     }
 }

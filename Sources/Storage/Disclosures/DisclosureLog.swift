@@ -30,9 +30,11 @@ package final class DisclosureLog: Sendable {
         /// Files before this one are closed. Nil while this process does not hold the folder.
         var open: LogFile?
         var metrics = Metrics()
-        /// The trouble that stays until the node starts again.
+        /// Why the last write has failed.
         var failure: Trouble?
-        var brokenAt: Int64?
+        /// The files that were found changed, and when.
+        var breaks: [LogFile: Int64] = [:]
+        var charges: [DisclosureMark.AgreementUsage] = []
     }
 
     let options: Options
@@ -50,58 +52,63 @@ package final class DisclosureLog: Sendable {
     let isStopping = Atomic(false)
     let hasEnded = Atomic(false)
     /// What `tidy` has finished. Locked while it works.
-    let tidied = Mutex<(open: LogFile, day: LocalDay)?>(nil)
-
-    /// What this log's lines of the day of its opening had charged to each agreement by then.
-    package let chargedAtOpening: [DisclosureMark.AgreementUsage]
+    let tidied = Mutex<(names: [String], open: LogFile, day: LocalDay)?>(nil)
+    /// Locked while `checkFiles` works.
+    let markedFiles: Mutex<MarkedFiles> = Mutex(MarkedFiles())
 
     /// Opens the log and starts its thread. Makes no folder and no file before the first line. Blocks: it reads the
     /// file of the last mark, and today's lines after that.
     package init(_ options: Options) {
         self.options = options
         let writer = LogWriter(options)
-        let opening = LogOpening(writer, options)
-        chargedAtOpening = opening.charges
-        progress = Mutex(
-            Progress(
-                queue: MarkQueue(first: writer.first, at: options.wallClock()), numbers: [writer.first.log],
-                brokenAt: opening.brokenAt))
+        progress = Mutex(Progress(queue: MarkQueue(first: writer.first, at: options.wallClock()), numbers: []))
         // The thread is its only owner from its start on.
         nonisolated(unsafe) let thread = LogThread(self, writer)
         thread.checkFolder()
         thread.publish(at: options.wallClock())
+        progress.withLock { $0.numbers = [$0.queue.first.log] }
         // It is never joined, since it may hang in a sync for good.
         NamedThread("kho-disclosures") { thread.run() }.detach()
     }
 
     /// Whether lines can be written. Costs a few atomic loads and a read of the clock.
     package var condition: Condition {
-        // The clock first: a call that had not ended at that time has really taken so long.
-        let now = options.clock().nanoseconds
-        if now > deadline.load(ordering: .sequentiallyConsistent) { fail(.hangs) }
-        if hasFailed.load(ordering: .relaxed) { return .failed }
+        if hangs || hasFailed.load(ordering: .relaxed) { return .failed }
         return Condition(rawValue: checkedCondition.load(ordering: .relaxed)) ?? .failed
     }
+
+    private var hangs: Bool {
+        // The clock first: a call that had not ended at that time has really taken so long.
+        let now = options.clock().nanoseconds
+        return now > deadline.load(ordering: .sequentiallyConsistent)
+    }
+
+    /// The time that a line would get, in milliseconds since 1970.
+    package var now: Int64 { options.wallClock() }
+
+    /// What the log had charged to each agreement before this process opened it, on the days that could be today then.
+    package var chargedAtOpening: [DisclosureMark.AgreementUsage] { progress.withLock { $0.charges } }
 
     /// The logs that `chargedAtOpening` and the lines since then belong to.
     package var numbers: [UInt64] { progress.withLock { $0.numbers } }
 
     package var metrics: Metrics {
-        _ = condition
-        let now = options.wallClock()
+        let (now, hangs) = (now, hangs)
         return progress.withLock { progress in
             var metrics = progress.metrics
-            metrics.trouble = progress.failure ?? metrics.trouble
+            metrics.trouble = hangs ? .hangs : progress.failure ?? metrics.trouble
             metrics.unmarkedSince = progress.queue.unmarkedSince
-            metrics.wasBroken = progress.brokenAt.map { now - $0 < 86_400_000 } ?? false
+            metrics.wasBroken =
+                !metrics.missing.isEmpty || progress.breaks.values.contains { Self.isRecent($0, at: now) }
             return metrics
         }
     }
 
-    /// Sets time and node of the lines and writes them. From any thread; does not wait.
+    /// Sets time and node of the lines and writes them. From any thread; does not wait. Lines that cannot be written
+    /// stay in memory until they can, so callers append only while the condition is `ready`.
     ///
-    /// - Parameter done: called once, in the order of the calls: true when the lines are durable, false if they may
-    ///   never be. Not called while a write hangs.
+    /// - Parameter done: called once, in the order of the calls: true when these and all earlier lines are durable,
+    ///   false if they may never be. Not called while a write hangs.
     package func append(_ lines: [DisclosureLine], done: @escaping @Sendable (Bool) -> Void) {
         if !submit({ $0.appends.append((lines, done)) }) { done(false) }
     }
@@ -144,15 +151,12 @@ package final class DisclosureLog: Sendable {
         return isTaken
     }
 
-    /// Marks the log as failed. The first reason is kept.
-    func fail(_ trouble: Trouble) {
-        progress.withLock { $0.failure = $0.failure ?? trouble }
-        hasFailed.store(true, ordering: .relaxed)
-    }
+    /// Whether a break that was found at that time still raises the alarm.
+    static func isRecent(_ time: Int64, at now: Int64) -> Bool { (now &- time).magnitude < 86_400_000 }
 
-    func tellBroken(_ log: UInt64, _ what: String) {
+    func tellBroken(_ file: LogFile, _ what: String) {
         let now = options.wallClock()
-        progress.withLock { $0.brokenAt = now }
-        options.broken(log, what)
+        progress.withLock { $0.breaks[file] = now }
+        options.broken(file.log, what)
     }
 }

@@ -22,7 +22,8 @@ extension Disk {
     /// Makes the folder, with mode 0700, and those above it.
     func makePrivateFolder(_ path: String) throws(DiskError) {
         let above = Self.folder(above: path)
-        if above != path, try !exists(above) { try makePrivateFolder(above) }
+        // An attempt that has failed may have left the folder above without a durable name.
+        if above != path, try !exists(above) { try makePrivateFolder(above) } else { try syncName(of: above) }
         if try makeFolder(path) { try restrict(path, to: 0o700) }
         try syncName(of: path)
     }

@@ -2,26 +2,27 @@ import Core
 import Glibc
 
 extension FileMarks {
-    /// What the lines of a day after a mark have charged to each agreement. Checks the mark.
-    func charges(on day: LocalDay, after last: DisclosureMark?) throws(Failure) -> [String: UInt64] {
+    /// What the lines of these days after a mark have charged to each agreement. Checks the mark.
+    func charges(on days: Set<LocalDay>, after last: DisclosureMark?) throws(Failure) -> [LocalDay: [String: UInt64]] {
         var marked: LogFileReader?
         if let last { marked = try reader(at: last)?.lines }
-        var byRight: [[UInt8]: UInt64] = [:]
-        for file in files.reversed() where file.number >= last?.position.file ?? 0 {
+        var charges: [LocalDay: [String: UInt64]] = [:]
+        // A clock may have been set, so the files are in no order of days.
+        for file in files where file.number >= last?.position.file ?? 0 {
             guard let time = try? options.disk.firstTime(of: file, in: options.folder) else { continue }
-            guard LocalDay(at: time) >= day else { break }
-            guard LocalDay(at: time) == day else { continue }
+            let day: LocalDay = LocalDay(at: time)
+            guard days.contains(day) else { continue }
             let lines: LogFileReader
             if let marked, file.number == last?.position.file { lines = marked } else { lines = try open(file) }
+            var byRight: [[UInt8]: UInt64] = [:]
             while try next(lines, { if let (right, charge) = Self.charge($0) { byRight[right, default: 0] += charge } })
             {}
-        }
-        var charges: [String: UInt64] = [:]
-        for (right, records) in byRight {
-            var line = DisclosureLine(.read, principal: "")
-            line.right = right.split { $0 == Self.quote || $0 == UInt8(ascii: ",") }
-                .map { String(decoding: $0, as: UTF8.self) }
-            for code in line.agreements { charges[code, default: 0] += records }
+            for (right, records) in byRight {
+                var line = DisclosureLine(.read, principal: "")
+                line.right = right.split { $0 == Self.quote || $0 == UInt8(ascii: ",") }
+                    .map { String(decoding: $0, as: UTF8.self) }
+                for code in line.agreements { charges[day, default: [:]][code, default: 0] += records }
+            }
         }
         return charges
     }

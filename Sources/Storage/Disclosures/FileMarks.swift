@@ -75,7 +75,7 @@ struct FileMarks {
     }
 
     func open(_ file: LogFile) throws(Failure) -> LogFileReader {
-        do throws(DiskError) { return try LogFileReader(file, in: options.folder, on: options.disk) } catch {
+        do throws(DiskError) { return try .longerForm(of: file, in: options.folder, on: options.disk) } catch {
             throw .disk(error)
         }
     }

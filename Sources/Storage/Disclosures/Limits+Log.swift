@@ -12,4 +12,8 @@ extension Limits {
     static let disclosureHeldMarks = 16
     /// Bytes of the writer's buffer that are kept after a large batch.
     static let disclosureBufferBytes = 1 << 20
+    /// Milliseconds by which two clocks may differ and agree: well above the 5 s by which an idle log's time lags.
+    static let disclosureClockToleranceMilliseconds: UInt64 = 60_000
+    /// Milliseconds after which a jump that the only voter's clock shares is taken for a correction.
+    static let disclosureClockHoldMilliseconds: Int64 = 3_600_000
 }

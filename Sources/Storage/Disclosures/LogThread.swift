@@ -21,8 +21,6 @@ final class LogThread {
         period = options.wallClock() / Limits.disclosureCountsMilliseconds
     }
 
-    private var hasFailed: Bool { log.hasFailed.load(ordering: .relaxed) }
-
     func run() {
         // Swapped with the inbox's, so that neither side allocates for a turn.
         var work = DisclosureLog.Work()
@@ -58,16 +56,25 @@ final class LogThread {
 
     private func turn(_ work: DisclosureLog.Work, looks: Bool) {
         if work.leftLog == writer.name.log { writer.beginNewLog() }
-        if looks || writer.isUnlinked { checkFolder() }
+        if looks { checkFolder() }
         let time = options.wallClock()
         let isDue = period != time / Limits.disclosureCountsMilliseconds || !work.cuts.isEmpty || work.isLast
         period = time / Limits.disclosureCountsMilliseconds
 
-        var isDurable = false
-        if !hasFailed {
+        // A batch that has failed comes first. Until it is durable, later lines join it.
+        var isDurable = true
+        if writer.hasBatch {
+            isDurable = write()
+            if isDurable {
+                writer.digest()
+                writer.cut()
+            }
+        }
+        for append in work.appends { writer.add(append.lines, at: time) }
+        if isDurable {
             writer.closeFile(unlessOf: LocalDay(at: time))
-            let counts = isDue && hasSpaceForCounts ? takeCounts() : []
-            isDurable = work.appends.isEmpty && counts.isEmpty || write(work, counts, at: time)
+            if isDue, hasSpaceForCounts { writer.add(takeCounts(), at: time) }
+            if writer.hasBatch { isDurable = write() }
         }
         for append in work.appends { append.done(isDurable) }
         if isDurable {
@@ -75,30 +82,37 @@ final class LogThread {
             let isFirst = !work.appends.isEmpty && announced != writer.name
             if isFirst { announced = writer.name }
             writer.digest()
-            if isDue || isFirst { writer.cut() }
+            if isFirst { writer.cut() }
         }
+        if isDue { writer.cut() }
         publish(at: time)
         for done in work.cuts { done(isDurable && (hasSpaceForCounts || log.reads.withLock { $0.isEmpty })) }
     }
 
-    private func write(_ work: DisclosureLog.Work, _ counts: [DisclosureLine], at time: Int64) -> Bool {
-        do throws(DiskError) {
-            var records = 0
-            let done = try watched {
-                Result { () throws(DiskError) in
-                    try writer.begin(on: LocalDay(at: time))
-                    for append in work.appends { records += writer.add(append.lines, at: time) }
-                    records += writer.add(counts, at: time)
-                    return try writer.commit()
-                }
-            }.get()
+    /// Returns whether the batch is durable, and sets the log's condition by that.
+    private func write() -> Bool {
+        var failure: DisclosureLog.Trouble?
+        do throws(DiskError) { try watched { Result { () throws(DiskError) in try commit() } }.get() } catch {
+            failure = Self.isLockedByOther(error) ? .inUse : .failed(error)
+        }
+        log.progress.withLock { $0.failure = failure }
+        log.hasFailed.store(failure != nil, ordering: .relaxed)
+        return failure == nil
+    }
+
+    /// Commits the batch, once more if its file is taken away meanwhile.
+    private func commit() throws(DiskError) {
+        for _ in 0..<2 {
+            try keepFolder()
+            let done = try writer.commit()
+            guard try !leaveDisplacedFile() else { continue }
             bytesSinceLook += done.bytes
-            log.progress.withLock { progress in
-                progress.metrics.records &+= UInt64(records)
+            return log.progress.withLock { progress in
+                progress.metrics.records &+= UInt64(done.records)
                 progress.metrics.syncs.add(nanoseconds: done.nanoseconds)
             }
-        } catch { log.fail(Self.isLockedByOther(error) ? .inUse : .failed(error)) }
-        return !hasFailed
+        }
+        throw DiskError("write", options.folder, ESTALE)
     }
 
     private static func isLockedByOther(_ error: DiskError) -> Bool {
@@ -124,12 +138,11 @@ final class LogThread {
         (nextLook, bytesSinceLook) = (MonotonicTime.now().adding(milliseconds: Limits.disclosureCheckMilliseconds), 0)
         let (free, trouble) = watched { () -> (Int?, DisclosureLog.Trouble?) in
             do throws(DiskError) {
-                if !hasFailed { try keepFolder() }
+                try keepFolder()
                 let free = try options.disk.freeBytes(forLogIn: options.folder)
                 return (free, free < options.freeBytesMin ? .lowSpace : nil)
             } catch {
-                if Self.isLockedByOther(error) { log.fail(.inUse) }
-                return (nil, .unwritable(error))
+                return (nil, Self.isLockedByOther(error) ? .inUse : .unwritable(error))
             }
         }
         hasSpaceForCounts = trouble == nil || free ?? 0 >= Limits.disclosureCountsFreeBytes
@@ -138,9 +151,31 @@ final class LogThread {
         log.checkedCondition.store(condition.rawValue, ordering: .relaxed)
     }
 
+    /// Returns whether the open file had to be closed.
+    private func leaveDisplacedFile() throws(DiskError) -> Bool {
+        guard let (file, how) = try writer.closeDisplacedFile() else { return false }
+        log.tellBroken(file, "\(file.name) was \(how.rawValue) while open")
+        return true
+    }
+
+    /// Gives the writer the folder that the path names now. Creates it only for a batch.
     private func keepFolder() throws(DiskError) {
-        if let file = try writer.closeRemovedFile() { log.tellBroken(file.log, "\(file.name) was removed while open") }
-        if !writer.hasFolder, try options.disk.exists(options.folder) { try writer.attach() }
+        _ = try leaveDisplacedFile()
+        guard !writer.hasFile else { return }
+        try writer.detachIfStale()
+        guard !writer.hasFolder else { return }
+        if try !options.disk.exists(options.folder) {
+            guard writer.hasBatch else { return }
+            try options.disk.makePrivateFolder(options.folder)
+        }
+        let before: UInt64 = writer.name.log
+        let files: [LogFile] = try writer.attach()
+        guard writer.name.log != before else { return }
+        let opening: LogOpening = LogOpening(files, writer, options)
+        log.progress.withLock { progress in
+            if !progress.numbers.contains(writer.name.log) { progress.charges += opening.charges }
+            progress.breaks.merge(opening.breaks) { $1 }
+        }
     }
 
     /// Shows other threads the writer's marks and its open file.

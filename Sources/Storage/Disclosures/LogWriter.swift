@@ -1,16 +1,15 @@
 import Core
 import Cryptography
-import Glibc
 
 /// The open file of a log, with its running hash and sums. Owned by one thread; blocks for the disk.
 ///
-/// A batch is `begin`, `add` for its lines, `commit` and `digest`. After an error the writer must not be used again.
-/// It never continues a file of an earlier process, so bytes whose sync has failed get no lines after them.
+/// A batch is `add` for its lines, `commit` and `digest`. After an error the batch stays, takes more lines, and is
+/// committed again. The writer never continues a file of an earlier process.
 final class LogWriter {
     private let options: DisclosureLog.Options
     private var disk: any Disk { options.disk }
     /// The locked folder; nil while there is none.
-    private var folder: (any OpenFolder)?
+    private var folder: (handle: any OpenFolder, identity: FileStamp.Identity?)?
 
     /// The open file, or the one that the next line begins. All files before it are closed.
     private(set) var name: LogFile
@@ -18,7 +17,7 @@ final class LogWriter {
     private var isUnused = true
     /// The first file that this writer makes in its log.
     private(set) var first: LogFile
-    private var file: (handle: any OpenFile, day: LocalDay)?
+    private var file: OpenLogFile?
     /// Bytes of the open file that `hash` has taken.
     private var size = 0
     private var hash = SHA256()
@@ -30,8 +29,8 @@ final class LogWriter {
     var marks: [DisclosureMark] = []
 
     private var batch: [UInt8] = []
-    /// Where in the batch the sums reached their limit.
-    private var fullSums: [(end: Int, sums: MarkSums)] = []
+    /// The lines of the batch, each with the offset of its end.
+    private var lines: [(line: DisclosureLine, end: Int)] = []
 
     init(_ options: DisclosureLog.Options) {
         self.options = options
@@ -40,6 +39,8 @@ final class LogWriter {
     }
 
     var hasFolder: Bool { folder != nil }
+    var hasFile: Bool { file != nil }
+    var hasBatch: Bool { !lines.isEmpty }
     /// Whether the open file has lines after the last mark.
     var hasUncutLines: Bool { size > 0 && position > previous }
     private var position: DisclosureMark.Position { .init(file: name.number, bytes: UInt64(size)) }
@@ -48,8 +49,8 @@ final class LogWriter {
     // MARK: The folder
 
     /// Locks the folder, which must exist, and continues the log with the highest number in it. Returns its files.
-    @discardableResult
     func attach() throws(DiskError) -> [LogFile] {
+        let identity: FileStamp.Identity? = try disk.stamp(of: options.folder, isFolder: true)?.identity
         let opened = try disk.openFolder(options.folder)
         try opened.lock()
         let files = try LogFile.all(in: options.folder, on: disk)
@@ -62,36 +63,40 @@ final class LogWriter {
                 go(to: LogFile(log: last.log, number: last.number &+ 1))
             }
         }
-        folder = opened
+        folder = (opened, identity)
         return files
     }
 
-    /// Whether the open file has lost its name, as by `rm` or `sed -i`. One call of the system.
-    var isUnlinked: Bool {
-        guard let descriptor = (file?.handle as? SystemFile)?.descriptor else { return false }
-        var status = stat()
-        return fstat(descriptor, &status) == 0 && status.st_nlink == 0
+    /// Closes the open file if another program has taken it, since no search would find further lines in it.
+    func closeDisplacedFile() throws(DiskError) -> (file: LogFile, how: OpenLogFile.Displacement)? {
+        guard let how = try file?.displacement() else { return nil }
+        file?.retract()
+        defer { closeFile() }
+        return (name, how)
     }
 
-    /// Closes the open file if it was removed or replaced, since its lines would be lost. Returns its name then.
-    func closeRemovedFile() throws(DiskError) -> LogFile? {
-        var removed: LogFile?
-        if file != nil, try !disk.exists(path) || isUnlinked {
-            removed = name
-            closeFile()
+    /// Gives up the folder if its path names another by now, or if a copy has brought a file with the next name. There
+    /// must be no open file.
+    func detachIfStale() throws(DiskError) {
+        guard let held = folder else { return }
+        if try disk.stamp(of: options.folder, isFolder: true)?.identity != held.identity {
+            folder = nil
+        } else if try disk.exists(path + ".gz") {
+            folder = nil
+        } else if hasBatch, try disk.exists(path), try disk.open(path, .readWrite).size() > 0 {
+            folder = nil
         }
-        if file == nil, folder != nil, try !disk.exists(options.folder) { folder = nil }
-        return removed
     }
 
     /// Leaves the log for a new one. Its number is higher, so that the next start continues it.
     func beginNewLog() {
-        (file, size, hash, sums, marks) = (nil, 0, SHA256(), MarkSums(), [])
+        file?.retract()
+        (file, size, hash, sums) = (nil, 0, SHA256(), MarkSums())
         go(to: LogFile(log: name.log &+ 1 &+ SystemRandom.uint64() >> 16, number: 1))
     }
 
     private func go(to next: LogFile) {
-        (name, first, isUnused) = (next, next, false)
+        (name, first, isUnused, marks) = (next, next, false, [])
         previous = position
     }
 
@@ -100,57 +105,51 @@ final class LogWriter {
 
     // MARK: A batch
 
-    /// Makes the folder and the file if there are none.
-    func begin(on day: LocalDay) throws(DiskError) {
-        guard file == nil else { return }
-        if folder == nil {
-            try disk.makePrivateFolder(options.folder)
-            try attach()
-        }
-        let handle = try disk.makePrivateFile(path)
-        try folder?.sync()
-        (file, isUnused) = ((handle, day), false)
-    }
-
-    /// Returns the number of records that the lines disclose.
-    func add(_ lines: [DisclosureLine], at time: Int64) -> Int {
-        var records = 0
-        for var line in lines {
+    /// Adds lines to the batch.
+    func add(_ more: [DisclosureLine], at time: Int64) {
+        // A batch that has failed may meet midnight, and a file has the lines of one day.
+        let earlier: Int64 = lines.last?.line.time ?? time
+        let time: Int64 = LocalDay(at: earlier) == LocalDay(at: time) ? time : earlier
+        for var line in more {
             (line.time, line.node) = (time, options.node)
             line.write(into: &batch)
-            sums.add(line)
-            if line.event == .read, !line.isNotFound { records += line.keys.count }
-            guard sums.count >= options.markSumsMax else { continue }
-            fullSums.append((batch.count, sums))
-            sums = MarkSums()
+            lines.append((line, batch.count))
         }
-        return records
     }
 
-    /// One write and one sync. Returns the bytes, and how long the sync took.
-    func commit() throws(DiskError) -> (bytes: Int, nanoseconds: UInt64) {
-        guard let file else { unreachable("a batch without a file") }
-        try file.handle.write(batch, at: size)
-        let start = MonotonicTime.now()
-        try file.handle.syncData()
-        guard !isUnlinked else { throw DiskError("write", path, ENOENT) }
-        return (batch.count, MonotonicTime.now().nanoseconds(since: start))
+    /// One write and one sync, into a new file if none is open. The folder must be attached.
+    ///
+    /// - Returns: the bytes, the records that the lines disclose, and how long the sync took.
+    func commit() throws(DiskError) -> (bytes: Int, records: Int, nanoseconds: UInt64) {
+        if file == nil {
+            let made: OpenLogFile = try OpenLogFile(path, day: LocalDay(at: lines[0].line.time), on: disk)
+            try folder?.handle.sync()
+            (file, isUnused) = (made, false)
+        }
+        guard let nanoseconds = try file?.write(batch) else { unreachable("a batch without a file") }
+        var records: Int = 0
+        for (line, _) in lines where line.event == .read && !line.isNotFound { records += line.keys.count }
+        return (batch.count, records, nanoseconds)
     }
 
-    /// Hashes the batch. Separate from `commit`, so that no answer waits for it.
+    /// Hashes and sums the batch. Separate from `commit`, so that no answer waits for it.
     func digest() {
+        file?.confirm()
         var start = 0
         func take(until end: Int) {
             batch.withUnsafeBytes { hash.update(UnsafeRawBufferPointer(rebasing: $0[start..<end])) }
             size += end - start
             start = end
         }
-        for full in fullSums {
-            take(until: full.end)
-            cut(full.sums)
+        for (line, end) in lines {
+            sums.add(line)
+            guard sums.count >= options.markSumsMax else { continue }
+            take(until: end)
+            cut()
         }
         take(until: batch.count)
-        fullSums.removeAll()
+        if let last = lines.last { options.wrote(name, UInt64(size), last.line.time) }
+        lines.removeAll(keepingCapacity: batch.capacity <= Limits.disclosureBufferBytes)
         batch.removeAll(keepingCapacity: batch.capacity <= Limits.disclosureBufferBytes)
         if size >= options.fileBytesMax { closeFile() }
     }
@@ -160,17 +159,12 @@ final class LogWriter {
     /// Makes a mark of the lines since the last one, if there are any.
     func cut() {
         guard hasUncutLines else { return }
-        cut(sums)
-        sums = MarkSums()
-    }
-
-    private func cut(_ sums: MarkSums) {
         marks.append(
             DisclosureMark(
                 log: name.log, node: options.node, previous: previous, position: position,
                 hash: hash.digestSoFar().bytes,
                 usage: sums.usage, agreements: sums.agreements))
-        previous = position
+        (previous, sums) = (position, MarkSums())
     }
 
     func closeFile(unlessOf day: LocalDay) { if let file, file.day != day { closeFile() } }

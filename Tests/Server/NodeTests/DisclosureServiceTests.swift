@@ -52,6 +52,26 @@ import Wire
         }
     }
 
+    @Test func aFolderThatIsMissingAtTheStartRaisesTheAlarmUntilItIsBack() async throws {
+        let node = try LoggingNode()
+        for days: Int64 in [3, 2] { try await node.addFile(keys: ["k"], daysAgo: days, markedDaysAgo: days) }
+        try SystemDisk.shared.rename(node.folder, to: node.folder + ".away")
+        func expectAlarm(_ isRaised: Bool) async throws {
+            for _ in 0..<3_000 {
+                let alarms = try await node.answer("node.status").get()["alarms"]?.array
+                if alarms?.contains("DISCLOSURES") == isRaised { return }
+                try await Task.sleep(for: .milliseconds(50))
+            }
+            Issue.record("the alarm does not \(isRaised ? "begin" : "end")")
+        }
+        try await node.run {
+            try await expectAlarm(true)
+            try SystemDisk.shared.rename(node.folder + ".away", to: node.folder)
+            try await expectAlarm(false)
+        }
+        #expect(try Files.text(node.auditFile).contains("marked files are missing or cut short"))
+    }
+
     @Test func atLevel2EveryMethodNamesTheUpgradeAndAnExplanationLeavesNoFile() async throws {
         let node = try LoggingNode(level: Level(rawValue: 2))
         let refusal = WireError(

@@ -1,6 +1,7 @@
 import Core
 import Disclosures
 import Store
+import Synchronization
 import TestSupport
 import TestTLS
 import Testing
@@ -38,6 +39,23 @@ import Wire
         clock.advance(milliseconds: 5_000)
         let (batches, end) = try await near.scan(batch: 2)
         #expect(batches.map(\.rows.count) == [2, 1] && end?.number == reached)
+        await world.stop()
+    }
+
+    @Test(arguments: [-1, 1] as [Int64])
+    func aDayThatComesBackHasItsOwnCharges(_ days: Int64) async throws {
+        let began = WallClock.now(), jump = Atomic<Int64>(0)
+        let world = try await World.logged(houses: 30) { $0.wallClock = { began + jump.load(ordering: .relaxed) } }
+        let near = try await Asker(world, as: "near")
+        try await limit("near-own", to: 3, in: world)
+        let keys = [0, 3, 6].map(World.key)
+        _ = try await near.get(keys[0])
+        // To the nearest moment of the other day, where the certificates are still valid.
+        let day = LocalDay(at: began)
+        jump.store((days > 0 ? day.end : day.start - 1) - began, ordering: .relaxed)
+        _ = try await near.multiGet(keys)
+        jump.store(0, ordering: .relaxed)
+        #expect(try await near.multiGet(keys).records.count == 2)
         await world.stop()
     }
 

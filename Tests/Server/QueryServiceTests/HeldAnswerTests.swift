@@ -90,7 +90,7 @@ import Wire
     }
 
     @Test(arguments: [true, false])
-    func afterASyncThatFailsOrHangsNoPersonalFieldLeavesAndOtherDataDoes(_ hangs: Bool) async throws {
+    func whileASyncFailsOrHangsNoPersonalFieldLeavesAndOtherDataDoes(_ hangs: Bool) async throws {
         let clock = TestClock()
         let world = try await World.logged(disk: disk, settings: clock.set)
         let (owner, other) = (try await Asker(world, as: "own"), try await Asker(world, as: "near"))
@@ -102,8 +102,6 @@ import Wire
             await world.server.sweep()
         }
         try await owner.client.waitUntilClosed()
-        // A second sync would prove nothing.
-        disk.set(.pass)
         let unavailable = ErrorCode.unavailable.rawValue
         // Also for an absent record: the answer must not depend on what is there.
         for key in [World.key(0), World.key(99)] {
@@ -114,6 +112,11 @@ import Wire
         #expect(try await other.scan().error?.cause == .disclosureLogUnwritable)
         try await othersGoOn(other)
         #expect(!owner.hasCanary && !other.hasCanary)
+        disk.set(.pass)
+        try await until("the log works again") { world.disclosures.condition == .ready }
+        // One connection for each event loop.
+        for _ in 0..<2 { #expect(try await Asker(world, as: "own").get(World.key(1)).record != nil) }
+        #expect(try world.lines().flatMap(\.keys.strings) == ["h000000", "h000001", "h000001"])
         await world.stop()
     }
 

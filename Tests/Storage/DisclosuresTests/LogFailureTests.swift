@@ -47,22 +47,60 @@ import Testing
         log.stop()
     }
 
-    @Test func aFullDiskFailsTheLogUntilItIsOpenedAgain() throws {
+    @Test func aFullDiskFailsTheLogUntilThereIsSpace() throws {
         let rig = LogRig(disk), log = rig.open()
         #expect(try log.shows("1"))
         let size = try rig.bytes(of: rig.files[0]).count
         try disk.with { $0.capacityBytes = size + 20 }
         #expect(try !log.shows("2") && log.condition == .failed)
-        try disk.with { $0.capacityBytes = .max }
+        rig.pass(days: 1)
         #expect(try !log.shows("3") && !log.cuts() && log.condition == .failed)
         #expect(log.metrics.trouble == .failed(DiskError("write", rig.folder + "/" + rig.files[0].name, ENOSPC)))
+        try disk.with { $0.capacityBytes = .max }
+        try LogRig.wait("it tries again without a request") { log.condition == .ready }
+        #expect(try log.shows("4"))
+        #expect(try log.cuts())
+        try rig.propose(from: log)
         log.stop()
-        let next = rig.open()
-        #expect(try next.shows("4") && rig.keys() == ["1", "4"])
-        next.stop()
+        #expect(log.metrics.trouble == nil)
+        #expect(try rig.keys() == ["1", "2", "3", "4"])
+        #expect(try rig.files.map { Set(rig.lines(try rig.bytes(of: $0)).map(\.time)).count } == [1, 1])
+        try rig.expectMarksEqualLines()
     }
 
-    @Test func aSyncThatHangsForTenSecondsFailsTheLogAndDoesNotHoldUpItsStop() throws {
+    /// The gate releases the answers of earlier lines when a later one is durable.
+    @Test func afterAnErrorAtAnyCallADurableLineHasAllEarlierOnesOnTheDisk() throws {
+        let keys: [String] = (0..<4).map { String(repeating: "\($0)", count: 1_500) }
+        for call in 1... {
+            let disk = SharedDisk(seed: UInt64(call)), rig = LogRig(disk)
+            try disk.with { $0.plan(.fail(EIO), atCall: call) }
+            let log = rig.open()
+            defer { log.stop() }
+            for key in keys.dropLast() { try log.shows(key) }
+            guard try disk.with({ $0.faulted != nil }) else { return #expect(call > 20) }
+            #expect(try log.shows(keys[3]), "call \(call)")
+            #expect(try log.cuts())
+            #expect(log.condition == .ready)
+            try rig.propose(from: log)
+            try disk.with { $0.cutPower() }
+            #expect(try rig.keys() == keys, "call \(call)")
+            try rig.expectMarksEqualLines("call \(call)")
+        }
+    }
+
+    @Test func aFolderThatIsLockedAtTheStartIsContinuedLaterWithItsCharges() throws {
+        let rig = LogRig(disk), first = rig.open()
+        try first.shows("1", "2")
+        let second = rig.open()
+        #expect(second.metrics.trouble == .inUse)
+        first.stop()
+        #expect(try second.cuts())
+        #expect(second.condition == .ready)
+        #expect(second.chargedAtOpening.map(\.records) == [2])
+        second.stop()
+    }
+
+    @Test func aSyncThatHangsForTenSecondsFailsTheLogUntilItEndsAndDoesNotHoldUpItsStop() throws {
         let rig = LogRig(disk), log = rig.open(), answers = Mutex<[Bool]>([])
         disk.holdsSyncs.store(true, ordering: .sequentiallyConsistent)
         log.append([LogRig.read(["1"])]) { done in answers.withLock { $0.append(done) } }
@@ -74,8 +112,8 @@ import Testing
         log.stop()
         #expect(answers.withLock { $0.isEmpty })
         disk.holdsSyncs.store(false, ordering: .sequentiallyConsistent)
-        try LogRig.wait("it answers") { answers.withLock { $0 == [false] } }
-        #expect(log.condition == .failed)
+        try LogRig.wait("it answers") { answers.withLock { $0 == [true] } }
+        #expect(log.condition == .ready)
     }
 
     @Test(arguments: [true, false])
@@ -86,7 +124,7 @@ import Testing
         let second = early ?? rig.open()
         #expect(try !second.shows("2") && second.metrics.trouble == .inUse)
         #expect(try first.shows("3") && rig.keys() == ["1", "3"])
-        for log in [first, second] { log.stop() }
+        for log in [second, first] { log.stop() }
     }
 
     @Test func aFolderThatCannotBeMadeFailsTheLogUntilItCan() throws {

@@ -35,12 +35,10 @@ final class LogRig: Sendable {
         }
         options.clock = { MonotonicTime(nanoseconds: self.nanoseconds.load(ordering: .sequentiallyConsistent)) }
         options.broken = { _, what in self.breaks.withLock { $0.append(what) } }
-        options.marked = { log, today in
+        options.marked = { log, days in
             var marked = DisclosureLog.Marked()
             marked.last = self.marks(of: log).last
-            for row in self.marks(of: log).flatMap(\.agreements) where row.day == today {
-                marked.charges[row.agreement, default: 0] += row.records
-            }
+            marked.charges = self.marks(of: log).flatMap(\.agreements).filter { days.contains($0.day) }
             return marked
         }
         change(&options)
@@ -69,11 +67,18 @@ final class LogRig: Sendable {
     }
 
     /// As a node does.
-    func tidy(_ log: DisclosureLog) throws(DiskError) {
-        try log.tidy(on: today) { number, position in
-            marks(of: number).filter { $0.position > position }.prefix(2).map { mark in
-                KeptMark(mark, sumsHash: [], days: today...today, time: markTimes.withLock { $0[mark.hash] ?? .max })
-            }
+    func tidy(_ log: DisclosureLog) throws(DiskError) { try log.tidy(on: today, marks: kept) }
+
+    /// As a node does. Returns the numbers of the missing files.
+    func check(_ log: DisclosureLog, lost: [UInt32] = []) throws(DiskError) -> [UInt32] {
+        let logs: [UInt64] = Set(marks.withLock { $0.map(\.log) }).sorted()
+        try log.checkFiles(ofLogs: logs, on: today, marks: kept) { file, _ in lost.contains(file.number) }
+        return log.metrics.missing.map(\.number)
+    }
+
+    private func kept(of log: UInt64, after position: DisclosureMark.Position) -> [KeptMark] {
+        marks(of: log).filter { $0.position > position }.prefix(2).map { mark in
+            KeptMark(mark, sumsHash: [], days: today...today, time: markTimes.withLock { $0[mark.hash] ?? .max })
         }
     }
 

@@ -20,6 +20,14 @@ import Testing
         return ClusterStatusTests.look([.success(.object(status + more))])
     }
 
+    @Test func missingFilesAreNamedAndALevelWithoutTheLogIsAWarning() throws {
+        let status = look(level: 3) { ($0.folder, $0.missingFiles, $0.firstMissingFile) = ("/log", 2, "a.jsonl") }
+        let check = try #require(status.disclosures)
+        #expect(!check.holds)
+        #expect(check.finding.hasPrefix("s1 lacks files of its log (2, the first is /log/a.jsonl); mount the disk"))
+        #expect(look(level: 2).disclosures?.warns == true)
+    }
+
     @Test func aFillingDiskAndLinesWithoutAMarkAreWarnings() throws {
         let well = try #require(look(level: 3).disclosures)
         #expect(well.holds && !well.warns)

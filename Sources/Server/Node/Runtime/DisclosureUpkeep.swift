@@ -1,5 +1,6 @@
 import Core
 import Disclosures
+import Glibc
 import Logging
 import NodeFiles
 import Replica
@@ -7,8 +8,10 @@ import Store
 import Synchronization
 import Threads
 
-/// Proposes the marks of a node's disclosure log, and has its files compressed and removed. No answer waits for this.
+/// Proposes the marks of a node's disclosure log, and has its files checked, compressed and removed. No answer waits
+/// for this.
 final class DisclosureUpkeep: Sendable {
+    let timekeeper: DisclosureTimekeeper
     private let log: DisclosureLog
     private let store: StateStore
     private let replica: Replica
@@ -20,14 +23,21 @@ final class DisclosureUpkeep: Sendable {
     /// The pause after an error of the disk, which a second later would be the same.
     private static let pause = Duration.seconds(30)
 
-    init(_ log: DisclosureLog, store: StateStore, replica: Replica, configuration: NodeConfiguration, logger: Logger) {
+    init(
+        _ log: DisclosureLog, clock: DisclosureClock, store: StateStore, replica: Replica,
+        configuration: NodeConfiguration, logger: Logger
+    ) {
+        timekeeper = DisclosureTimekeeper(clock: clock, store: store, replica: replica)
         (self.log, self.store, self.replica, self.configuration, self.logger) = (
             log, store, replica, configuration, logger
         )
     }
 
     func start() {
-        let started = [Task { await watch() }, Task { await mark() }, Task { await tidy() }]
+        let started = [
+            Task { await watch() }, Task { await mark() }, Task { await tidy() }, Task { await checkFiles() },
+            Task { await timekeeper.run() },
+        ]
         tasks.withLock { $0 = started }
     }
 
@@ -119,12 +129,32 @@ final class DisclosureUpkeep: Sendable {
         repeat {
             // By the cluster's time too, so that one clock that jumps ahead removes nothing.
             let time = try? store.withReadView { view throws(StoreError) in view.state.time.milliseconds }
-            let today = LocalDay(at: min(WallClock.now(), time ?? 0))
+            let today = LocalDay(at: min(log.now, time ?? 0))
             let done = await Blocking.run { [self] in
                 Result { () throws(DiskError) in try log.tidy(on: today, marks: marks) }
             }
-            if case .failure(let error) = done {
+            // `checkFiles` reports a folder or a file that is gone.
+            if case .failure(let error) = done, error.errno != ENOENT {
                 await wait(after: error, "a file of the disclosure log cannot be compressed or removed")
+            }
+        } while (try? await Task.sleep(for: .seconds(2))) != nil
+    }
+
+    /// Looks for marked files that are missing.
+    private func checkFiles() async {
+        repeat {
+            guard store.level.logsDisclosures, store.damage == nil,
+                let newest = try? store.withReadView({ view throws(StoreError) in try view.lastMarks() })
+            else { continue }
+            let logs: [UInt64] = newest.filter { $0.mark.node == configuration.name }.map(\.mark.log)
+            let today: LocalDay = LocalDay(at: log.now)
+            let done = await Blocking.run { [self] in
+                Result { () throws(DiskError) in
+                    try log.checkFiles(ofLogs: logs, on: today, marks: marks) { _, _ in false }
+                }
+            }
+            if case .failure(let error) = done {
+                await wait(after: error, "the files of the disclosure log cannot be checked")
             }
         } while (try? await Task.sleep(for: .seconds(2))) != nil
     }

@@ -10,20 +10,25 @@ import Threads
 extension ReplicaStack {
     /// Opens the disclosure log. Blocks on the disk.
     static func openDisclosures(
-        _ configuration: NodeConfiguration, store: StateStore, audit: AuditFile, logger: Logger
+        _ configuration: NodeConfiguration, store: StateStore, clock: DisclosureClock, audit: AuditFile, logger: Logger
     ) -> DisclosureLog {
         var options = DisclosureLog.Options(folder: configuration.disclosures.folder, node: configuration.name)
         options.freeBytesMin = configuration.disclosureFreeBytesMin
         options.keepDays = configuration.disclosures.keepDays
-        options.marked = { log, today in
+        options.wallClock = { clock.now }
+        options.stateDay = LocalDay(at: store.applied.time.milliseconds)
+        options.marked = { log, days in
             // Without a state all of today's lines are read.
             guard store.damage == nil else { return .init() }
             let marked = try? store.withReadView { view throws(StoreError) in
                 var marked = DisclosureLog.Marked()
                 marked.last = try view.lastMark(ofLog: log)?.mark
                 for agreement in view.catalogue.agreements {
-                    let charges = try view.charges(toAgreement: agreement.code, on: today)
-                    marked.charges[agreement.code] = charges.first { $0.log == log }?.records
+                    for day in days {
+                        for row in try view.charges(toAgreement: agreement.code, on: day) where row.log == log {
+                            marked.charges.append(.init(day: day, agreement: agreement.code, records: row.records))
+                        }
+                    }
                 }
                 return marked
             }
@@ -75,12 +80,15 @@ extension ReplicaStack {
         status.folder = configuration.disclosures.folder
         status.trouble = metrics.trouble.map(configuration.sentence)
         status.wasBroken = metrics.wasBroken
+        if let first = metrics.missing.first {
+            (status.missingFiles, status.firstMissingFile) = (Int64(metrics.missing.count), first.name)
+        }
         // A disk that hangs must not hold up the answer.
         let folder = metrics.trouble == .hangs ? nil : try? SystemDisk.shared.nearestFolder(to: status.folder)
         if let disk = folder.flatMap(DiskSpace.init(at:)) {
             (status.diskFreeBytes, status.diskBytes) = (Int64(disk.freeBytes), Int64(disk.bytes))
         }
-        status.unmarkedSeconds = metrics.unmarkedSince.map { max(0, WallClock.now() - $0) / 1_000 }
+        status.unmarkedSeconds = metrics.unmarkedSince.map { max(0, disclosures.now - $0) / 1_000 }
         return status
     }
 }

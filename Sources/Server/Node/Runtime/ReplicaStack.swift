@@ -104,8 +104,10 @@ final class ReplicaStack: AdministeredStack {
                 clusterName: identity.clusterName, listen: listen, tls: tls, group: loops.peers, readers: configuration.role == .query ? Array(loops.clients.makeIterator()) : [],
                 delegate: adapter, logger: logger)
         } catch { throw .peers(error) }
-        disclosures = Self.openDisclosures(configuration, store: store, audit: audit, logger: logger)
-        disclosureUpkeep = DisclosureUpkeep(disclosures, store: store, replica: replica, configuration: configuration, logger: logger)
+        let clock = DisclosureClock()
+        disclosures = Self.openDisclosures(configuration, store: store, clock: clock, audit: audit, logger: logger)
+        disclosureUpkeep = DisclosureUpkeep(
+            disclosures, clock: clock, store: store, replica: replica, configuration: configuration, logger: logger)
         if configuration.role == .query {
             var settings = QuerySettings(
                 node: identity.name, version: Version.current, clusterName: identity.clusterName, clusterID: place.cluster)
@@ -158,6 +160,7 @@ final class ReplicaStack: AdministeredStack {
         disclosureUpkeep.start()
         if let query, let address = configuration.listen.client {
             guard let listen = Endpoint(address) else { throw .listen(service: "clients", address: address, reason: "not host:port") }
+            await disclosureUpkeep.timekeeper.settle()
             do { _ = try await query.start(host: listen.host, port: listen.port, identity: tls) } catch {
                 throw .listen(service: "clients", address: address, reason: "\(error)")
             }

@@ -56,8 +56,8 @@ extension NodeConfiguration {
                 "\(folder) cannot be written (\(reason(error))): make it for the user of khod or set [disclosures] folder"
         case .inUse: return "another node uses \(folder): set [disclosures] folder and restart khod"
         case .failed(let error):
-            return "writing in \(folder) has failed (\(reason(error))): check the disk and restart khod"
-        case .hangs: return "writing in \(folder) has hung: check the disk and restart khod"
+            return "writing in \(folder) has failed (\(reason(error))): check the disk while the node keeps trying"
+        case .hangs: return "writing in \(folder) has hung: check the disk while the node keeps trying"
         }
     }
 }

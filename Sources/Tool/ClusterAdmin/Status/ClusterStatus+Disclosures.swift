@@ -27,7 +27,13 @@ extension ClusterStatus {
         let hasBegun = Self.logsDisclosures(at: level)
         var (faults, warnings) = (unwritableLogs, [String]())
         for (name, log) in logs where hasBegun {
-            if log.wasBroken { faults.append("\(name) has found files of its log changed: kho disclosure verify") }
+            if let count = log.missingFiles, let first = log.firstMissingFile {
+                let path: String = log.folder + "/" + first
+                faults.append("\(name) lacks files of its log (\(count), the first is \(path))")
+                faults.append("mount the disk or put the files back, or else: kho disclosure record-loss")
+            } else if log.wasBroken {
+                faults.append("\(name) has found files of its log changed: kho disclosure verify")
+            }
             if let all = log.diskBytes, let free = log.diskFreeBytes, all > 0 {
                 let percent = Int(Double(all - free) / Double(all) * 100)
                 if percent >= Self.fullPercent { warnings.append("\(name) has filled \(percent) % of the log's disk") }
@@ -36,11 +42,13 @@ extension ClusterStatus {
                 warnings.append("lines of \(name) have had no mark for \(HumanText.duration(seconds: Int(seconds)))")
             }
         }
+        if !hasBegun, faults.isEmpty {
+            warnings.append("reads of personal data are not logged: the log begins with kho cluster upgrade")
+        }
         let (holds, findings) = (faults.isEmpty || !hasBegun, faults + warnings)
-        let well = hasBegun ? "every node that answers can write its log" : "the log begins with kho cluster upgrade"
         return Check(
             name: "disclosures", holds: holds, warns: holds && !findings.isEmpty,
-            finding: findings.isEmpty ? well : findings.joined(separator: "; "))
+            finding: findings.isEmpty ? "every node that answers can write its log" : findings.joined(separator: "; "))
     }
 
     /// Whether the log begins with this level. Throws if it does and a node could not write it, since that node would
