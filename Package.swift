@@ -275,8 +275,9 @@ let testTargets: [Target] = [
         "Tests/ProcessTests",
         uses: [
             "kho", "Demo", "Standalone", "Inquiries", "ClusterAdmin", "Authority", "Console", "DemoData", "kho-http",
-            "Imports", "Inference", "Localization", "Tabular", "khod", "AdminClient", "AdminWire", "KhoClient", "Wire",
-            "Transport", "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport", "TestSeed",
+            "Imports", "Inference", "Localization", "Tabular", "khod", "NodeFiles", "AdminClient", "AdminWire",
+            "KhoClient", "Wire", "Transport", "Records", "JSON", "Core", "Faults", "Harness", "TestTLS", "TestSupport",
+            "TestSeed",
         ]),
     tests(
         "Tests/ManualTests",
@@ -432,7 +433,7 @@ let testTargets: [Target] = [
         "Tests/Cluster/FaultTests",
         uses: ["AdminWire", "KhoClient", "Configuration", "Core", "Scenarios", "Faults", "Checks", "Harness"]),
     tests("Tests/Cluster/ChecksTests", uses: ["Core", "Checks"]),
-    tests("Tests/Simulator/SimulatorTests", uses: ["Core", "kho-sim", "Simulation", "TestSeed"]),
+    tests("Tests/Simulator/SimulatorTests", uses: ["Replica", "Core", "kho-sim", "Simulation", "TestSeed"]),
     tests("Tests/Simulator/SearchTests", uses: ["Search"]),
 ]
 

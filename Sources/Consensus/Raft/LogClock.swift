@@ -1,6 +1,6 @@
 import Core
 
-/// The log's time at a leader: the wall clock, which never runs backwards here and never jumps.
+/// The log's time at a leader: it follows the driver's time, but never runs backwards and never jumps.
 struct LogClock: Sendable {
     /// By the latest tick.
     var wall = LogTime.zero
@@ -26,7 +26,7 @@ struct LogClock: Sendable {
     mutating func stamp(after last: LogTime, now: Int) -> (LogTime, RaftAlarm?) {
         let ahead = wall.milliseconds - last.milliseconds
         if ahead < 0 {
-            return (last, ahead < -Self.toleranceMilliseconds ? alarm(.clockBehind(milliseconds: -ahead), now) : nil)
+            return (last, isBehind(last) ? alarm(.clockBehind(milliseconds: -ahead), now) : nil)
         }
         if ahead <= Limits.logTimeStepMilliseconds || last == .zero { return (wall, nil) }
         let alarm = alarm(.clockAhead(milliseconds: ahead), now)
@@ -34,6 +34,9 @@ struct LogClock: Sendable {
         steppedAt = now
         return (LogTime(milliseconds: last.milliseconds + Limits.logTimeStepMilliseconds), alarm)
     }
+
+    /// Whether the wall clock is so far behind this log time that the log's time stands still.
+    func isBehind(_ time: LogTime) -> Bool { time.milliseconds - wall.milliseconds > Self.toleranceMilliseconds }
 
     private mutating func alarm(_ alarm: RaftAlarm, _ now: Int) -> RaftAlarm? {
         if let alarmedAt, now - alarmedAt < alarmTicks { return nil }

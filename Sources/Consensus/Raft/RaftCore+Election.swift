@@ -157,6 +157,7 @@ extension RaftCore {
         ballots = []
         follow(id)
         heartbeatElapsed = 0
+        wrongClockElapsed = 0
         (lastStamp, releasedStamp) = (0, 0)
         progress = membership.members.filter { $0.id != id }.map { newProgress(of: $0) }
         // Entries of older terms commit with one of this term only. A new cluster's first entry is its membership, so that it

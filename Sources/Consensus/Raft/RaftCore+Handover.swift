@@ -36,10 +36,13 @@ extension RaftCore {
         if !membership.isVoter(id) { becomeFollower(term, leader: .none) }
     }
 
-    /// The active voter with the longest log, one that does not drain if there is any; of equals the one with the lowest number.
-    var successor: NodeID? {
+    /// The best voter to hand over to. Its clock is contradicted only if there is no other.
+    var successor: NodeID? { bestVoter { !clockVerdict.contradicted.contains($0.id) } ?? bestVoter { _ in true } }
+
+    /// Of the fit voters that are active and do not drain, the one with the longest log, then with the lowest number.
+    private func bestVoter(_ isFit: (Progress) -> Bool) -> NodeID? {
         var best: Progress?
-        for peer in progress where membership.voters.contains(peer.id) && isActive(peer) && !peer.isDraining {
+        for peer in progress where membership.voters.contains(peer.id) && isActive(peer) && !peer.isDraining && isFit(peer) {
             if best.map({ peer.match > $0.match }) ?? true { best = peer }
         }
         return best?.id
@@ -58,6 +61,17 @@ extension RaftCore {
         guard let handover, handover.deadline <= now else { return }
         endHandover(newLeader: .none)
         if role == .leader, !membership.isVoter(id) { becomeFollower(term, leader: .none) }
+    }
+
+    /// A leader whose clock stays contradicted hands over to a voter whose clock is confirmed. The log's time is safe
+    /// meanwhile, so it waits ten election timeouts: by then it knows who drains, and whether all clocks have jumped.
+    mutating func handOverIfClockIsWrong() {
+        wrongClockElapsed = clockVerdict.contradicted.contains(id) ? wrongClockElapsed + 1 : 0
+        guard wrongClockElapsed >= 10 * configuration.electionTicks, handover == nil,
+            let target = bestVoter({ clockVerdict.confirmed.contains($0.id) && $0.match >= commitIndex })
+        else { return }
+        wrongClockElapsed = 0
+        beginHandover(of: nil, to: target)
     }
 
     // MARK: Draining

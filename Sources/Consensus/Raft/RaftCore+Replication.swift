@@ -42,7 +42,8 @@ extension RaftCore {
         let entry = LogEntry(index: log.lastIndex.next, term: term, kind: kind, time: time, payload: payload)
         log.append(entry)
         noteAppended(from: entry.index)
-        idleElapsed = 0
+        // While the time stands still, states are compared at entries of the time, so a busy leader writes them too.
+        if kind == .time || !clock.isBehind(time) { idleElapsed = 0 }
         takeMembership(of: entry)
         return LogPosition(index: entry.index, term: term)
     }
@@ -55,6 +56,7 @@ extension RaftCore {
         guard role == .leader else { return }
         idleElapsed += 1
         handOverIfDraining()
+        handOverIfClockIsWrong()
         if idleElapsed * configuration.tickMilliseconds >= Int(configuration.logTimeIdleMilliseconds), takesProposals {
             appendOwn(.time)
             broadcastAppends()

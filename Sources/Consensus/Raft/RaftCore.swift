@@ -32,9 +32,12 @@ package struct RaftCore: Sendable {
     var electionElapsed = 0
     var electionTimeout = 0
     var heartbeatElapsed = 0
-    /// Since the leader's last own entry.
+    /// Since the leader's last own entry; while the log's time stands still, since its last entry of the time.
     var idleElapsed = 0
     var clock: LogClock
+    var clockVerdict = ClockVerdict()
+    /// For how long it has led with a contradicted clock, since it last tried to hand over.
+    var wrongClockElapsed = 0
 
     /// A candidate's answers, the own one among them.
     var ballots: [(voter: NodeID, granted: Bool)] = []
@@ -127,6 +130,8 @@ package struct RaftCore: Sendable {
     /// The position before the first entry that is kept.
     package var base: LogPosition { log.base }
     package var last: LogPosition { log.last }
+    /// The time of the last entry.
+    package var lastTime: LogTime { log.lastTime }
     /// What the entries kept weigh, in bytes.
     package var logWeight: Int { log.weight(after: log.base.index) }
 
@@ -160,6 +165,7 @@ package struct RaftCore: Sendable {
         self.time = max(self.time, time.nanoseconds)
         switch event {
         case let .tick(wall): tick(wall)
+        case let .clocks(verdict, wall): (clockVerdict, clock.wall) = (verdict, LogTime(milliseconds: wall))
         case let .message(message): receive(message)
         case let .propose(proposals): propose(proposals)
         case let .proposeMembership(id, next): proposeMembership(id, next)

@@ -124,4 +124,8 @@ package enum RaftAlarm: Equatable, Sendable {
     case clockAhead(milliseconds: Int64)
     /// The wall clock runs behind the log's time, which stands still until it is caught up.
     case clockBehind(milliseconds: Int64)
+    /// This node's wall clock is so far ahead of the time that a majority of the voters agrees on; behind if negative.
+    case ownClockContradicted(aheadMilliseconds: Int64)
+    /// The wall clocks of the voters that answer are so far apart, and no majority of the voters agrees.
+    case noMajorityAgrees(spreadMilliseconds: Int64)
 }

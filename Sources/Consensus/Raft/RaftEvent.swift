@@ -2,9 +2,11 @@ import Core
 
 /// What happens to the consensus core. Time, disk, network and clients reach it in no other way.
 package enum RaftEvent: Sendable {
-    /// A tick of the driver's clock, at the rate that `RaftConfiguration` counts in. `wallMilliseconds`: the wall clock, with which a
+    /// A tick of the driver's clock, at the rate that `RaftConfiguration` counts in. `wallMilliseconds`: the time with which a
     /// leader stamps entries.
     case tick(wallMilliseconds: Int64)
+    /// The driver has compared the voters' wall clocks. `wallMilliseconds`: as in a tick.
+    case clocks(ClockVerdict, wallMilliseconds: Int64)
     /// A message from another node. One for another node than this is dropped.
     case message(RaftMessage)
     /// Commands to be replicated, in this order. Each is answered by `accepted` or `refused` in the same step.

@@ -122,6 +122,16 @@ package final class Replica: Sendable {
     /// Milliseconds since the state here was known to be current; nil if it never was.
     package var stalenessMilliseconds: UInt64? { barriers.stalenessMilliseconds }
 
+    // MARK: Clocks
+
+    /// The time that a majority of the voters agrees on, in milliseconds since 1970; nil while none is heard to agree.
+    package var votersTime: Int64? { standing.votersOffset.map { $0 + context.nowMilliseconds } }
+    /// `votersTime` while a majority of two or more contradicts this node's wall clock.
+    /// Otherwise nil, at the cost of one atomic load.
+    package var correctedTime: Int64? { standing.isClockOutvoted ? votersTime : nil }
+    /// The voters whose wall clock a majority contradicts.
+    package var wrongClocks: [NodeID] { standing.wrongClocks }
+
     // MARK: What the others say
 
     /// A message from another node's replica. One that cannot be read is dropped; false then.

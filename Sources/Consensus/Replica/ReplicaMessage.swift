@@ -26,6 +26,10 @@ enum ReplicaMessage: Equatable, Sendable {
     case stepQuestion(LogPosition)
     /// The sender has applied the step at this index.
     case stepReport(LogIndex)
+    /// Asks a voter that knows `Level.comparesClocks` for its wall clock. `askedAt`: the sender's monotonic clock.
+    case clockQuestion(askedAt: Int64)
+    /// `wall`: milliseconds since 1970.
+    case clockAnswer(askedAt: Int64, wall: Int64)
 
     /// Whether it is one of many large ones, which must not delay a heartbeat.
     var isBulk: Bool {
@@ -94,6 +98,13 @@ enum ReplicaMessage: Equatable, Sendable {
             out.write(scheme)
             out.write(digest.index.rawValue)
             out.write(raw: digest.value.bytes)
+        case let .clockQuestion(askedAt):
+            out.write(UInt8(20))
+            out.write(askedAt)
+        case let .clockAnswer(askedAt, wall):
+            out.write(UInt8(21))
+            out.write(askedAt)
+            out.write(wall)
         case let .stepQuestion(position):
             out.write(UInt8(12))
             out.write(position.index.rawValue)
@@ -137,6 +148,11 @@ enum ReplicaMessage: Equatable, Sendable {
                 return .placed(id: id, try Self.group(&reader) { reader throws(DecodingError) in
                     try Placement(kind: try reader.readUInt8(), from: &reader)
                 })
+            case 20: return .clockQuestion(askedAt: try reader.readInt64())
+            case 21:
+                let (askedAt, wall) = (try reader.readInt64(), try reader.readInt64())
+                guard wall.magnitude < 1 << 53 else { throw .invalid(at: 9, "no such time") }
+                return .clockAnswer(askedAt: askedAt, wall: wall)
             default: throw .invalid(at: 0, "unknown kind of message between replicas")
             }
         }

@@ -14,11 +14,15 @@ package protocol ReplicaTransport: Sendable {
     func membershipChanged(_ membership: Membership, at index: LogIndex)
     /// Whether who speaks as this node is another directory of it than the membership names: what it grants or acknowledges does not count.
     func standsIn(_ node: NodeID) -> Bool
+    /// The newest level that the node's build knows, by its last handshake; nil if it was never met.
+    func levelKnown(by node: NodeID) -> Level?
 }
 
 extension ReplicaTransport {
     /// Where no thread has connections of its own.
     package func send(_ bytes: [UInt8], to node: NodeID, reads lane: Int) -> Bool { false }
+    /// Where all nodes are of this build.
+    package func levelKnown(by node: NodeID) -> Level? { .newest }
 }
 
 /// Why a command was not taken. It had no effect.
@@ -179,7 +183,7 @@ package struct ReplicaStatus: Sendable {
     package var isLowOnSpace: Bool
     /// Milliseconds since the state was known to be current; nil if it never was.
     package var stalenessMilliseconds: UInt64?
-    /// Whether the clocks have disagreed in the last minutes.
+    /// Whether the clocks disagree with each other, or have disagreed with the log's time in the last minutes.
     package var isClockAlarmed: Bool
     /// Commands, barriers and transfers that wait for something; 0 at rest.
     package var waiting: Int

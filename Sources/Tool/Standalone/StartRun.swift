@@ -150,7 +150,13 @@ final class StartRun {
     /// Whether the log's time has to catch up after a standstill.
     private func tellOfLogTime() async throws -> Bool {
         let (step, pause) = (Limits.logTimeStepMilliseconds, Limits.logTimeIdleMilliseconds)
-        guard let lag = try await lag(), lag > step else { return false }
+        guard let lag = try await lag() else { return false }
+        if lag < -60_000 {
+            let span = HumanText.duration(seconds: Int(-lag / 1_000))
+            StandardStreams.warn(
+                "the log's time is \(span) ahead and terms begin and end early: kho node recover --help")
+        }
+        guard lag > step else { return false }
         let behind = HumanText.duration(seconds: Int(lag / 1_000))
         let needed = HumanText.duration(seconds: Int(lag / (step - pause) * pause / 1_000))
         StandardStreams.warn("the log's time is \(behind) behind the clock, and needs about \(needed) to catch up")

@@ -247,6 +247,19 @@ import Testing
         #expect(kinds == [.time, .time] && one.core.log.lastTime == LogTime(milliseconds: 9_000))
     }
 
+    @Test(arguments: [(Int64(9_000), 0), (-9_000, 2)])
+    func aBusyLeaderLogsTheTimeOnlyWhileThatStandsStill(wall: Int64, entries: Int) {
+        var one = OneCore.leader()
+        var count = 0
+        for number in UInt64(0)..<101 {
+            one.tick(1, wall: wall)
+            count += one.appended.flatMap(\.entries).count
+            one.step(.propose([Proposal(id: ProposalID(rawValue: number), payload: [1])]))
+            one.hear(2, 1, .heartbeatReply(context: 0))
+        }
+        #expect(count == entries)
+    }
+
     @Test func aLeaderThatNobodyAnswersStepsDown() {
         var one = OneCore.leader(learners: 1)
         for _ in 0..<9 {

@@ -108,6 +108,16 @@ import Testing
         }
     }
 
+    @Test func aTimeThatIsSetBackLiftsNoPauseAndVoidsNoNewPosition() {
+        let announced: LogTime = Self.pause(0, 1).announced.time
+        let earlier = LogTime(milliseconds: announced.milliseconds - 5)
+        var pauses = Pauses()
+        pauses.set(Self.pause(announced.milliseconds, announced.milliseconds + 10), at: announced)
+        #expect(pauses.isInForce(at: earlier))
+        pauses.set(nil, at: announced)
+        #expect(pauses.resumed(by: earlier) == nil)
+    }
+
     @Test func onlyAPauseThatHasBegunLeavesItsEnd() {
         func time(_ milliseconds: Int64) -> LogTime { LogTime(milliseconds: milliseconds) }
         var pauses = Pauses()

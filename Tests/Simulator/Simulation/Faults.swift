@@ -37,7 +37,7 @@ package struct FaultSet: OptionSet, Sendable {
         ("diskError", .diskError, "a write or a sync fails with EIO: the node must stop"),
         ("diskFull", .diskFull, "a disk is nearly full for a while, or full: ENOSPC"),
         ("slowDisk", .slowDisk, "syncs and checkpoints take long"),
-        ("clock", .clock, "clocks drift and jump"),
+        ("clock", .clock, "clocks drift and jump, and those of a minority are wrong by up to ten years"),
         ("identity", .identity, "a voter loses its directory: the new one must be refused until it was added again"),
         ("damage", .damage, "bits flip in a voter's log on a disk while the others have all that it has"),
         ("members", .members, "voters come and go by joint consensus, and addresses change"),

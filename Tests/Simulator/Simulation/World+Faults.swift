@@ -59,9 +59,10 @@ extension World {
             counts.clockJumps += 1
             trace.line("\(moment) all wall clocks jump by \(jump / 1_000) s")
         case .clock:
+            wrongClocks.jump()
             counts.clockJumps += 1
             node.wallOffset += dice.permille(200) ? Int64(dice.below(8_000_000)) - 4_000_000 : Int64(dice.below(4_000)) - 2_000
-            trace.line("\(moment) the wall clock of \(node.id) jumps")
+            trace.line("\(moment) the wall clock of \(node.id) and the unreliable ones jump")
         case .identity: loseVoter(node)
         case .damage: damage(node)
         case .rot: rot(node)

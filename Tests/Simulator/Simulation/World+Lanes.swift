@@ -8,7 +8,7 @@ extension World {
         let life = node.life
         return ReplicaHost(
             now: { [unowned self, unowned node] in MonotonicTime(nanoseconds: node.clock(time)) },
-            wallMilliseconds: { [unowned self, unowned node] in node.wall(time) },
+            wallMilliseconds: { [unowned self, unowned node] in wrongClocks.read(node, at: time) },
             draw: { [unowned self] in dice.next() },
             run: { [unowned self, unowned node] lane in
                 let slot = LaneSlot(lane, place: node.place)
@@ -115,6 +115,7 @@ extension World {
             node.seenMembershipIndex = core.membershipIndex
         }
         checkMembership(core, status, node)
+        if let violation = wrongClocks.check(core, at: time) { fail(violation) }
         if settings.usesLeases { checkFence(core, status, node) }
         node.seenTerm = status.term
         node.seenCommit = status.commitIndex

@@ -41,6 +41,7 @@ extension World {
 
     private func calm() {
         isCalm = true
+        wrongClocks.errors = [:]
         network.heal()
         network.connectAll()
         replaceRefused()

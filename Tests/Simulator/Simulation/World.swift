@@ -19,6 +19,7 @@ package final class World: @unchecked Sendable {
     var consumers: [Consumer] = []
     var consumerDice: Dice
     var groups: Groups
+    var wrongClocks: WrongClocks
     var record: Record
     /// The commands that the world begins with.
     let foundation: [Command]
@@ -45,6 +46,7 @@ package final class World: @unchecked Sendable {
         dice = Dice(seed: settings.seed)
         consumerDice = Dice(seed: settings.seed ^ 0xFEED)
         groups = Groups(seed: settings.seed)
+        wrongClocks = WrongClocks(settings)
         record = Record(keepsRights: settings.hasPartner)
         if settings.hasConsumers {
             foundation = ChangesWorkload.foundation(isOpen: consumerDice.permille(150))

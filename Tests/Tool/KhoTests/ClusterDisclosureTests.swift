@@ -45,7 +45,10 @@ import Testing
         #expect(clocks(0, 5, -5) == nil && clocks(9_000, 9_000) == nil)
         let slow = try #require(clocks(0, -90, 0)), fast = try #require(clocks(0, 40 * 86_400 + 600))
         #expect(slow.holds && slow.warns && slow.finding.hasPrefix("the clock of s2 is 1m 30s behind"))
-        #expect(!fast.holds && fast.finding == "the clock of s2 is 40d 00h ahead: correct it and restart khod")
+        #expect(!fast.holds)
+        #expect(
+            fast.finding == "the clock of s2 is 40d 00h ahead: correct it; no majority of the voters agrees on the time"
+        )
     }
 
     @Test func aReportNamesNodesThatHaveLeftAroundItsPeriod() {

@@ -79,6 +79,16 @@ import Testing
         #expect(lost.obstacle(toRestoring: "n1", at: "h1:2") == nil && lost.warning == nil)
     }
 
+    @Test(arguments: [300_000, 86_400_000] as [Int64]) func theTimeGoesBackOnlyOnRequest(ahead: Int64) throws {
+        var cluster = members([gone], voters: [1]).cluster
+        cluster.time = WallClock.now() + ahead
+        func start(_ option: String) throws -> Int64 {
+            try NewClusterOptions.parse([option]).clock(after: cluster, mayAsk: false) ?? cluster.time
+        }
+        #expect(try start("--trust-clock") == cluster.time)
+        #expect(try start("--rewind-time") < cluster.time)
+    }
+
     @Test func aClockEntersTheLogOnlyWhenItIsTrusted() throws {
         var cluster = members([gone], voters: [1]).cluster
         cluster.time = WallClock.now() - 200 * 86_400_000

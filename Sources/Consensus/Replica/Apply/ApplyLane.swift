@@ -243,12 +243,16 @@ final class ApplyLane: LaneWork {
         // What a snapshot has brought already.
         let rest = entries.drop { $0.index <= appliedIndex }
         let newest = rest.last.map { mark($0.time) } ?? 0
+        let newestOfTime = rest.last { $0.kind == .time }?.index
         let (due, bounds) = (due, bounds)
         for entry in rest {
             invariant(entry.index == unseen.value.last.next, "entry \(entry.index) is to be applied after \(unseen.value.last)")
-            if mark(entry.time) != mark(unseen.value.time), !isPast(entry, newest) {
+            // A time that stands still passes no mark. Then the leader's entries of the time are the marks.
+            let standsStill = entry.index == newestOfTime && entry.time == unseen.value.time
+                && context.standing.hasOthers
+            if standsStill || mark(entry.time) != mark(unseen.value.time), !isPast(entry, newest) {
                 try commit()
-                guard try judging({ () throws(StoreError) in try digest(before: entry) }) != nil else { return }
+                guard try judging({ () throws(StoreError) in try digest() }) != nil else { return }
             }
             var load = unseen.value.load.adding(entry)
             if !load.fits(bounds) {
@@ -329,11 +333,11 @@ final class ApplyLane: LaneWork {
     /// Whether so many marks follow that nobody remembers the entry's any more: who catches up does not stop at each.
     private func isPast(_ entry: LogEntry, _ newest: Int64) -> Bool { newest - mark(entry.time) >= Int64(StateComparison.marksMax) }
 
-    /// Tells what the state is, if the log's time passes a mark with this entry. Every node does so at the same index, however it takes entries together.
-    private func digest(before entry: LogEntry) throws(StoreError) {
+    /// Tells what the state is at a mark. Every node does so at the same index, however it takes entries together.
+    private func digest() throws(StoreError) {
         let applied = machine.applied
         // Who is alone serves what can be read: nobody could tell it anything.
-        guard applied.position.index > LogIndex(0), mark(entry.time) != mark(applied.time), context.standing.hasOthers else { return }
+        guard applied.position.index > LogIndex(0), !isDamaged.value, context.standing.hasOthers else { return }
         do throws(StoreError) { context.report(.digested(StateDigest(index: applied.position.index, value: try machine.digest()))) } catch {
             // What is no damage will be met again by whoever needs it.
             if error.isDamage { throw error }

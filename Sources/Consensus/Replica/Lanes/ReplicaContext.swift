@@ -29,6 +29,9 @@ final class ReplicaContext: Sendable {
         inbox = Lane(.loop, host: host)
     }
 
+    /// The host's monotonic clock.
+    var nowMilliseconds: Int64 { Int64(host.now().nanoseconds / 1_000_000) }
+
     /// Leaves an event for the loop, or refuses it if the loop has ended.
     func report(_ event: ReplicaEvent) {
         if !inbox.post(event) { event.refuse() }

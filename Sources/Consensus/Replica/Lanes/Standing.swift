@@ -7,6 +7,9 @@ final class Standing: Sendable {
     private let node: NodeID
     private let now: Mutex<(status: RaftStatus, membership: Membership, damage: String?)>
     private let damaged: Atomic<Bool>
+    private let offset = Atomic<Int64>(.min)
+    private let outvoted = Atomic(false)
+    private let contradicted = Mutex<[NodeID]>([])
 
     init(of node: NodeID, in membership: Membership, damage: String?) {
         self.node = node
@@ -24,6 +27,25 @@ final class Standing: Sendable {
     var membership: Membership {
         get { now.withLock { $0.membership } }
         set { now.withLock { $0.membership = newValue } }
+    }
+
+    /// The voters' time less the monotonic clock, in milliseconds; nil unless a majority agrees.
+    var votersOffset: Int64? {
+        get {
+            let value: Int64 = offset.load(ordering: .relaxed)
+            return value == .min ? nil : value
+        }
+        set { offset.store(newValue ?? .min, ordering: .relaxed) }
+    }
+
+    var isClockOutvoted: Bool {
+        get { outvoted.load(ordering: .acquiring) }
+        set { outvoted.store(newValue, ordering: .releasing) }
+    }
+
+    var wrongClocks: [NodeID] {
+        get { contradicted.withLock { $0 } }
+        set { contradicted.withLock { $0 = newValue } }
     }
 
     /// Whether there is another replica whose state can replace this one's.

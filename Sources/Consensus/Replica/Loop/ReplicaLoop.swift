@@ -23,6 +23,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     private var nextTick = MonotonicTime(nanoseconds: 0)
     private var nextNumber: UInt64
     private var clockAlarm = ClockAlarm()
+    private var clocks: ClockPoll
     private(set) var isDraining = false
 
     // Proposals.
@@ -63,6 +64,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         self.onAlarm = onAlarm
         self.onRepair = onRepair
         let (options, host) = (context.options, context.host)
+        clocks = ClockPoll(context)
         repair = Repair(pauseMilliseconds: options.repairMilliseconds)
         proposals = ProposalBatches(pauseMicroseconds: options.batchPauseMicroseconds, siblings: options.batchSiblings)
         // Numbers of another life of this node must not be taken for numbers of this one.
@@ -132,12 +134,21 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     // MARK: Events
 
     private func tick() {
-        step(.tick(wallMilliseconds: host.wallMilliseconds()))
+        compareClocks()
+        clocks.askIfDue(in: core.membership)
+        step(.tick(wallMilliseconds: clocks.finding.time))
         let now = host.now()
         giveUpForwarded { $0.deadline < now }
         keepFresh(now)
         mend(now)
         tendSteps(now)
+    }
+
+    private func compareClocks() {
+        let before: ClockVerdict = clocks.finding.verdict
+        if let alarm = clocks.compare(logTime: core.lastTime, in: core.membership) { onAlarm(alarm) }
+        let finding: VoterClocks.Finding = clocks.finding
+        if finding.verdict != before { step(.clocks(finding.verdict, wallMilliseconds: finding.time)) }
     }
 
     /// Takes an event, or puts it off while a snapshot is being installed.
@@ -192,6 +203,10 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .snapshotDone(transfer, installed): sender(of: transfer, to: node)?.hear(.done(installed: installed))
         case let .snapshotWanted(index): sendWantedSnapshot(to: node, atLeast: index)
         case let .stateDigest(scheme, digest): compare(digest, scheme: scheme, from: node)
+        case let .clockQuestion(askedAt): clocks.answer(node, askedAt: askedAt)
+        case let .clockAnswer(askedAt, wall):
+            clocks.hear(wall, from: node, askedAt: askedAt)
+            compareClocks()
         case let .stepQuestion(position): answer(stepQuestion: position)
         case let .stepReport(index): hear(stepApplied: index, from: node)
         case .snapshotBegin, .snapshotChunk, .snapshotEnd: break
@@ -207,7 +222,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
             dataBytes: machine.usedBytes, syncMicroseconds99: disk.syncMicroseconds99, syncs: disk.times,
             isDiskSlow: disk.recent.areSlow(at: host.now()),
             isLowOnSpace: disk.isLowOnSpace || machine.fullness != .roomy,
-            stalenessMilliseconds: barriers.stalenessMilliseconds, isClockAlarmed: clockAlarm.isOn(at: host.now()),
+            stalenessMilliseconds: barriers.stalenessMilliseconds,
+            isClockAlarmed: clocks.isAlarmed || clockAlarm.isOn(at: host.now()),
             waiting: askers.count + forwarded.count + readers + senders.count + applyLane.waitingCount,
             isDraining: isDraining, snapshotsInstalled: snapshotsInstalled, damage: context.standing.damage,
             isDisputed: comparison.isDisputed && context.standing.hasOthers)
@@ -257,6 +273,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .statusChanged(status):
             context.standing.status = status
             barriers.reroute(hasOtherMembers: false)
+            // The answers arrive before the votes, and so before a new leader's first entry.
+            if status.role == .candidate { clocks.ask(in: core.membership) }
             // The next leader sends its own: two transfers to one node would replace each other again and again.
             if status.role != .leader { for sender in senders where !sender.isWanted { sender.hear(.cancel) } }
         case let .alarm(alarm):

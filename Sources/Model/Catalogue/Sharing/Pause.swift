@@ -13,7 +13,10 @@ package struct Pause: Equatable, Sendable {
         (self.from, self.until, self.announced) = (from, until, announced)
     }
 
-    package func isInForce(at time: LogTime) -> Bool { from <= time && time < until }
+    package func isInForce(at time: LogTime) -> Bool {
+        // A pause that began with its announcement stays in force when a recovery sets the log's time back.
+        (from <= time || from == announced.time) && time < until
+    }
 
     /// The pause as `meta` shows it: `{from, until, announced}`.
     package var document: Document {
@@ -50,6 +53,8 @@ package struct Pauses: Equatable, Sendable {
 
     /// The end of the latest pause that is over at this time.
     package func resumed(by time: LogTime) -> LogTime? {
+        // After the log's time was set back, an end in the future would void every new position.
+        let earlierEnd = earlierEnd.flatMap { $0 <= time ? $0 : nil }
         guard let last, last.until <= time else { return earlierEnd }
         return max(last.until, earlierEnd ?? last.until)
     }

@@ -133,7 +133,7 @@ extension AdminService {
         guard result.kind == .revocation, result.effect != .unchanged,
             let revocation = catalogue.revocation(of: result.code)
         else { return }
-        guard revocation.before <= WallClock.now() else {
+        guard revocation.before <= stack.replica.correctedTime ?? WallClock.now() else {
             throw CatalogueError(
                 path: "before", message: "it lies in the future, and a revocation cannot be taken back")
         }

@@ -48,6 +48,9 @@ extension AdminService {
         var target: NodeID?
         if let name = request.name { target = try Self.member(name, membership).id }
         if target == stack.place.node, replica.raftStatus.role == .leader { return Self.leader(stack.place.node, membership) }
+        if let target, let name = request.name, replica.wrongClocks.contains(target) {
+            throw Failure(.refused, "a majority of the voters contradicts the clock of \(name): correct it first")
+        }
         let result: TransferResult = await withCheckedContinuation { continuation in
             replica.transferLeadership(to: target) { continuation.resume(returning: $0) }
         }

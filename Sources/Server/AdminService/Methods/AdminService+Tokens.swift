@@ -22,7 +22,7 @@ extension AdminService {
             let presenter = gateway.flatMap { catalogue.principal(path: $0) }
             if let gateway, presenter == nil { return .failure(Failure(.notFound, "there is no principal \(gateway)")) }
             // As a query node takes the time.
-            let now = max(WallClock.now(), view.state.time.milliseconds)
+            let now = max(stack.replica.correctedTime ?? WallClock.now(), view.state.time.milliseconds)
             let check = TokenCheck(token, of: issuer, from: presenter?.id, in: catalogue, at: now)
             return .success(
                 TokenCheckAnswer(

@@ -159,7 +159,7 @@ package struct DirectoryRecovery {
             }
             let image = try store.exportSnapshot()
             var header = image.header
-            let founding = Founding(after: header, with: voter.place.firstMembership, now: clock ?? 0)
+            let founding = voter.founding(after: header, clock: clock)
             header.cluster = voter.cluster
             let new = try StateStore(
                 directory: folder + "/state", cluster: voter.cluster,

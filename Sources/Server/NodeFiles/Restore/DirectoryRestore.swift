@@ -102,7 +102,7 @@ package final class DirectoryRestore {
 
     private func fill(over blank: NodeIdentity?, _ clock: Int64?, _ progress: (UInt64) -> Void) throws(RestoreError) -> Outcome {
         let voter = FoundingVoter(configuration: configuration), data = configuration.data
-        let founding = Founding(after: header, with: voter.place.firstMembership, now: clock ?? 0)
+        let founding = voter.founding(after: header, clock: clock)
         let mark = NodeIdentity.restoreMark(in: data)
         defer { unlink(mark) }
         do throws(RestoreError) {

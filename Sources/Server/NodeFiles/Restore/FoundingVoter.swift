@@ -1,6 +1,7 @@
 import Configuration
 import Core
 import SegmentLog
+import Store
 
 /// The first and only voter of a new cluster that begins with another one's state.
 struct FoundingVoter {
@@ -16,6 +17,15 @@ struct FoundingVoter {
             clientAddress: addresses.client ?? "", incarnation: incarnation)
         return NodeIdentity.Place(
             cluster: cluster, node: node, firstMembership: Membership(members: [member], voters: [node]))
+    }
+
+    /// Where the new cluster begins.
+    ///
+    /// - Parameter clock: its time in milliseconds since 1970, even if the state's is later; nil keeps the state's.
+    func founding(after header: SnapshotHeader, clock: Int64?) -> Founding {
+        var header: SnapshotHeader = header
+        if let clock { header.time = LogTime(milliseconds: clock) }
+        return Founding(after: header, with: place.firstMembership, now: clock ?? 0)
     }
 
     /// The voter's identity. It is written last: a directory that has a state and no identity is refused at every

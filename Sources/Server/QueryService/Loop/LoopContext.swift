@@ -43,8 +43,8 @@ final class LoopContext: @unchecked Sendable {
     var queryNodes: [String] { Welcome.fitting(replica.membership.members.map(\.clientAddress).filter { !$0.isEmpty }) }
 
     /// Returns the time by which tokens expire, in milliseconds since 1970: this node's clock, or the log's time if
-    /// that is later. So a clock that is set back revives no token.
-    func tokenTime(_ time: LogTime) -> Int64 { max(settings.wallClock(), time.milliseconds) }
+    /// that is later. So a clock that is set back revives no token. The voters' time replaces an outvoted clock.
+    func tokenTime(_ time: LogTime) -> Int64 { max(replica.correctedTime ?? settings.wallClock(), time.milliseconds) }
 
     func beginTurn() {
         turnMetrics.turns += 1

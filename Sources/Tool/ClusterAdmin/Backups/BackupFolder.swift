@@ -132,7 +132,8 @@ struct BackupFolder {
     ///
     /// - Parameter countingToday: as if today had a backup.
     static func surplus(_ entries: [Entry], keep: DayCount, now: Int64, countingToday: Bool = false) -> [Entry] {
-        let current = entries.filter { !$0.isStale }
+        // A backup that a wrong clock has dated ahead stays, but takes the place of no other.
+        let current = entries.filter { !$0.isStale && $0.time - now <= 3_600_000 }
         let verified = current.last(where: \.isVerified)
         // Until the new one is stored, the newest of all stays too.
         let last = [verified ?? current.last, countingToday ? current.last : nil]

@@ -75,7 +75,7 @@ package final class LocalBackup {
         let verifies = isStale || !hasVerified
         let path = path(of: backup, isVerified: verifies)
         if isStale, FileAccess.exists(path) { return nil }
-        func freeSpace() -> Bool { !isStale && prune(forNew: true) }
+        func freeSpace() -> Bool { !isStale && prune(beside: backup, forNew: true) }
 
         let download = try BackupDownload(beside: path, freeSpace: freeSpace)
         download.giveToOwner(of: owner)
@@ -94,7 +94,7 @@ package final class LocalBackup {
         }
         try download.name(path)
         await backup.confirm()
-        if !isStale { _ = prune(forNew: false) }
+        if !isStale { _ = prune(beside: backup, forNew: false) }
         return backup.report(
             outcome, file: path, [.init("verified", .bool(verifies)), .init("deleted", deleted.document)])
     }
@@ -109,9 +109,11 @@ package final class LocalBackup {
     }
 
     /// Deletes what `--keep` does not want; true if there was something. `forNew`: space is lacking for this run's.
-    private func prune(forNew: Bool) -> Bool {
+    private func prune(beside backup: BegunBackup, forNew: Bool) -> Bool {
         guard let keep, let entries = try? folder.entries() else { return false }
         let before = deleted.count
+        // This machine's clock alone makes no backup old: the log's time must agree.
+        let now = min(now, backup.start.origin?.time ?? now)
         for entry in BackupFolder.surplus(entries, keep: keep, now: now, countingToday: forNew)
         where unlink(folder.path + "/" + entry.name) == 0 {
             deleted.append(entry.name)

@@ -25,6 +25,10 @@ extension NodeCommand {
                 The command first asks the old members. It refuses while they have a leader or a majority, when one \
                 has a newer log, and when one is in a new cluster already. So leave the other surviving nodes running \
                 until it has ended.
+
+                If a wrong clock has moved the log's time ahead, correct the clock. The log's time then stands still \
+                until the clock reaches it. To set it back instead, stop all nodes and recover the last leader with \
+                --rewind-time (docs/operating/recovery.md).
                 """)
 
         @Option(

@@ -16,12 +16,15 @@ struct NewClusterOptions: ParsableArguments {
     var trustClock = false
     @Flag(help: "Begin the new cluster at the time of the last entry, whatever this machine's clock says.")
     var keepTime = false
+    @Flag(help: "Set the new cluster's time to this machine's clock, even if the last entry is later.")
+    var rewindTime = false
     @Option(help: ArgumentHelp("How long to wait for the old members' answers.", valueName: "time"))
     var timeout = TimeSpan(milliseconds: 10_000)
 
     /// Throws the obstacle unless it is to be passed; otherwise says what was found.
     func pass(_ members: FormerMembers, _ obstacle: CommandError?) throws(CommandError) {
         if trustClock, keepTime { throw .usage("give --trust-clock or --keep-time, not both") }
+        if rewindTime, keepTime { throw .usage("give --rewind-time or --keep-time, not both") }
         if let obstacle, !force { throw obstacle }
         StandardStreams.note("the members of the old cluster:")
         for line in members.lines { StandardStreams.tell("  \(line)") }
@@ -30,7 +33,8 @@ struct NewClusterOptions: ParsableArguments {
     }
 
     /// The time at which the new cluster is to begin; nil to keep the log's, which the leader moves on in steps. The
-    /// log's time never runs back, so a clock that is ahead would end agreements for good.
+    /// log's time never runs back, so a clock that is ahead ends agreements early. Only `--rewind-time` returns a
+    /// time before the last entry.
     ///
     /// - Parameter expectsGap: whether the clock is trusted without a question, unless `--keep-time` is given. A backup
     ///   may be months old, and agreements that have expired since must not be in force again.
@@ -39,11 +43,16 @@ struct NewClusterOptions: ParsableArguments {
         isConfirmed: () -> Bool = NewClusterOptions.askForClock
     ) -> Int64? {
         let now = WallClock.now(), ahead = now - cluster.time
-        let isPresumed = trustClock || expectsGap && !keepTime
-        guard abs(ahead) > Limits.logTimeStepMilliseconds else { return isPresumed ? now : nil }
         let (time, span) = (TimestampText.write(now), HumanText.duration(seconds: Int(abs(ahead) / 1_000)))
+        if rewindTime, ahead < 0 {
+            StandardStreams.warn("the log's time goes back by \(span): agreements that end in that span are in force")
+            return now
+        }
+        let isPresumed = trustClock || rewindTime || expectsGap && !keepTime
+        guard abs(ahead) > Limits.logTimeStepMilliseconds else { return isPresumed ? max(now, cluster.time) : nil }
         guard ahead > 0 else {
             StandardStreams.warn("this machine's clock says \(time), \(span) before the last entry: correct it")
+            StandardStreams.note("if this clock is right, --rewind-time sets the log's time back")
             return nil
         }
         StandardStreams.note("this machine's clock says \(time), \(span) after the last entry")

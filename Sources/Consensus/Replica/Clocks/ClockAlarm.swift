@@ -1,6 +1,6 @@
 import Core
 
-/// Whether the clocks disagree: while they do, the core raises an alarm once a minute.
+/// Whether the clocks and the log's time disagree: while they do, the core raises an alarm once a minute.
 struct ClockAlarm {
     /// Two and a half of them missed: it is over.
     static let milliseconds: UInt64 = 150_000

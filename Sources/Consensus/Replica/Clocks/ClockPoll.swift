@@ -1,0 +1,72 @@
+import Core
+import Raft
+
+/// Asks the voters for their wall clocks, answers such questions, and publishes what follows. Owned by the loop.
+struct ClockPoll {
+    /// The time between two log lines about a disagreement that lasts.
+    private static let reportMilliseconds: Int64 = 60_000
+
+    private let context: ReplicaContext
+    private var clocks: VoterClocks
+    /// Voters whose release cannot read the question.
+    private var older: [NodeID] = []
+    private var askedAt: Int64?
+    private var reportedAt: Int64?
+    /// The result of the last `compare`.
+    private(set) var finding: VoterClocks.Finding = VoterClocks.Finding()
+
+    init(_ context: ReplicaContext) {
+        self.context = context
+        clocks = VoterClocks(of: context.options.node)
+    }
+
+    /// Whether no majority agrees, or this node's clock is far from the majority's.
+    var isAlarmed: Bool { finding.spread != nil || abs(finding.ownError ?? 0) >= Limits.logTimeStepMilliseconds }
+
+    /// Asks once a second, and five times as often while this node's clock is not confirmed.
+    mutating func askIfDue(in membership: Membership) {
+        let pause: Int64 = Limits.clockPollMilliseconds / (finding.ownError == 0 ? 1 : 5)
+        if let askedAt, context.nowMilliseconds - askedAt < pause { return }
+        ask(in: membership)
+    }
+
+    mutating func ask(in membership: Membership) {
+        let now: Int64 = context.nowMilliseconds
+        (askedAt, older) = (now, [])
+        for member in membership.members where member.id != context.options.node && membership.isVoter(member.id) {
+            guard let level = context.transport.levelKnown(by: member.id) else { continue }
+            if level.comparesClocks {
+                context.send(.clockQuestion(askedAt: now), to: member.id)
+            } else {
+                older.append(member.id)
+            }
+        }
+    }
+
+    func answer(_ node: NodeID, askedAt: Int64) {
+        context.send(.clockAnswer(askedAt: askedAt, wall: context.host.wallMilliseconds()), to: node)
+    }
+
+    mutating func hear(_ wall: Int64, from node: NodeID, askedAt: Int64) {
+        clocks.hear(wall, from: node, askedAt: askedAt, now: context.nowMilliseconds)
+    }
+
+    /// Renews `finding`. Returns a disagreement to log, at most once a minute.
+    mutating func compare(logTime: LogTime, in membership: Membership) -> RaftAlarm? {
+        let now: Int64 = context.nowMilliseconds
+        finding = clocks.compare(
+            wall: context.host.wallMilliseconds(), now: now, logTime: logTime, in: membership, older: older)
+        let error: Int64 = finding.ownError ?? 0
+        let isWrong: Bool = abs(error) > Limits.clockContradictionMilliseconds
+        context.standing.votersOffset = finding.ownError == nil ? nil : finding.time - now
+        // A single voter is as likely to be wrong as this node.
+        context.standing.isClockOutvoted = isWrong && membership.voters.count > 1
+        context.standing.wrongClocks = finding.verdict.contradicted
+
+        guard isWrong || finding.spread != nil else { return nil }
+        if let reportedAt, now - reportedAt < Self.reportMilliseconds { return nil }
+        reportedAt = now
+        return finding.spread.map { .noMajorityAgrees(spreadMilliseconds: $0) }
+            ?? .ownClockContradicted(aheadMilliseconds: error)
+    }
+}
