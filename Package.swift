@@ -375,7 +375,7 @@ let testTargets: [Target] = [
         "Tests/Consensus/ReplicaTests",
         uses: [
             "Replica", "Raft", "SegmentLog", "Store", "Catalogue", "Records", "Cryptography", "Threads", "Core",
-            "CKhoPlatform", "Simulation",
+            "CKhoPlatform", "Simulation", "SimulatedDisk",
         ]),
     tests("Tests/Consensus/RaftTests", uses: ["Raft", "Core"], exclude: ["Transcripts"]),
 

@@ -208,7 +208,6 @@ import KhoClient
         var isFilled = false
         for name in names {
             guard let disk = stage.disks[name] else { continue }
-            watch.mayFail(name, true)
             let bytes = try disk.fill()
             note("\(name): \(bytes) bytes of disk taken away")
             guard bytes > 0 else { continue }
@@ -352,30 +351,10 @@ import KhoClient
             for name in fault.nodes {
                 stage.disks[name]?.empty()
                 if watch.endsFullDisk(name) { tally.disksThatTold += 1 }
-                if cluster.isRunning(name) {
-                    decisions.append(Task { @Director in await self.outlives(name) })
-                } else {
-                    try restartAfterFullDisk(name)
-                }
             }
         default: break
         }
         note("end of \(fault.kind.rawValue)")
-    }
-
-    /// A write that met the full disk may end the node when there is room again: it is excused for a while, and started again as its supervisor would. Not if the disk is full once more.
-    private func outlives(_ name: String) async {
-        let end = MonotonicTime.now().adding(milliseconds: 5_000)
-        while cluster.isRunning(name), !watch.isAway(name), !watch.isFull(name), MonotonicTime.now() < end { try? await Task.sleep(nanoseconds: 20_000_000) }
-        if watch.isFull(name) { return }
-        guard !cluster.isRunning(name), !watch.isAway(name) else { return watch.mayFail(name, false) }
-        do { try restartAfterFullDisk(name) } catch { watch.found("\(name) cannot be started: \(error)") }
-    }
-
-    private func restartAfterFullDisk(_ name: String) throws {
-        note("\(name) had ended: \(watch.lastWords(name).split(separator: "\n").last ?? "")")
-        try restart(name)
-        watch.mayFail(name, false)
     }
 
     var isQuiet: Bool { active.isEmpty }

@@ -43,10 +43,10 @@ import KhoClient
         full.insert(name)
         told.remove(name)
     }
-    /// Whether it has said so until now: by an alarm, or by ending with 74.
+    /// Whether it has said so until now, by an alarm.
     func endsFullDisk(_ name: String) -> Bool {
         guard full.remove(name) != nil else { return false }
-        return told.contains(name) || (!stage.cluster.isRunning(name) && stage.cluster.node(name)?.process?.wait() == 74)
+        return told.contains(name)
     }
     /// From now on some voter has to say that the clocks disagree.
     func clockIsMoved() {
@@ -57,7 +57,6 @@ import KhoClient
         movedClocks -= 1
         return hasToldOfClocks
     }
-    func isFull(_ name: String) -> Bool { full.contains(name) }
     func isAway(_ name: String) -> Bool { away.contains(name) }
     func found(_ text: String) { if violations.count < 24 { violations.append(text) } }
 
@@ -88,7 +87,7 @@ import KhoClient
         for (name, answer) in await stage.ask(.nodeStatus, asked) where answer.alarms.contains("LOW_SPACE") { told.insert(name) }
     }
 
-    /// Of a node that does not run, though it should: with 74 it may have ended where its disk was full or its files were damaged. Once for each end.
+    /// Of a node that does not run, though it should: with 74 it may have ended where its files were damaged. Once for each end.
     func judge(_ name: String) {
         guard !away.contains(name), !stage.cluster.isRunning(name), let process = stage.cluster.node(name)?.process else { return }
         let code = process.wait()

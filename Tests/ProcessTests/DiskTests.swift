@@ -76,7 +76,7 @@ extension ProcessTests {
         _ = try await world.equalRecords(of: DemoCatalogue.households)
     }
 
-    /// The files of a storage node may not grow, as on a full disk: it ends with the disk's exit code and says what to do, the others go on, and
+    /// The files of a storage node may not grow: it ends with the disk's exit code and says what to do, the others go on, and
     /// when they may it has everything.
     @Test func aNodeWhoseFilesCannotGrowEndsInOrder() async throws {
         let world = try await World.ready()
@@ -103,7 +103,7 @@ extension ProcessTests {
 
     /// The unmodified program's calls fail at the disk, by a tracer: the node ends with the disk's exit code at once, whatever it had under way; nothing that was acknowledged
     /// is missing afterwards.
-    @Test(arguments: [("fdatasync", "EIO", 12), ("pwrite64", "EIO", 40), ("pwrite64", "ENOSPC", 80), ("sync_file_range", "EIO", 1)])
+    @Test(arguments: [("fdatasync", "EIO", 12), ("pwrite64", "EIO", 40), ("sync_file_range", "EIO", 1)])
     func aNodeWhoseDiskFailsEndsInOrder(call: String, error: String, after count: Int) async throws {
         let world = try await World.ready()
         try await Units.imported(world)
@@ -123,13 +123,40 @@ extension ProcessTests {
         }
         let result = try await failing.end(seconds: 20)
         #expect(result.status == 74, "\(result.errors)")
-        #expect(result.errors.contains(error == "EIO" ? "Input/output error" : "No space left on device"), "\(result.errors)")
+        #expect(result.errors.contains("Input/output error"), "\(result.errors)")
         // Which file it was, and the number to look up.
         #expect(result.errors.contains(node.dataFolder + "/") && result.errors.contains("(errno "), "\(result.errors)")
         #expect(acknowledged.count > 10)
         try await world.heal()
         try await allThere(acknowledged, client, dataset)
         _ = try await world.equalRecords(of: DemoCatalogue.households)
+    }
+
+    /// Even writes in place fail for a while, as on a file system that copies on write.
+    @Test(arguments: ["ENOSPC", "EDQUOT"]) func aNodeWhoseWritesFindNoSpaceWaitsAndCatchesUp(error: String) async throws {
+        let world = try await World.ready()
+        try await Units.imported(world)
+        let client = try world.client(DemoCatalogue.publisher.identity)
+        let dataset = try await client.dataset(named: DemoCatalogue.households)
+        let node = try #require(world.cluster.storageNodes.last)
+        world.cluster.kill(node.name)
+        let calls = "\(world.folder)/calls-\(error)"
+        let failing = try world.begin(
+            program: "/usr/bin/strace",
+            ["-D", "-f", "-qq", "-o", calls, "-e", "trace=pwrite64", "-e", "inject=pwrite64:error=\(error):when=80..95"]
+                + [world.cluster.khod, "--config", node.configuration],
+            name: "failing-\(error)")
+        var acknowledged: [[UInt8]] = []
+        for household in BusinessHouseholds(count: 60_000).dropFirst(45_000) {
+            guard failing.isRunning, (try? Files.text(calls))?.contains(error) != true else { break }
+            acknowledged.append(try await put(household, client, dataset))
+        }
+        _ = try await world.equalRecords(of: DemoCatalogue.households)
+        failing.process.signal(SIGTERM)
+        let result = try await failing.end(seconds: 20)
+        #expect(result.status == 0, "\(result.errors)")
+        try await world.heal()
+        try await allThere(acknowledged, client, dataset)
     }
 
     /// A checkpoint's file is written out in parts, and the disk's cache emptied after them by syncs of a file without a name. On a system that cannot do the first, checkpoints are made by their syncs alone.

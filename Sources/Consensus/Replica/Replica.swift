@@ -29,6 +29,7 @@ package final class Replica: Sendable {
         failed: @escaping @Sendable (ReplicaFailure) -> Void, alarm: @escaping @Sendable (RaftAlarm) -> Void = { _ in },
         repair: @escaping @Sendable (RepairEvent) -> Void = { _ in }
     ) throws(ReplicaFailure) {
+        let log = ResumableLog(log, reserve: options.reserve)
         let restored = try Restoration.restore(machine: machine, log: log, recovered: recovered, firstMembership: options.firstMembership)
         context = ReplicaContext(
             options: options, host: host, machine: machine, transport: transport,
@@ -74,6 +75,9 @@ package final class Replica: Sendable {
     package var damage: String? { standing.damage }
     /// Whether the replica is out of service. Costs a load, and shares nothing that is written.
     package var isDamaged: Bool { standing.isDamaged }
+
+    /// Why a write of this replica waits for space; nil if none does.
+    package var shortage: SpaceShortage? { context.shortages.gravest }
 
     // MARK: What clients want
 

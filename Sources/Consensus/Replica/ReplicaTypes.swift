@@ -152,6 +152,8 @@ package struct ReplicaOptions: Sendable {
     package var repairMilliseconds: UInt64 = 2_000
     /// Milliseconds of the log's time from one mark to the next at which nodes compare what their states are. The same on all of them.
     package var comparisonMilliseconds: Int64 = 10_000
+    /// What writes draw on when the disk is full.
+    package var reserve: SpaceReserve?
     /// The membership of a new cluster, in force until the log has one.
     package var firstMembership = Membership.empty
     /// Sets bounds of the core other than the usual ones, for simulations: small ones are met often.
@@ -181,6 +183,8 @@ package struct ReplicaStatus: Sendable {
     package var isDiskSlow: Bool
     /// Whether the disk is nearly full.
     package var isLowOnSpace: Bool
+    /// Why a write waits for space; nil if none does.
+    package var shortage: SpaceShortage?
     /// Milliseconds since the state was known to be current; nil if it never was.
     package var stalenessMilliseconds: UInt64?
     /// Whether the clocks disagree with each other, or have disagreed with the log's time in the last minutes.

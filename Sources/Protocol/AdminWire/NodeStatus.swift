@@ -64,6 +64,8 @@ extension NodeStatus {
         package var logBytes: Int64 = 0
         package var dataBytes: Int64 = 0
         package var space: Space?
+        /// Why a write waits for space, and the remedy; nil if none does.
+        package var spaceShortage: String?
         /// The counts of requests; nil for a storage node, as are `reads` and `largeWritesHeld`.
         package var requests: Requests?
         package var syncMicroseconds99: Int64?
@@ -117,6 +119,7 @@ extension NodeStatus {
             coder.required("logBytes", &logBytes)
             coder.required("dataBytes", &dataBytes)
             coder.optional("space", &space)
+            coder.optional("spaceShortage", &spaceShortage)
             coder.nullable("requests", &requests)
             coder.required("syncMicroseconds99", &syncMicroseconds99)
             coder.required("stalenessMilliseconds", &stalenessMilliseconds)

@@ -40,7 +40,13 @@ struct AdminService: Sendable {
 
     // MARK: What the methods share
 
+    /// Throws if the node is a member whose files cannot be opened for lack of space.
+    func expectOpened() throws(Failure) {
+        if let shortage = runtime.openingShortage { throw Failure(.unavailable, "\(shortage)") }
+    }
+
     func stack() throws(Failure) -> any AdministeredStack {
+        try expectOpened()
         guard let stack = runtime.stack else {
             throw Failure(.unavailable, "this node belongs to no cluster; if it had data, mount its disk and start khod again; if not, form a cluster with `kho init`, or add the node with `kho member add`")
         }
@@ -104,6 +110,7 @@ struct AdminService: Sendable {
         let barrier = await withCheckedContinuation { continuation in replica.readBarrier { continuation.resume(returning: $0) } }
         guard barrier == .passed else {
             if let damage = replica.damage { throw Failure(.unavailable, "this node's state is damaged and is being rebuilt: \(damage)", retryAfterMilliseconds: 200) }
+            if let shortage = replica.shortage { throw Failure(.unavailable, "\(shortage)", retryAfterMilliseconds: 200) }
             throw Failure(.unavailable, "no quorum: this node reaches no leader with a majority of the voters", retryAfterMilliseconds: 200)
         }
     }

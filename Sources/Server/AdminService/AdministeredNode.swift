@@ -1,4 +1,5 @@
 import AdminWire
+import Core
 import Logging
 import NodeFiles
 import QueryService
@@ -26,6 +27,8 @@ package protocol AdministeredNode: Sendable {
     var isSupervised: Bool { get }
     /// The replica and its services; nil until the node belongs to a cluster.
     var stack: Stack? { get }
+    /// The lack of space for which a member has no stack yet.
+    var openingShortage: SpaceShortage? { get }
 
     /// Makes the node a member of a cluster, durably, and starts its stack. Repeating the call is no error.
     func join(_ place: NodeIdentity.Place) async throws(JoinError)

@@ -7,7 +7,7 @@ import Store
 import Transport
 
 /// What keeps a node from starting, or ends it. Each has the process's exit code and what a person can do.
-package enum NodeError: Error, CustomStringConvertible {
+package enum NodeError: WriteError, CustomStringConvertible {
     case file(FileError)
     case damaged(path: String, what: String)
     /// The data directory belongs to another node or cluster.
@@ -48,6 +48,15 @@ package enum NodeError: Error, CustomStringConvertible {
         case let .replica(failure): failure.description
         case let .log(error): error.description
         case let .store(error): error.description
+        }
+    }
+
+    package var shortage: SpaceShortage? {
+        switch self {
+        case let .file(error): error.shortage
+        case let .log(error): error.shortage
+        case let .store(error): error.shortage
+        default: nil
         }
     }
 

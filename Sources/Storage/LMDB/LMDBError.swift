@@ -5,6 +5,8 @@ import Glibc
 package struct LMDBError: Error, Equatable, Sendable, CustomStringConvertible {
     package let code: Int32
     package let operation: StaticString
+    /// A write took fewer bytes than it was given. LMDB reports that as EIO, whatever the cause.
+    package var isShortWrite: Bool = false
 
     package static func == (a: LMDBError, b: LMDBError) -> Bool { a.code == b.code && a.operation.description == b.operation.description }
 
@@ -25,5 +27,6 @@ package struct LMDBError: Error, Equatable, Sendable, CustomStringConvertible {
 
 /// Throws unless the code is success.
 func check(_ code: Int32, _ operation: StaticString) throws(LMDBError) {
-    if code != MDB_SUCCESS { throw LMDBError(code: code, operation: operation) }
+    // An EIO of the system is in errno too.
+    if code != MDB_SUCCESS { throw LMDBError(code: code, operation: operation, isShortWrite: code == EIO && errno != EIO) }
 }

@@ -53,6 +53,13 @@ struct LogDirectory: ~Copyable {
         folder = try Self.open(path, mayCreate: mayCreate, disk)
     }
 
+    /// The same directory under the same lock, which lasts as long as either value.
+    init(sharing other: borrowing LogDirectory) {
+        path = other.path
+        disk = other.disk
+        folder = other.folder
+    }
+
     private static func open(_ path: String, mayCreate: Bool, _ disk: any Disk) throws(LogError) -> any OpenFolder {
         do throws(DiskError) {
             if try disk.makeFolder(path), !mayCreate {

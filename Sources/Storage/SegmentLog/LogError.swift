@@ -1,9 +1,9 @@
 import Core
 import Glibc
 
-/// Why the log cannot be opened, or cannot go on. After any of them the node stops: what a failed write or sync left on the disk is
+/// Why the log cannot be opened, or cannot go on. After any of them it must be opened again: what a failed write or sync left on the disk is
 /// unknown, and a retried `fsync` answers "done" for pages that it has dropped.
-package enum LogError: Error, Equatable, Sendable, CustomStringConvertible {
+package enum LogError: WriteError, Equatable, Sendable, CustomStringConvertible {
     /// A call on a file failed: what was done, the file, the errno.
     case file(operation: String, path: String, errno: Int32)
     /// Another process has the directory.
@@ -30,6 +30,11 @@ package enum LogError: Error, Equatable, Sendable, CustomStringConvertible {
         case let .missing(path, index, what): "a file of the log is missing in \(path), entries from \(index) on are lost: \(what)"
         case let .unknownFormat(path, what): "\(path) was written by another version of Kho: \(what)"
         }
+    }
+
+    package var shortage: SpaceShortage? {
+        guard case let .file(_, path, code) = self else { return nil }
+        return SpaceShortage(errno: code, path: path)
     }
 
     /// What a person can do about it.

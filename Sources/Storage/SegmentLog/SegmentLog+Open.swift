@@ -1,14 +1,32 @@
 import Core
 
 extension SegmentLog {
+    /// The reserve of the log in this directory, for other writes to its disk. Pass it to `open`.
+    package static func reserve(in directory: String) -> SpaceReserve {
+        SpaceReserve(path: directory + "/" + Reserve.name)
+    }
+
     /// Opens the log in this directory, which belongs to it alone, or makes both (not the directory's parent). Everything it returns is
     /// durable, also if it was found in the page cache only. Reads all segments: about a second for a GiB. Needs no free space unless
     /// the log is new. `disk` is another one than the system's in tests and simulations.
     package static func open(
-        directory path: String, identity: LogIdentity, options: LogOptions = LogOptions(), disk: any Disk = SystemDisk.shared
+        directory path: String, identity: LogIdentity, options: LogOptions = LogOptions(), disk: any Disk = SystemDisk.shared,
+        reserve: SpaceReserve? = nil
     ) throws(LogError) -> (SegmentLog, RecoveredLog) {
         let directory = try LogDirectory(path, mayCreate: options.mayCreate, disk: disk)
         if try !directory.contains(StateFile.name) { try create(directory, identity, options) }
+        return try recover(directory, identity, options, reserve)
+    }
+
+    /// Opens a log that has failed again, as a restart would, without letting go of its lock. May be repeated until it
+    /// succeeds.
+    package func recovered() throws(LogError) -> (SegmentLog, RecoveredLog) {
+        try Self.recover(LogDirectory(sharing: directory), identity, options, reserve.shared)
+    }
+
+    private static func recover(
+        _ directory: consuming LogDirectory, _ identity: LogIdentity, _ options: LogOptions, _ reserve: SpaceReserve?
+    ) throws(LogError) -> (SegmentLog, RecoveredLog) {
         var state = try StateFile(directory, identity)
         let recovery = try Recovery(directory, identity, state.record)
         // A directory without a name for a file, or a file without its bytes, would make a liar of whatever is answered from here on.
@@ -16,7 +34,8 @@ extension SegmentLog {
         for header in recovery.segments { try settle(header, in: directory, recovery, identity) }
         if recovery.state != state.record { try state.write(recovery.state) }
 
-        var repaired = recovery.damaged.filter(recovery.segments.contains).map { directory.path($0.name) }
+        var repaired: [String] = []
+        for header in recovery.damaged where recovery.segments.contains(header) { repaired.append(directory.path(header.name)) }
         if state.wasDamaged { repaired.append(state.path) }
         let found = RecoveredLog(
             hardState: state.record.hardState, base: state.record.base, entries: recovery.entries, tornTail: recovery.tornTail,
@@ -24,7 +43,8 @@ extension SegmentLog {
         let spares = try SparePool(directory, segmentBytes: options.segmentBytes)
         let active = try directory.open(recovery.segments[recovery.segments.count - 1].name)
         let log = SegmentLog(
-            options: options, identity: identity, directory: directory, state: state, active: active, recovery: recovery, spares: spares)
+            options: options, identity: identity, directory: directory, state: state, active: active, recovery: recovery, spares: spares,
+            shared: reserve)
         try log.recycle(recovery.obsolete)
         try log.restoreReserve()
         try log.giveBackSpares()

@@ -44,7 +44,13 @@ extension SegmentLog {
         _ directory: borrowing LogDirectory, _ header: SegmentHeader, _ identity: LogIdentity, spare: String?
     ) throws(LogError) -> DiskFile {
         let name = spare ?? SparePool.freshName
-        try writeHeader(header, identity, try directory.open(name, spare == nil ? .replace : .readWrite), isNew: spare == nil)
+        do throws(LogError) {
+            try writeHeader(header, identity, try directory.open(name, spare == nil ? .replace : .readWrite), isNew: spare == nil)
+        } catch {
+            // Half a segment would keep the last free space from the node's other files.
+            if spare == nil, error.shortage != nil { try directory.remove(name) }
+            throw error
+        }
         // Only a file whose both headers are durable gets a segment's name, and the name is durable before an entry is written.
         try directory.rename(name, to: header.name)
         try directory.sync()

@@ -3,7 +3,7 @@ import Core
 /// The replicated log of one node on disk, with its hard state. Calls block for the disk.
 ///
 /// What was appended is durable after `sync`, the hard state already after `append`. Any failed call leaves the log unusable: every later
-/// call throws the same error, and the process must end.
+/// call throws the same error, and only `recovered` leads on.
 ///
 /// `@unchecked Sendable` because it has one owner at a time, the log thread, to which it moves after it was opened.
 package final class SegmentLog: @unchecked Sendable {
@@ -37,7 +37,7 @@ package final class SegmentLog: @unchecked Sendable {
 
     init(
         options: LogOptions, identity: LogIdentity, directory: consuming LogDirectory, state: consuming StateFile, active: consuming DiskFile,
-        recovery: Recovery, spares: SparePool
+        recovery: Recovery, spares: SparePool, shared: SpaceReserve?
     ) {
         self.options = options
         self.identity = identity
@@ -50,7 +50,7 @@ package final class SegmentLog: @unchecked Sendable {
         end = recovery.end
         last = recovery.entries.last.map { LogPosition(index: $0.index, term: $0.term) } ?? recovery.state.base
         durable = last.index
-        reserve = Reserve(bytes: options.reserveBytes)
+        reserve = Reserve(bytes: options.reserveBytes, shared: shared)
         for entry in recovery.entries { terms.append(entry.index, entry.term) }
     }
 
@@ -99,7 +99,7 @@ package final class SegmentLog: @unchecked Sendable {
             // a write that was cut short.
             try active.write(EntryFrame.mark(last, seed), at: end)
             try giveBackSpares()
-            if !reserve.isKept { try restoreReserve() }
+            if reserve.shared?.takeUse() == true || !reserve.isKept { try restoreReserve() }
         }
     }
 

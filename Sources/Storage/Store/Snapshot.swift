@@ -232,7 +232,7 @@ package final class SnapshotSink: @unchecked Sendable {
                 try transaction.put(generation.databases.all[database], key, value, appending: true)
             }
             try transaction.commit()
-        } catch { throw error.isImpossibleKey ? .badSnapshot("a key that cannot be, or not in its order") : .environment(error) }
+        } catch { throw error.isImpossibleKey ? .badSnapshot("a key that cannot be, or not in its order") : generation.named(.environment(error)) }
         for (database, key, value) in items where database == Databases.recordsPlace { add(key, value) }
         entries += UInt64(items.count)
         next += 1
@@ -247,6 +247,9 @@ package final class SnapshotSink: @unchecked Sendable {
 
     /// Checks the whole against its header and its own figures, and makes it durable, so that `install` is quick. Blocks for the disk.
     package func prepare() throws(StoreError) { _ = try finish() }
+
+    /// Removes what was received. Not after `install`.
+    package func discard() { generation.discard() }
 
     /// The same for a cluster that begins with this state. Durable.
     package func prepare(founding: Founding) throws(StoreError) {

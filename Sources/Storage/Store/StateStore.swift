@@ -18,6 +18,8 @@ package final class StateStore: Sendable {
         package var knownLevel: Level
         /// Whether Kho reads LMDB's pages itself: to look keys up together, and to check the pages of a scan.
         package var readsPages: Bool
+        /// Bytes that each start and checkpoint allocate after the data file's end, for the time when the disk is full.
+        package var headroomBytes: Int = 0
 
         package init(mapBytes: Int = 64 << 30, readers: Int = 512, knownLevel: Level = .newest, readsPages: Bool = true) {
             self.readsPages = readsPages
@@ -88,6 +90,7 @@ package final class StateStore: Sendable {
                 try Self.stand(inFor: summary, because: error, in: directory, options: options.environment, files: files), knownLevel: options.knownLevel)
         }
         current = Mutex(opened)
+        opened.generation.keepHeadroom(options.headroomBytes)
         // What looking through it has found is damage like any other: where there is nobody to send another state, the rest goes on being served.
         if let found = opened.generation.look?.found, canBeRebuilt(try withReadView { view throws(StoreError) in try view.membership() }) {
             try opened.generation.markDamaged(found)
@@ -95,10 +98,7 @@ package final class StateStore: Sendable {
         // A stop between an installation's switch and its summary: whoever opens the log now may cut it through this state.
         if opened.generation.damage == nil, opened.state.position.index > LogIndex(0), Self.summary(in: directory, cluster, files)?.applied != opened.state.position {
             let membership = try withReadView { view throws(StoreError) in try view.membership() }
-            do throws(StoreError) { try save(StateSummary(cluster: cluster, state: opened.state, membership: membership)) } catch {
-                // A start needs no free space: the next checkpoint writes it.
-                guard case let .file(_, _, code) = error, code == ENOSPC || code == EDQUOT else { throw error }
-            }
+            try saveIfPossible(StateSummary(cluster: cluster, state: opened.state, membership: membership))
         }
     }
 
@@ -117,10 +117,10 @@ package final class StateStore: Sendable {
     package var usedBytes: Int { (try? current.withLock { $0.generation }.environment.usedBytes()) ?? 0 }
 
     /// Bytes by which the data file can still grow: those that its map and its disk have left. 0 if that cannot be known.
-    package var room: Int {
-        let free = (try? files.calling { () throws(DiskError) in try files.disk.openFolder(directory).freeBytes() }) ?? 0
-        return max(0, min(options.mapBytes - usedBytes, free))
-    }
+    package var room: Int { max(0, min(options.mapBytes - usedBytes, freeDiskBytes)) }
+
+    /// Free bytes of the state's disk; 0 if that cannot be known.
+    package var freeDiskBytes: Int { (try? files.disk.openFolder(directory).freeBytes()) ?? 0 }
 
     /// How full the map is (`Fullness`). `roomy` if it cannot be known. Asked for each proposal: as long as the file has not come near the map's end it costs a lock
     /// and a look at a page; after that the pages that can be used again count too. (The disk's own room is the log's to watch, which lies beside the state.)
@@ -199,12 +199,7 @@ package final class StateStore: Sendable {
         return outcomes
     }
 
-    /// An error of the system that LMDB met, with the file that it met it in. A write that a full disk cut short LMDB calls an input/output error.
-    private func named(_ error: StoreError) -> StoreError {
-        guard case let .environment(cause) = error, cause.code > 0 else { return error }
-        let isCutShort = cause.code == EIO && (try? files.calling { () throws(DiskError) in try files.disk.openFolder(directory).freeBytes() }) ?? .max < 1 << 20
-        return .file(operation: "\(cause.operation)", path: current.withLock { $0.generation }.dataFile, errno: isCutShort ? ENOSPC : cause.code)
-    }
+    private func named(_ error: StoreError) -> StoreError { open.generation.named(error) }
 
     /// Bytes of pages that applying has written since the store was opened, nearly: of each transaction as many as it replaced, or by which the file grew, whichever are more. However
     /// small an entry is, it costs whole pages, and until the next checkpoint none of them is used again.
@@ -228,6 +223,7 @@ package final class StateStore: Sendable {
         let summary: StateSummary
         do throws(StoreError) { summary = try current.withLock { $0.generation }.checkpoint(haste: haste) } catch { throw named(error) }
         try save(summary)
+        open.generation.keepHeadroom(options.headroomBytes)
         return summary.applied
     }
 
@@ -235,9 +231,14 @@ package final class StateStore: Sendable {
     private func save(_ summary: StateSummary) throws(StoreError) {
         try summarised.withLock { index throws(StoreError) in
             guard summary.applied.index >= index else { return }
-            try files.replace(directory, StateSummary.name, with: summary.encoded)
+            try files.exchange(directory, StateSummary.name, with: summary.encoded)
             index = summary.applied.index
         }
+    }
+
+    /// For a state that is in force already. On a full disk the next checkpoint writes its summary.
+    private func saveIfPossible(_ summary: StateSummary) throws(StoreError) {
+        do throws(StoreError) { try save(summary) } catch { if error.shortage == nil { throw error } }
     }
 
     /// Why the state must not be used any more; nil if nothing is known against it. Survives any stop; a snapshot's installation ends it.
@@ -331,7 +332,7 @@ package final class StateStore: Sendable {
         try files.replace(directory, "current", with: Array("\(generation.number)\n".utf8))
         let old = current.withLock { exchange(&$0, with: opened).generation }
         digested.withLock { $0 = [] }
-        try save(StateSummary(sink.header))
+        try saveIfPossible(StateSummary(sink.header))
         withExtendedLifetime(old) { Self.removeGenerations(of: directory, files) { $0 < generation.number } }
     }
 }

@@ -2,9 +2,9 @@ import Core
 import Glibc
 import LMDB
 
-/// Why the store cannot go on. None of these is ever the result of a command, for replicas would differ: the node stops, is
-/// mended, and applies again.
-package enum StoreError: Error, Equatable, Sendable, CustomStringConvertible {
+/// Why the store cannot go on. None of these is ever the result of a command, for replicas would differ: the node waits
+/// for space, or stops and is repaired, and applies again.
+package enum StoreError: WriteError, Equatable, Sendable, CustomStringConvertible {
     /// A call on a file failed: what was done, the file, the errno.
     case file(operation: String, path: String, errno: Int32)
     /// LMDB failed.
@@ -47,6 +47,15 @@ package enum StoreError: Error, Equatable, Sendable, CustomStringConvertible {
         case .corruptRecord, .corrupt: true
         case let .environment(error): error.isDamage
         default: false
+        }
+    }
+
+    /// Nil after a failed sync, whose pages may be lost: only a start from the last checkpoint is safe then.
+    package var shortage: SpaceShortage? {
+        switch self {
+        case let .file(operation, path, code) where operation != "sync": SpaceShortage(errno: code, path: path)
+        case let .environment(error) where error.isFull: SpaceShortage(errno: error.code, path: "data.mdb") ?? .map
+        default: nil
         }
     }
 

@@ -93,6 +93,10 @@ package struct StartFolder: Sendable {
     func newLog(_ name: String) -> String {
         let log = file(name + ".log")
         rename(log, log + ".old")
+        // A full disk may refuse even an empty file. Then the old log goes on.
+        do throws(FileError) { try FileAccess.create(log, [], mode: 0o600) } catch {
+            if error.shortage != nil, rename(log + ".old", log) != 0 { return "/dev/null" }
+        }
         return log
     }
 }

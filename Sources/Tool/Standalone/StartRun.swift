@@ -83,6 +83,7 @@ final class StartRun {
                 let time = began.duration(to: .now), isLong = time > Self.silenceMax
                 if isLong, !said.contains(wait.reason) {
                     StandardStreams.note("not ready yet: \(wait.reason)")
+                    if said.isEmpty, let fullDisk = supervisor.fullDisk { StandardStreams.warn(fullDisk) }
                     said.append(wait.reason)
                 }
                 if isBackground, !isDetached {

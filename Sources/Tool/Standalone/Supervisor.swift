@@ -89,13 +89,16 @@ final class Supervisor {
         }
     }
 
+    /// Says that the folder's disk is full, if it is. The processes' logs are on that disk, so they cannot.
+    var fullDisk: Message? {
+        guard let space = DiskSpace(at: folder.path), space.freeBytes < Self.fullBytes else { return nil }
+        return "no space is left on the disk of \(folder.path)"
+    }
+
     private func failure(of child: (name: String, log: String, process: ChildProcess)) -> CommandError {
         let lines = ((try? FileAccess.bytes(child.log)) ?? []).split(separator: UInt8(ascii: "\n"))
         var details: [Message] = lines.suffix(Self.shownLines).map { .verbatim(String(decoding: $0, as: UTF8.self)) }
-        // The log is on the same disk, so it cannot say this.
-        if let space = DiskSpace(at: folder.path), space.freeBytes < Self.fullBytes {
-            details.append("no space is left on the disk of \(folder.path)")
-        }
+        if let fullDisk { details.append(fullDisk) }
         return CommandError(
             ErrorCode.unavailable.rawValue,
             "\(child.name) has ended with status \(child.process.wait()); the last lines of \(child.log):",

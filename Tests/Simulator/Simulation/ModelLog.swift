@@ -11,6 +11,8 @@ final class ModelLogDisk {
     /// Of `entries`, those that a power cut leaves.
     var syncedCount = 0
     var isLow = false
+    /// While it is low, the state finds no space at all.
+    var stopsState = false
     /// Syncs do nothing: a defect on purpose.
     var isForgetful = false
     /// Calls until one fails with this number; nil: none does.
@@ -99,6 +101,14 @@ final class ModelLog: DurableLog, @unchecked Sendable {
         disk.base = position
         disk.entries = []
         disk.syncedCount = 0
+    }
+
+    func reopened() throws(LogError) -> (any DurableLog, RecoveredLog) {
+        if let failed, disk.isLow { throw failed }
+        if disk.failure?.errno == ENOSPC { disk.failure = nil }
+        if !disk.isForgetful { disk.syncedCount = disk.entries.count }
+        let (log, found) = Self.open(disk)
+        return (log, found)
     }
 
     private func call(_ operation: String) throws(LogError) {

@@ -1,5 +1,6 @@
 import Core
 import Cryptography
+import Glibc
 import Replica
 import Store
 
@@ -48,6 +49,8 @@ final class ModelMachine: StateMachine, @unchecked Sendable {
     var missesEntries = false
     /// Why its snapshots should be given up.
     var obstacle: String?
+    /// Whether its writes find no space.
+    var isDiskFull: () -> Bool = { false }
     /// Bytes of a snapshot's chunk; few, so that a transfer has many.
     private static let chunkBytes = 64
 
@@ -64,11 +67,13 @@ final class ModelMachine: StateMachine, @unchecked Sendable {
     var checkpointed: LogPosition { storage.checkpoint.applied.position }
     var usedBytes: Int { state.records.count * 64 }
     var fullness: Fullness { .roomy }
+    var freeDiskBytes: Int { isDiskFull() ? 0 : .max }
     var writtenBytes: Int { 0 }
     var damage: String? { storage.damage }
     /// From now on it shows something else: whoever is served from it is served wrongly.
     func markDamaged(_ what: String) throws(StoreError) {
         guard storage.damage == nil else { return }
+        try write()
         storage.damage = what
         state.rot()
         staged = state
@@ -86,9 +91,18 @@ final class ModelMachine: StateMachine, @unchecked Sendable {
         return outcomes
     }
 
-    func commit() throws(StoreError) { state = staged }
+    func commit() throws(StoreError) {
+        defer { staged = state }
+        try write()
+        state = staged
+    }
+
+    private func write() throws(StoreError) {
+        if isDiskFull() { throw .file(operation: "write", path: "model", errno: ENOSPC) }
+    }
 
     func checkpoint(haste: () -> Haste) throws(StoreError) -> LogPosition {
+        try write()
         storage.checkpoint = state
         return state.applied.position
     }
@@ -102,7 +116,10 @@ final class ModelMachine: StateMachine, @unchecked Sendable {
                 membershipIndex: state.applied.membershipIndex, entries: UInt64(count)), chunks: UInt32(count), number: shelf.put(state), of: self)
     }
 
-    func beginReceiving(_ header: SnapshotHeader) throws(StoreError) -> any IncomingSnapshot { Incoming(header, into: self) }
+    func beginReceiving(_ header: SnapshotHeader) throws(StoreError) -> any IncomingSnapshot {
+        try write()
+        return Incoming(header, into: self)
+    }
 
     /// The last chunk carries the number under which the state stands on the shelf.
     private final class Outgoing: OutgoingSnapshot, @unchecked Sendable {
@@ -164,8 +181,11 @@ final class ModelMachine: StateMachine, @unchecked Sendable {
             guard state.applied.position == header.applied else { throw .badSnapshot("it is of another index") }
         }
 
+        func discard() { state = nil }
+
         func install() throws(StoreError) {
             guard let state else { throw .badSnapshot("it is not whole") }
+            try machine.write()
             (machine.state, machine.staged) = (state, state)
             machine.storage.checkpoint = state
             machine.storage.damage = nil

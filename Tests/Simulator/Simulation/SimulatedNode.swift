@@ -139,7 +139,7 @@ final class SimulatedNode: @unchecked Sendable {
 
     /// What became of its log in this life that must end it; nil if nothing did. What the log makes of a write or a sync that the disk failed is no concern of the disk's.
     var fatalError: String? {
-        if let error = log?.error { return "\(error)" }
+        if let error = log?.error, error.shortage == nil { return "\(error)" }
         return files?.errors.first { $0.errno == EIO && ($0.operation == "write" || $0.operation == "sync") }.map { "\($0)" }
     }
 

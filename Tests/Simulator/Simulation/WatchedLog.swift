@@ -65,11 +65,11 @@ final class LogTruth {
 ///
 /// `@unchecked Sendable` because a simulation is used by one thread.
 final class WatchedLog: DurableLog, @unchecked Sendable {
-    private let log: any DurableLog
+    private var log: any DurableLog
     private let truth: LogTruth
     private let node: NodeID
     private unowned let world: World
-    /// What a call failed with: there must be no other, and the node must stop.
+    /// What a call failed with: there must be no other. The node must stop, or reopen a log that lacked space.
     private(set) var error: LogError?
 
     init(_ log: any DurableLog, recovered: RecoveredLog, truth: LogTruth, node: NodeID, world: World) {
@@ -82,6 +82,18 @@ final class WatchedLog: DurableLog, @unchecked Sendable {
 
     var bytes: Int { log.bytes }
     var isLowOnSpace: Bool { log.isLowOnSpace }
+
+    func reopened() throws(LogError) -> (any DurableLog, RecoveredLog) {
+        if error?.shortage == nil { world.fail("\(node) opens a log again that did not lack space") }
+        let found: RecoveredLog
+        do throws(LogError) { (log, found) = try log.reopened() } catch {
+            self.error = error
+            throw error
+        }
+        error = nil
+        compare(found)
+        return (self, found)
+    }
 
     /// What was durable must be there, and nothing that was never written.
     private func compare(_ recovered: RecoveredLog) {

@@ -30,6 +30,7 @@ final class WatchedMachine: StateMachine, @unchecked Sendable {
     var checkpointed: LogPosition { machine.checkpointed }
     var usedBytes: Int { machine.usedBytes }
     var fullness: Fullness { machine.fullness }
+    var freeDiskBytes: Int { machine.freeDiskBytes }
     var writtenBytes: Int { machine.writtenBytes }
     var damage: String? { machine.damage }
     func markDamaged(_ what: String) throws(StoreError) {
@@ -65,11 +66,11 @@ final class WatchedMachine: StateMachine, @unchecked Sendable {
 
     func commit() throws(StoreError) {
         let before = machine.applied.position
+        defer { staged = nil }
         try machine.commit()
         if machine.applied.position != staged ?? before {
             world.fail("\(node) has applied \(staged?.index ?? before.index), and its state says \(machine.applied.position.index)")
         }
-        staged = nil
         if let model = machine as? ModelMachine { world.record.compare(digest: model.state.digest, at: model.applied.position.index, of: node, world) }
     }
 
@@ -121,6 +122,7 @@ final class WatchedMachine: StateMachine, @unchecked Sendable {
         var next: UInt32 { snapshot.next }
         func write(_ chunk: [UInt8]) throws(StoreError) { try snapshot.write(chunk) }
         func prepare() throws(StoreError) { try snapshot.prepare() }
+        func discard() { snapshot.discard() }
 
         func install() throws(StoreError) {
             let world = owner.world

@@ -104,6 +104,7 @@ extension World {
         let isFull = !node.disk.isLow
         node.disk.isLow = isFull
         if isFull { counts.fullDisks += 1 }
+        node.disk.stopsState = isFull && counts.fullDisks % 3 == 0
         if let files = node.files {
             // Nearly full, or so full that the next segment finds no room.
             let room = dice.permille(700) ? 30 << 10 : 1 << 10

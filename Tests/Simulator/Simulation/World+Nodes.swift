@@ -241,8 +241,8 @@ extension World {
     private func failed(_ node: SimulatedNode, _ life: Int, _ failure: ReplicaFailure) {
         guard node.life == life, settings.defect != .failuresAreNotHeard || node.place > 0 else { return }
         trace.line("\(moment) \(node.id) fails: \(failure)")
-        // Only what its own disk was made to do excuses it.
-        if case let .log(.file(_, _, code)) = failure, node.wasGiven(code) {} else { fail("\(node.id) fails: \(failure)") }
+        // Only what its own disk was made to do excuses it, and a lack of space never does.
+        if case let .log(.file(_, _, code)) = failure, code != ENOSPC, node.wasGiven(code) {} else { fail("\(node.id) fails: \(failure)") }
         node.hasFailed = true
         if node.wasGiven(SimulatedDisk.killed) { return node.isKilled = true }
         queue.push(.stop(place: node.place, life: life), at: time + dice.within(1_000...50_000_000))
@@ -265,6 +265,7 @@ extension World {
         guard let folder = node.folder else {
             let machine = ModelMachine(node.storage, cluster: cluster, shelf: shelf)
             machine.missesEntries = settings.defect == .missesEntries && node.place == 0
+            machine.isDiskFull = { [unowned node] in node.disk.isLow && node.disk.stopsState }
             return machine
         }
         let first = node.isFounder ? firstMembership : .empty

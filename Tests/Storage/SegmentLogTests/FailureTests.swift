@@ -83,6 +83,28 @@ import Testing
         #expect(try !log.isLowOnSpace && log.directory.contains(Reserve.name))
     }
 
+    @Test func otherWritesTakePartsOfTheReserveAndTheLogRestoresIt() throws {
+        let world = LogFixture()
+        world.options.reserveBytes = 1 << 20
+        let reserve = SegmentLog.reserve(in: world.directory)
+        let (log, _) = try SegmentLog.open(
+            directory: world.directory, identity: LogFixture.identity, options: world.options, reserve: reserve)
+        #expect(!reserve.release(for: .map, attempt: 0))
+        var failures: [Int32] = [ENOSPC, EDQUOT]
+        try drawing(on: reserve) { () throws(FileError) in
+            if let code = failures.popLast() { throw FileError(operation: "write", path: "/x", code: code) }
+        }
+        for (index, hidden, bytes) in [(1, Int.max / 2, 832 << 10), (2, 0, 1 << 20)] {
+            log.hiddenFreeBytes = hidden
+            try log.append([LogFixture.entry(index)], hardState: HardState(term: Term(1)))
+            try log.sync()
+            let size: Int = try log.directory.open(Reserve.name).size()
+            #expect(size == bytes)
+            log.hiddenFreeBytes = 0
+            #expect(log.isLowOnSpace == (hidden > 0))
+        }
+    }
+
     /// Needs a file system of about a MiB that may be filled: `KHO_SMALL_DISK` names a folder on it.
     @Test(.enabled(if: getenv("KHO_SMALL_DISK") != nil)) func aFullDiskEndsTheLogAndLosesNothing() throws {
         let directory = String(cString: getenv("KHO_SMALL_DISK")) + "/log"

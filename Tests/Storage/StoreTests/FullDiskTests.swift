@@ -21,6 +21,12 @@ import Testing
             }
         }
 
+        /// Takes all free space, as another program would.
+        func fill() throws {
+            let file = try SystemFile(path + "/other", O_WRONLY | O_CREAT)
+            try file.allocate(try file.size() + SystemDisk.shared.openFolder(path).freeBytes())
+        }
+
         deinit {
             umount(path)
             rmdir(path)
@@ -30,6 +36,43 @@ import Testing
     private struct Refused: Error {}
 
     static var canMount: Bool { Disk(bytes: 1 << 20) != nil }
+
+    /// The other program takes every block that becomes free, and there is no reserve.
+    @Test(.enabled(if: FullDiskTests.canMount, "no right to mount"))
+    func smallWritesCheckpointsStartsAndReadersNeedNoFreeSpace() throws {
+        let (world, disk) = (try Fixture(), try #require(Disk(bytes: 8 << 20)))
+        try world.makeWorld()
+        var options = StateStore.Options(mapBytes: 64 << 20)
+        options.headroomBytes = 1 << 20
+        func withStore(_ body: (StateStore) throws -> Void) throws {
+            try body(try StateStore(directory: disk.path + "/state", cluster: world.cluster, options: options))
+        }
+        try withStore { store in
+            _ = try store.apply(world.log)
+            for _ in 0..<2 { try store.checkpoint() }
+        }
+        for number in 0..<40 {
+            try disk.fill()
+            _ = try world.write([try world.put("units", "u\(number)", [(1, .string("x"))])])
+            try withStore { store in
+                try disk.fill()
+                _ = try store.apply(world.log.suffix(1))
+                #expect(try store.checkpoint().index == world.log.last?.index)
+            }
+        }
+        try withStore { store in
+            try disk.fill()
+            #expect(try (0..<400).map { _ in try store.exportSnapshot() }.count == 400)
+            try store.markDamaged("a bit")
+        }
+        try withStore { #expect($0.damage != nil) }
+    }
+
+    @Test func aFailedSyncIsNotRepeated() {
+        #expect(StoreError.file(operation: "write", path: "/x", errno: EDQUOT).shortage == .quota(path: "/x"))
+        #expect(StoreError.file(operation: "write", path: "/x", errno: EIO).shortage == nil)
+        #expect(StoreError.file(operation: "sync", path: "/x", errno: ENOSPC).shortage == nil)
+    }
 
     /// Wherever the disk ends, also in the middle of a write of many pages, which LMDB calls an input/output error: the error names the file and says that the disk is full. As long as it is,
     /// each start finds the last checkpoint and fails at the same entry; with room everything is there.

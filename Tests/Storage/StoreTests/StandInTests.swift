@@ -186,7 +186,7 @@ import Testing
     /// A start must be possible on a full disk; any other failure of it is one of the disk.
     @Test func aStartNeedsNoFreeSpace() throws {
         let (world, directory, checkpointed) = try closed()
-        try DurableFiles().remove(directory + "/summary")
+        for name in ["/summary", "/summary.new"] { try DurableFiles().remove(directory + name) }
         func open(failingWith errno: Int32) throws(StoreError) -> StateStore {
             try StateStore(directory: directory, cluster: world.cluster, options: .init(mapBytes: 64 << 20), disk: NoNewFiles(errno: errno))
         }

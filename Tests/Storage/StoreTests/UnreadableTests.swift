@@ -69,7 +69,7 @@ import Testing
         } catch let error as StoreError where error.isDamage { exit(3) } catch { exit(1) }
     }
 
-    func names(_ directory: String) throws -> [String] { try DurableFiles().names(in: directory + "/g-1").filter { $0 != "lock.mdb" } }
+    func names(_ directory: String) throws -> [String] { try DurableFiles().names(in: directory + "/g-1").filter { $0 != "lock.mdb" && $0 != "checkpoint.new" } }
 
     func open(_ directory: String, canBeRebuilt: Bool = false) throws(StoreError) -> StateStore {
         try StateStore(directory: directory, cluster: ClusterID(high: 1, low: 2), options: .init(mapBytes: 64 << 20)) { _ in canBeRebuilt }

@@ -184,6 +184,17 @@ package final class SimulatedDisk: Disk, @unchecked Sendable {
         if let error { throw error }
     }
 
+    package func exchange(_ old: String, with new: String) throws(DiskError) {
+        guard let one = inode(old), let other = inode(new) else { return try rename(old, to: new) }
+        let error = try enter("rename", old)
+        let (folder, name) = try parent("rename", old)
+        let (_, newName) = try parent("rename", new)
+        if error == nil || isKilled && coin() {
+            folder.apply(Folder.Change(names: [(name, .file(other)), (newName, .file(one))]))
+        }
+        if let error { throw error }
+    }
+
     package func remove(_ path: String) throws(DiskError) {
         let error = try enter("remove", path)
         let (folder, name) = try parent("remove", path)

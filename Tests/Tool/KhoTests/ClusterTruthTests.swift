@@ -98,6 +98,26 @@ import Testing
         #expect(refusal { try ready.checkTransfer(to: "q4") } == "q4 is not a voter")
     }
 
+    @Test func aRebuildNeedsSpaceForASecondState() {
+        func refusal(freeMiB: Int64) -> String? {
+            let space: Document = [
+                "stateBytes": .int(80 << 20), "stateLimitBytes": .int(1 << 30), "diskFreeBytes": .int(freeMiB << 20),
+                "diskBytes": .int(1 << 30),
+            ]
+            return self.refusal {
+                try look(leader(hearing: [2, 3]), node(), node(["space": space])).checkRebuild(of: "s3")
+            }
+        }
+        let expected = "s3 needs 90 MiB of free disk space for a new state beside the old one, and has 89 MiB"
+        #expect(refusal(freeMiB: 89) == expected)
+        #expect(refusal(freeMiB: 90) == nil)
+    }
+
+    @Test func healthSaysWhyANodeWaitsForSpace() {
+        let full = look(leader(hearing: [2, 3]), node(), node(["alarms": ["OUT_OF_SPACE"], "spaceShortage": "why"]))
+        #expect(full.checks.first { $0.name == "alarms" }?.finding == "s3 OUT_OF_SPACE (why)")
+    }
+
     @Test func aCopyIsNeitherRebuiltNorPromoted() {
         let copied = look(leader(hearing: [2], ["copiedMembers": [3]]), node(), node(["leader": 0, "damage": "why"]))
         let expected = "s3 is refused because its data directory was copied or put back"

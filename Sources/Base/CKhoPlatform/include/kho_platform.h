@@ -48,6 +48,12 @@ void kho_give_memory_back(void);
 /// Two files of a folder change places, at once. Returns 0, or an errno: ENOENT if one is missing, EINVAL or ENOSYS where the file system or the kernel cannot.
 int kho_exchange_files(const char *one, const char *other);
 
+/// Allocates blocks for this range of a file without changing its size. Returns 0, or an errno.
+int kho_preallocate(int descriptor, int64_t offset, int64_t bytes);
+
+/// Turns copy-on-write off for an empty file, if the file system has such a setting (btrfs).
+void kho_disable_copy_on_write(int descriptor);
+
 /// 1 if the file has a POSIX access control list, else 0.
 int kho_has_access_list(const char *path);
 

@@ -34,11 +34,17 @@ package protocol Disk: AnyObject, Sendable {
     func removeFolder(_ path: String) throws(DiskError)
     /// In place of a file that has the new name, if there is one.
     func rename(_ old: String, to new: String) throws(DiskError)
+    /// As `rename`, but a file that had the new name gets the old one, if the file system can do that.
+    func exchange(_ old: String, with new: String) throws(DiskError)
     /// Removes the file; one that is not there is removed already.
     func remove(_ path: String) throws(DiskError)
     func exists(_ path: String) throws(DiskError) -> Bool
     /// The names in the folder, sorted as bytes, without `.` and `..`.
     func names(in folder: String) throws(DiskError) -> [String]
+}
+
+extension Disk {
+    package func exchange(_ old: String, with new: String) throws(DiskError) { try rename(old, to: new) }
 }
 
 /// An open file. It closes with its last reference.
@@ -51,6 +57,9 @@ package protocol OpenFile: AnyObject {
     func write(_ bytes: [UInt8], at offset: Int) throws(DiskError)
     /// Makes the file at least so large, with space that is its own.
     func allocate(_ bytes: Int) throws(DiskError)
+    /// Allocates so many bytes after the file's end, so that it can grow on a full disk. Its size stays. Does nothing
+    /// if space is short already, or if the file system cannot.
+    func keepHeadroom(_ bytes: Int)
     /// Has the system write what it still holds back of the file, one piece after the other, so that whoever syncs another file of the same disk meanwhile waits for a piece
     /// and not for all of it. Makes nothing durable: `syncData` does, which then finds little left to write. Blocks for `Limits.writeOutMilliseconds`
     /// at the most, and three times as long in rests between two pieces while there is time; or until its `haste`, which is asked for before each piece, is great. After an error the same holds as there.
@@ -60,6 +69,8 @@ package protocol OpenFile: AnyObject {
 }
 
 extension OpenFile {
+    package func keepHeadroom(_ bytes: Int) {}
+
     /// It may do nothing: the sync writes everything.
     package func writeOut(haste: () -> Haste) throws(DiskError) {}
 }

@@ -36,6 +36,12 @@ package final class SystemDisk: Disk {
         guard Glibc.rename(old, new) == 0 else { throw DiskError("rename", old, errno) }
     }
 
+    package func exchange(_ old: String, with new: String) throws(DiskError) {
+        let code: Int32 = kho_exchange_files(old, new)
+        if [ENOENT, EINVAL, ENOSYS].contains(code) { return try rename(old, to: new) }
+        guard code == 0 else { throw DiskError("rename", old, code) }
+    }
+
     package func remove(_ path: String) throws(DiskError) {
         guard unlink(path) == 0 || errno == ENOENT else { throw DiskError("remove", path, errno) }
     }
@@ -122,6 +128,16 @@ package final class SystemFile: OpenFile {
         while code == EINTR { code = posix_fallocate(descriptor, 0, off_t(bytes)) }
         guard code == 0 else { throw DiskError("allocate", path, code) }
     }
+
+    package func keepHeadroom(_ bytes: Int) {
+        var disk = statvfs()
+        // An allocation that fails may keep the last free blocks.
+        guard bytes > 0, fstatvfs(descriptor, &disk) == 0, disk.f_bavail * disk.f_frsize >= 2 * bytes else { return }
+        if let size = try? size() { kho_preallocate(descriptor, Int64(size), Int64(bytes)) }
+    }
+
+    /// Asks the file system to overwrite the blocks of this empty file in place.
+    package func disableCopyOnWrite() { kho_disable_copy_on_write(descriptor) }
 
     package func syncData() throws(DiskError) {
         guard fdatasync(descriptor) == 0 else { throw DiskError("sync", path, errno) }

@@ -46,6 +46,8 @@ final class ApplyLane: LaneWork {
     private let waiting = Atomic(0)
     private let isDamaged: LaneOwned<Bool>
     private let unseen: LaneOwned<Unseen>
+    private let backlog = LaneOwned(ApplyBacklog())
+    private var isStalled: Bool { backlog.value.retryAt != nil }
     private let imports = LaneOwned(Imports())
     /// When somebody wanted to see what is committed last, in nanoseconds.
     private let lookedFor = Atomic<UInt64>(0)
@@ -140,7 +142,7 @@ final class ApplyLane: LaneWork {
     }
 
     func end() {
-        do throws(StoreError) { try commit() } catch { context.fail(.store(error)) }
+        do throws(StoreError) { try commit() } catch { if error.shortage == nil { context.fail(.store(error)) } }
         waiters.value.giveUp()
     }
 
@@ -151,7 +153,7 @@ final class ApplyLane: LaneWork {
 
     private var pause: LanePause {
         let expiry = MonotonicTime(nanoseconds: host.now().nanoseconds + Self.expiryNanoseconds)
-        return .until(unseen.value.isEmpty ? expiry : min(expiry, unseen.value.due))
+        return .until(unseen.value.isEmpty ? backlog.value.retryAt ?? expiry : min(expiry, unseen.value.due))
     }
 
     /// Nobody will do it.
@@ -170,16 +172,19 @@ final class ApplyLane: LaneWork {
                 // In the order of their coming: who waits for an entry asked before it was committed.
                 switch item {
                 case .expect where isDamaged.value, .whenApplied where isDamaged.value: refuse(item)
+                case .expect where isStalled: refuse(item)
+                case let .whenApplied(index, _) where isStalled && index > appliedIndex: refuse(item)
                 case let .apply(entries):
                     noteImport(entries)
-                    try hold(entries)
+                    if !isDamaged.value { backlog.value.append(entries) }
+                    try writing { () throws(StoreError) in try hold(entries) }
                 case let .expect(placements, deadline, completion): waiters.value.expect(placements, deadline, completion)
                 case let .whenApplied(index, completion): waiters.value.when(index, completion)
                 case let .install(snapshot):
-                    try commit()
+                    try writing(commit)
                     context.report(.snapshotInstalled(try install(snapshot)))
                 case let .damaged(what):
-                    try commit()
+                    try writing(commit)
                     try takeOutOfService(what)
                 }
             } catch {
@@ -189,8 +194,50 @@ final class ApplyLane: LaneWork {
         }
         // Who is answered at once does not wait for those who are not.
         waiters.value.passed(appliedIndex)
-        if waiters.value.expectIndexes || host.now() >= unseen.value.due { try commit() } else if waiters.value.expectOutcomes { try apply() }
+        if waiters.value.expectIndexes || host.now() >= unseen.value.due { try writing(commit) } else if waiters.value.expectOutcomes { try writing(apply) }
+        if let retryAt = backlog.value.retryAt, host.now() >= retryAt { try catchUp() }
         waiters.value.passed(appliedIndex)
+    }
+
+    /// Writes to the state, unless it waits for space. A lack of space is no error.
+    private func writing(_ body: () throws(StoreError) -> Void) throws(StoreError) {
+        guard !isStalled else { return }
+        do throws(StoreError) { try body() } catch {
+            guard error.shortage != nil else { throw error }
+            try catchUp()
+        }
+    }
+
+    /// Writes what a lack of space has left undone, or stalls. Transactions begin with one entry and double, so a
+    /// failed attempt costs little, and a checkpoint can free the pages of those that fitted.
+    private func catchUp() throws(StoreError) {
+        do throws(StoreError) {
+            var count: Int = 1
+            while case let entries = backlog.value.first(count), !entries.isEmpty {
+                try drawing(on: options.reserve) { () throws(StoreError) in
+                    try hold(entries)
+                    try commit()
+                }
+                backlog.value.remove(through: appliedIndex)
+                count *= 2
+            }
+            if let what = backlog.value.damage {
+                try drawing(on: options.reserve) { () throws(StoreError) in try machine.markDamaged(what) }
+                context.report(.damaged(what))
+            }
+            clearBacklog()
+        } catch {
+            guard let shortage = error.shortage else { throw error }
+            backlog.value.retryAt = context.nextSpaceRetry
+            context.note(shortage, of: \.state)
+            waiters.value.giveUp()
+            checkpoints.request()
+        }
+    }
+
+    private func clearBacklog() {
+        backlog.value = ApplyBacklog()
+        context.note(nil, of: \.state)
     }
 
     /// Those who read are not to wait for an import, nor for the steps that build an index.
@@ -312,6 +359,7 @@ final class ApplyLane: LaneWork {
         guard try judging({ () throws(StoreError) in try machine.commit() }) != nil else { return }
         unseen.value = Unseen(after: last, unseen.value.time)
         index.store(last.rawValue, ordering: .releasing)
+        backlog.value.remove(through: last)
         checkpoints.applied(bytes: max(bytes, machine.writtenBytes - written))
         waiters.value.passed(last)
         context.report(.applied(last))
@@ -350,8 +398,9 @@ final class ApplyLane: LaneWork {
         isDamaged.value = true
         context.standing.damage = what
         waiters.value.giveUp()
-        try machine.markDamaged(what)
-        context.report(.damaged(what))
+        backlog.value = ApplyBacklog()
+        backlog.value.damage = what
+        try catchUp()
     }
 
     /// What the state shows now; nil if it is newer than the snapshot already.
@@ -359,7 +408,13 @@ final class ApplyLane: LaneWork {
         let header = snapshot.header
         // A damaged state may be replaced by one that shows as much, never by an older one: who has passed a barrier would read the past.
         guard header.applied.index > appliedIndex || isDamaged.value && header.applied.index == appliedIndex else { return nil }
-        try checkpoints.whileNoneIsTaken { () throws(StoreError) in try snapshot.install() }
+        do throws(StoreError) {
+            try checkpoints.whileNoneIsTaken { () throws(StoreError) in try drawing(on: options.reserve, snapshot.install) }
+        } catch {
+            guard error.shortage != nil else { throw error }
+            return nil
+        }
+        clearBacklog()
         isDamaged.value = machine.damage != nil
         unseen.value = Unseen(after: machine.applied)
         index.store(header.applied.index.rawValue, ordering: .releasing)

@@ -34,6 +34,9 @@ final class CheckpointLane: LaneWork {
         if before < bytesMax && after >= bytesMax { lane.post(.due) }
     }
 
+    /// Asks for a checkpoint now, since it lets the state use its freed pages again.
+    func request() { lane.post(.due) }
+
     /// Far more was written than makes a checkpoint due, and the one before is still being taken. Until it ends, the
     /// state's file grows by every page that is written.
     var isBehind: Bool { dirty.load(ordering: .relaxed) / 4 >= bytesMax }
@@ -66,19 +69,32 @@ final class CheckpointLane: LaneWork {
     func take(_ items: [Item]) -> LanePause { takeCheckpoint() ? pause : .ended }
     func end() { _ = takeCheckpoint() }
 
-    private var pause: LanePause { .until(context.host.now().adding(milliseconds: UInt64(context.options.checkpointMilliseconds))) }
+    private var pause: LanePause {
+        guard context.shortages.checkpoint == nil else { return .until(context.nextSpaceRetry) }
+        return .until(context.host.now().adding(milliseconds: UInt64(context.options.checkpointMilliseconds)))
+    }
 
     /// False if the store failed.
     private func takeCheckpoint() -> Bool {
+        let bytes: Int = dirty.exchange(0, ordering: .relaxed)
+        var shortage: SpaceShortage?
+        defer { context.note(shortage, of: \.checkpoint) }
         // Of a damaged state the older checkpoint is as good.
-        guard dirty.exchange(0, ordering: .relaxed) > 0, context.machine.damage == nil else { return true }
+        guard bytes > 0, context.machine.damage == nil else { return true }
         do throws(StoreError) {
             var position = LogPosition.zero
-            try taken { () throws(StoreError) in position = try context.machine.checkpoint(haste: { haste }) }
+            try drawing(on: context.options.reserve) { () throws(StoreError) in
+                try taken { () throws(StoreError) in position = try context.machine.checkpoint(haste: { haste }) }
+            }
             context.report(.checkpointed(position))
             return true
         } catch {
             // The log is cut through no checkpoint that was not made.
+            shortage = error.shortage
+            if shortage != nil {
+                dirty.add(bytes, ordering: .relaxed)
+                return true
+            }
             if error.isDamage, context.standing.hasOthers {
                 context.report(.metDamage("\(error)"))
                 return true

@@ -11,6 +11,8 @@ package protocol StateMachine: Sendable {
     var checkpointed: LogPosition { get }
     /// Bytes in use.
     var usedBytes: Int { get }
+    /// Free bytes of its disk.
+    var freeDiskBytes: Int { get }
     /// Whether there is room for more. Asked often: cheap as long as there is.
     var fullness: Fullness { get }
     /// Bytes that applying has written since the machine was opened, as far as known: what checkpoints have to make durable.
@@ -58,6 +60,8 @@ package protocol IncomingSnapshot: AnyObject, Sendable {
     func prepare() throws(StoreError)
     /// Puts it in the state's place. A stop at any step leaves the old state or the new one.
     func install() throws(StoreError)
+    /// Frees the space of one that will not be installed.
+    func discard()
 }
 
 extension StateStore: StateMachine {
@@ -92,9 +96,12 @@ final class StoreSnapshot: IncomingSnapshot {
     func write(_ chunk: [UInt8]) throws(StoreError) { try sink.write(chunk) }
     func prepare() throws(StoreError) { try sink.prepare() }
     func install() throws(StoreError) { try store.install(sink) }
+    func discard() { sink.discard() }
 }
 
 extension StateMachine {
     /// Of a machine without indexes.
     package var stagedIndexEntries: Int { 0 }
+    /// Of a machine without a disk.
+    package var freeDiskBytes: Int { .max }
 }

@@ -15,6 +15,7 @@ final class ReplicaContext: Sendable {
     let stepPauseMilliseconds = Atomic<UInt64>(0)
     private let failed: @Sendable (ReplicaFailure) -> Void
     private let hasFailed = Atomic(false)
+    private let waitingForSpace = Mutex(Shortages())
 
     init(
         options: ReplicaOptions, host: ReplicaHost, machine: any StateMachine, transport: any ReplicaTransport,
@@ -47,6 +48,17 @@ final class ReplicaContext: Sendable {
         if let lane = message.readLane, transport.send(bytes, to: node, reads: lane) { return true }
         return transport.send(bytes, to: node, bulk: message.isBulk)
     }
+
+    var shortages: Shortages { waitingForSpace.withLock { $0 } }
+
+    /// Notes that a lane waits for space, or no longer does. The loop hears of a change.
+    func note(_ shortage: SpaceShortage?, of lane: WritableKeyPath<Shortages, SpaceShortage?> & Sendable) {
+        let before: SpaceShortage? = waitingForSpace.withLock { exchange(&$0[keyPath: lane], with: shortage) }
+        if before != shortage { report(.shortageChanged) }
+    }
+
+    /// When a lane that has just found no space tries again.
+    var nextSpaceRetry: MonotonicTime { host.now().adding(milliseconds: Limits.spaceRetryMilliseconds) }
 
     /// Tells the node of the first failure of a disk. It is no event, since lanes still write when the loop has ended.
     func fail(_ failure: ReplicaFailure) {

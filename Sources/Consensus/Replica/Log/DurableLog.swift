@@ -1,7 +1,7 @@
 import Core
 import SegmentLog
 
-/// The log on disk, as the log lane uses it. Any call that fails is the last one.
+/// The log on disk, as the log lane uses it. Any call that fails is the last one, except for `reopened`.
 package protocol DurableLog: AnyObject, Sendable {
     /// Bytes of its files.
     var bytes: Int { get }
@@ -14,6 +14,13 @@ package protocol DurableLog: AnyObject, Sendable {
     func compact(through index: LogIndex) throws(LogError)
     /// Begins anew after the position. Durable when it returns.
     func reset(to position: LogPosition) throws(LogError)
+    /// After a failure: the log as a restart would find it. All of it is durable.
+    func reopened() throws(LogError) -> (any DurableLog, RecoveredLog)
 }
 
-extension SegmentLog: DurableLog {}
+extension SegmentLog: DurableLog {
+    package func reopened() throws(LogError) -> (any DurableLog, RecoveredLog) {
+        let (log, found) = try recovered()
+        return (log, found)
+    }
+}

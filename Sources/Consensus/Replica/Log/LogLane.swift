@@ -43,10 +43,12 @@ final class LogLane: LaneWork {
 
     private let lane: Lane<Item>
     private let metrics = Mutex(Metrics())
-    private let log: any DurableLog
+    private let log: ResumableLog
+    /// While the log waits for space: the last append, and when to try again.
+    private let stall = LaneOwned<(last: AppendNumber, retryAt: MonotonicTime)?>(nil)
     private let context: ReplicaContext
 
-    init(_ context: ReplicaContext, log: any DurableLog) {
+    init(_ context: ReplicaContext, log: ResumableLog) {
         self.log = log
         self.context = context
         lane = Lane(.log, host: context.host)
@@ -75,7 +77,7 @@ final class LogLane: LaneWork {
             context.fail(.log(error))
             return .ended
         }
-        return .untilPosted
+        return stall.value.map { .until($0.retryAt) } ?? .untilPosted
     }
 
     func end() {}
@@ -97,6 +99,11 @@ final class LogLane: LaneWork {
             }
         }
         try release(&waiting)
+        if let (last, retryAt) = stall.value, context.host.now() >= retryAt, try sync(through: last) {
+            stall.value = nil
+            context.note(nil, of: \.log)
+            context.report(.persisted(last))
+        }
         let (bytes, low) = (log.bytes, log.isLowOnSpace)
         metrics.withLock { metrics in
             metrics.bytes = bytes
@@ -106,10 +113,16 @@ final class LogLane: LaneWork {
 
     /// Makes durable what waits and lets go what waited for it.
     private func release(_ waiting: inout [AppendEffect]) throws(LogError) {
+        defer { waiting.removeAll(keepingCapacity: true) }
+        // Messages that would wait for space are dropped, as a network may drop them.
+        if stall.value != nil, let last = waiting.last {
+            stall.value?.last = last.number
+            return
+        }
         guard let last = waiting.last else { return }
         if waiting.contains(where: { !$0.entries.isEmpty || $0.hardState != nil }) {
             let begin = context.host.now()
-            try log.sync()
+            guard try sync(through: last.number) else { return }
             let end = context.host.now()
             metrics.withLock { $0.add(sync: end.nanoseconds(since: begin), at: end) }
         }
@@ -117,6 +130,16 @@ final class LogLane: LaneWork {
             for message in append.messages { context.send(.raft(message), to: message.to) }
         }
         context.report(.persisted(last.number))
-        waiting.removeAll(keepingCapacity: true)
+    }
+
+    /// Returns false if the log has to wait for space.
+    private func sync(through last: AppendNumber) throws(LogError) -> Bool {
+        do throws(LogError) { try log.sync() } catch {
+            guard let shortage = error.shortage else { throw error }
+            stall.value = (last, context.nextSpaceRetry)
+            context.note(shortage, of: \.log)
+            return false
+        }
+        return true
     }
 }

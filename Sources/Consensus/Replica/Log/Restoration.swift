@@ -6,7 +6,7 @@ import Store
 /// Puts together what the log and the state's checkpoint say, at a start.
 enum Restoration {
     static func restore(
-        machine: any StateMachine, log: any DurableLog, recovered: RecoveredLog, firstMembership: Membership
+        machine: any StateMachine, log: ResumableLog, recovered: RecoveredLog, firstMembership: Membership
     ) throws(ReplicaFailure) -> RestoredState {
         let applied = machine.applied
         var base = recovered.base

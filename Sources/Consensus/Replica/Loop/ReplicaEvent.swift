@@ -32,6 +32,8 @@ enum ReplicaEvent: Sendable {
     /// What the state is at a mark of the log's time.
     case digested(StateDigest)
     case checkpointed(LogPosition)
+    /// A lane has begun or ceased to wait for space.
+    case shortageChanged
     /// A checkpoint, or a snapshot that is sent, has met damage in the state.
     case metDamage(String)
     /// The apply lane has marked the state as damaged, and applies nothing until a snapshot is installed.

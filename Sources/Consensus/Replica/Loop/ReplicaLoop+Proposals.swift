@@ -47,6 +47,8 @@ extension ReplicaLoop {
         guard payloads.allSatisfy({ $0.count <= Limits.entryPayloadBytes }) else {
             return group.end(.refused(.tooLarge))
         }
+        // The outcome could not be told here. Another node can forward the command, unless this one is the only voter.
+        guard !shortages.isStalled else { return group.end(.refused(status.role == .leader ? .diskFull : .notLeader)) }
         if status.role == .leader { return queue(payloads, from: .local(completion)) }
         guard status.leader != .none else { return group.end(.refused(.notLeader)) }
         let id = number()
@@ -78,7 +80,7 @@ extension ReplicaLoop {
     func queue(_ payloads: [[UInt8]], from origin: Group.Origin) {
         let group = Group(of: payloads.count, from: origin)
         for (number, payload) in payloads.enumerated() {
-            if isRefusedForSpace(payload) {
+            if shortages.refuses(payload) || isRefusedForSpace(payload) {
                 place(number, of: group, .failure(.diskFull))
             } else {
                 proposals.append(Proposal(id: register(.member(group, number)), payload: payload))

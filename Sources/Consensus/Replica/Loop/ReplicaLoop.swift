@@ -25,6 +25,9 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     private var clockAlarm = ClockAlarm()
     private var clocks: ClockPoll
     private(set) var isDraining = false
+    private(set) var shortages = Shortages()
+    /// Whether the node leads only if no other can.
+    var avoidsLeading: Bool { isDraining || repair.isUnderWay || shortages.isStalled }
 
     // Proposals.
     var proposals: ProposalBatches
@@ -172,7 +175,10 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .drain(draining):
             flushProposals(always: true)
             isDraining = draining
-            step(.drain(draining || repair.isUnderWay))
+            step(.drain(avoidsLeading))
+        case .shortageChanged:
+            shortages = context.shortages
+            step(.drain(avoidsLeading))
         case let .read(askedAt, completion): queueRead(askedAt, completion)
         case let .inspect(completion): completion(status)
         case let .message(message, node): take(message, from: node)
@@ -196,6 +202,8 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
 
     private func take(_ message: ReplicaMessage, from node: NodeID) {
         switch message {
+        // A quorum that confirmed reads and committed nothing would stop the log's time, and no right would expire.
+        case .raft where shortages.log != nil: break
         case let .raft(raft): if !isTooMuch(raft) { step(.message(raft)) }
         case let .forward(id, payloads): queue(payloads, from: .remote(node, id: id))
         case let .placed(id, placements): hear(placements, of: id)
@@ -222,6 +230,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
             dataBytes: machine.usedBytes, syncMicroseconds99: disk.syncMicroseconds99, syncs: disk.times,
             isDiskSlow: disk.recent.areSlow(at: host.now()),
             isLowOnSpace: disk.isLowOnSpace || machine.fullness != .roomy,
+            shortage: shortages.gravest,
             stalenessMilliseconds: barriers.stalenessMilliseconds,
             isClockAlarmed: clocks.isAlarmed || clockAlarm.isOn(at: host.now()),
             waiting: askers.count + forwarded.count + readers + senders.count + applyLane.waitingCount,

@@ -16,7 +16,7 @@ extension ReplicaLoop {
         context.standing.damage = nil
         guard repair.isUnderWay else { return }
         repair.end()
-        step(.drain(isDraining))
+        step(.drain(avoidsLeading))
         onRepair(.rebuilt(machine.applied.position))
     }
 

@@ -1,4 +1,5 @@
 import Core
+import Glibc
 import Store
 import Synchronization
 
@@ -20,6 +21,7 @@ final class SnapshotReceiver: LaneWork {
 
     private struct Owned {
         var current: Transfer?
+        var backoff = SnapshotBackoff()
         /// How the last transfer ended: the word of it may have been lost, and is said again when it is asked for.
         var ended: (from: NodeID, number: UInt64, installed: Bool)?
     }
@@ -72,14 +74,37 @@ final class SnapshotReceiver: LaneWork {
             } catch {
                 let transfer = owned.value.current
                 owned.value.current = nil
-                guard case .badSnapshot = error else {
+                switch error {
+                case .badSnapshot: break
+                // Also after a failed sync: nothing of these files is kept.
+                case .file(_, _, ENOSPC), .file(_, _, EDQUOT): discard(transfer, for: error.shortage)
+                case _ where error.shortage != nil: discard(transfer, for: error.shortage)
+                default:
                     context.fail(.store(error))
                     return .ended
                 }
                 if let transfer { end(transfer.from, transfer.number, installed: false) }
             }
         }
+        guard owned.value.current == nil, let expiry = owned.value.backoff.expiry else { return .untilPosted }
+        guard context.host.now() >= expiry else { return .until(expiry) }
+        endShortage()
         return .untilPosted
+    }
+
+    /// Frees the space of a snapshot that does not fit. The reserve is not for snapshots.
+    private func discard(_ transfer: Transfer?, for cause: SpaceShortage?) {
+        transfer?.sink.discard()
+        owned.value.backoff.fail(at: context.host.now())
+        switch cause {
+        case .map, .quota: context.note(cause, of: \.snapshot)
+        default: context.note(.snapshot(freeBytes: owned.value.backoff.freeBytes), of: \.snapshot)
+        }
+    }
+
+    private func endShortage() {
+        owned.value.backoff = SnapshotBackoff()
+        context.note(nil, of: \.snapshot)
     }
 
     func end() { owned.value = Owned() }
@@ -106,6 +131,8 @@ final class SnapshotReceiver: LaneWork {
             guard header.applied.index > applied || header.applied.index == applied && machine.damage != nil else {
                 return context.send(.snapshotDone(transfer: number, installed: true), to: node)
             }
+            // Without an answer the sender offers it again each second.
+            guard owned.value.backoff.admits(at: context.host.now(), freeBytes: machine.freeDiskBytes) else { return }
             // The one before goes first: both would lie in the same folder.
             owned.value.current = nil
             owned.value.current = Transfer(from: node, number: number, sink: try machine.beginReceiving(header))
@@ -124,6 +151,7 @@ final class SnapshotReceiver: LaneWork {
             owned.value.current?.isInstalling = true
             let lane = lane
             try transfer.sink.prepare()
+            endShortage()
             context.report(.snapshotReceived(transfer.sink) { lane.post(.ended(node, transfer: number, installed: $0)) })
         default: break
         }

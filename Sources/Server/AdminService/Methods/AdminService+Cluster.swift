@@ -31,9 +31,10 @@ extension AdminService {
             switch error {
             case let .alreadyMember(old): throw Failure(.refused, "this node is already #\(old.node.rawValue) of cluster \(old.cluster)")
             case .busy: throw Failure(.unavailable, "the node is joining a cluster at this moment", retryAfterMilliseconds: 200)
-            case let .failed(error): throw Failure(.internal, "\(error)")
+            case let .failed(error): throw Failure(error.shortage == nil ? .internal : .refused, "\(error)")
             }
         }
+        try expectOpened()
         return identify(NoBody(), caller)
     }
 

@@ -86,6 +86,11 @@ extension AdminService {
         let stack = try stack()
         await barrierIfPossible(stack)
         try authorise(caller, stack)
+        if stack.replica.damage == nil,
+            let obstacle = await runtime.replicaStatus()?.space?.obstacle(toRebuilding: runtime.identity.name)
+        {
+            throw Failure(.refused, obstacle)
+        }
         guard stack.replica.reportDamage("an administrator had it rebuilt") else {
             throw Failure(.refused, "the cluster has no other node to rebuild it from")
         }

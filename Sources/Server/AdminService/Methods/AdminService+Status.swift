@@ -31,6 +31,7 @@ extension AdminService {
     }
 
     func status(_: NoBody, _ caller: AdminCaller) async throws(Failure) -> NodeStatus {
+        try expectOpened()
         guard let stack = runtime.stack else { return NodeStatus(identity: identify(NoBody(), caller)) }
         let identity = identify(NoBody(), caller)
         let hasCatalogue = try? view(stack) { view throws(StoreError) in !view.catalogue.agencies.isEmpty }

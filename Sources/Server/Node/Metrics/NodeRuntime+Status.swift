@@ -77,6 +77,7 @@ extension NodeStatus.Replica {
         readMode = status.membership.readMode.text
         snapshotsInstalled = Int64(clamping: status.snapshotsInstalled)
         damage = status.damage
+        spaceShortage = status.shortage?.description
         connections = Int64(metrics.connections)
         alarms = metrics.alarms.filter(\.isRaised).map(\.name)
         members = status.membership.listed

@@ -35,6 +35,7 @@ enum Readiness {
         case let age? where age > staleMillisecondsMax: reasons.append("\(age / 1_000) s behind")
         default: break
         }
+        if !reasons.isEmpty, let shortage = status.shortage { reasons.append("\(shortage)") }
         return reasons
     }
 }

@@ -48,6 +48,7 @@ final class NodeMonitor: Sendable {
         }
         let all = [
             ("DAMAGED", status.damage != nil), ("LOW_SPACE", status.isLowOnSpace), ("CLOCK", status.isClockAlarmed),
+            ("OUT_OF_SPACE", status.shortage != nil),
             ("AUDIT", runtime.audit.isFailing), ("SLOW_DISK", status.isDiskSlow),
             ("TOKENS", stack.queryAudit?.refusedTokens.contains(where: \.isAlarm) ?? false), ("DEAF", deaf),
             ("NO_SPARE", lacksSpare), ("CERTIFICATE", runtime.certificates.alarm() != nil),
@@ -69,6 +70,7 @@ final class NodeMonitor: Sendable {
         }
         for alarm in alarms where !before.contains(alarm) {
             runtime.logger.warning("alarm begins", metadata: ["alarm": "\(alarm)"])
+            if alarm == "OUT_OF_SPACE", let shortage = status.shortage { runtime.logger.error("\(shortage)") }
         }
         for alarm in before where !alarms.contains(alarm) {
             runtime.logger.notice("alarm ends", metadata: ["alarm": "\(alarm)"])

@@ -44,7 +44,11 @@ package enum NodeProcess {
         let loops = NodeLoops.system(clients: configuration.bounds.clientLoops)
         let runtime: NodeRuntime
         do throws(NodeError) {
-            runtime = try NodeRuntime(configuration, mayBegin: mayBegin, loops: loops, logger: logger) { end.fail($0) }
+            let made = try awaitingSpace(configuration, signals: &signals, logger) { () throws(NodeError) in
+                try NodeRuntime(configuration, mayBegin: mayBegin, loops: loops, logger: logger) { end.fail($0) }
+            }
+            guard let made else { return 0 }
+            runtime = made
         } catch { return lastWords(error) }
         Task {
             do throws(NodeError) { try await runtime.start() } catch { end.fail(error) }
@@ -72,6 +76,21 @@ package enum NodeProcess {
         if let error = end.error { return lastWords(error) }
         logger.notice("stopped")
         return 0
+    }
+
+    /// Repeats `make` each second while the disk is full. Returns nil if a stop is requested meanwhile.
+    private static func awaitingSpace(
+        _ configuration: NodeConfiguration, signals: inout sigset_t, _ logger: Logger,
+        _ make: () throws(NodeError) -> NodeRuntime
+    ) throws(NodeError) -> NodeRuntime? {
+        var (pause, isLogged) = (timespec(tv_sec: 1, tv_nsec: 0), false)
+        repeat {
+            do throws(NodeError) { return try drawing(on: NodeRuntime.reserve(of: configuration), make) } catch {
+                guard let shortage = error.shortage else { throw error }
+                if !exchange(&isLogged, with: true) { logger.error("\(shortage)") }
+            }
+        } while ![SIGTERM, SIGINT].contains(sigtimedwait(&signals, nil, &pause))
+        return nil
     }
 
     /// Takes as many descriptors as the process may have, and lowers the number of client connections to what they are enough for.

@@ -6,6 +6,7 @@ import NIOCore
 import NIOPosix
 import NodeFiles
 import QueryService
+import SegmentLog
 import Synchronization
 import Threads
 import Transport
@@ -17,6 +18,7 @@ final class NodeRuntime: AdministeredNode {
     let logger: Logger
     let loops: NodeLoops
     private let directory: DataDirectory
+    private let reserve: SpaceReserve
     let tls: RenewableIdentity
     let certificates: CertificateWatch
     /// The certificates that the administration port has seen.
@@ -34,6 +36,9 @@ final class NodeRuntime: AdministeredNode {
         var stack: ReplicaStack?
         /// A place is being given.
         var isForming = false
+        /// Why log and state cannot be opened yet, and the task that keeps trying.
+        var shortage: SpaceShortage?
+        var opening: Task<Void, Never>?
     }
 
     /// Checks configuration, certificate and data directory, and takes the directory for this process. Blocks on the disk.
@@ -48,6 +53,7 @@ final class NodeRuntime: AdministeredNode {
         self.loops = loops
         self.logger = logger
         self.failed = failed
+        reserve = Self.reserve(of: configuration)
         watchdog = Watchdog(Array(loops.clients.makeIterator()) + Array(loops.peers.makeIterator())) { [serviceManager] in serviceManager.isAlive() }
         directory = try DataDirectory(configuration, mayBegin: mayBegin)
         for warning in directory.tls.warnings { logger.warning("\(warning)") }
@@ -58,7 +64,7 @@ final class NodeRuntime: AdministeredNode {
             logger.notice("a new data directory was made; if this node had data, stop khod and mount its disk", metadata: ["data": "\(directory.path)"])
         }
         do throws(FileError) {
-            audit = try AuditFile(path: configuration.audit, node: configuration.name) { error in
+            audit = try AuditFile(path: configuration.audit, node: configuration.name, reserve: reserve) { error in
                 guard let error else { return logger.notice("lines of the audit file are saved again") }
                 logger.error(
                     "lines of the audit file are not saved: administrative acts end with an error",
@@ -71,6 +77,11 @@ final class NodeRuntime: AdministeredNode {
         state = Mutex(State(identity: identity))
     }
 
+    static func reserve(of configuration: NodeConfiguration) -> SpaceReserve {
+        SegmentLog.reserve(in: configuration.data + "/log")
+    }
+
+    var openingShortage: SpaceShortage? { state.withLock { $0.shortage } }
     var identity: NodeIdentity { state.withLock { $0.identity } }
     var stack: ReplicaStack? { state.withLock { $0.stack } }
     var isSupervised: Bool { serviceManager.isThere }
@@ -101,26 +112,38 @@ final class NodeRuntime: AdministeredNode {
         serviceManager.ready(statusLine)
     }
 
+    /// Starts the stack. If its files cannot be opened for lack of space, a task tries again each second.
     private func run(_ place: NodeIdentity.Place) async throws(NodeError) {
-        let (configuration, identity, tls, loops, audit, logger, failed) = (configuration, identity, tls, loops, audit, logger, failed)
-        let opened = await Blocking.run { () -> Result<ReplicaStack, NodeError> in
-            Result { () throws(NodeError) in
-                let stack = try ReplicaStack(
-                    configuration: configuration, identity: identity, place: place, tls: tls, loops: loops, audit: audit, logger: logger,
-                    failed: failed)
-                // Before this node has promised anything to anybody.
-                if !identity.hasFiles {
-                    var complete = identity
-                    complete.hasFiles = true
-                    try complete.save(in: configuration.data)
-                }
-                return stack
+        guard try await !open(place) else { return }
+        let task = Task { [self] in
+            while (try? await Task.sleep(for: .seconds(1))) != nil {
+                do throws(NodeError) { if try await open(place) { return } } catch { return failed(error) }
             }
+        }
+        state.withLock { $0.opening = task }
+    }
+
+    /// Returns false if space is lacking.
+    private func open(_ place: NodeIdentity.Place) async throws(NodeError) -> Bool {
+        let (configuration, identity, tls, loops, audit, logger, failed) = (configuration, identity, tls, loops, audit, logger, failed)
+        let opened = await Blocking.run { [reserve] () -> Result<ReplicaStack, NodeError> in
+            Result { () throws(NodeError) in
+                try drawing(on: reserve) { () throws(NodeError) in
+                    try ReplicaStack(
+                        configuration: configuration, identity: identity, place: place, tls: tls, loops: loops,
+                        audit: audit, reserve: reserve, logger: logger, failed: failed)
+                }
+            }
+        }
+        if case let .failure(error) = opened, let shortage = error.shortage {
+            if state.withLock({ exchange(&$0.shortage, with: shortage) }) == nil { logger.error("\(shortage)") }
+            return false
         }
         let stack = try opened.get()
         state.withLock { $0.identity.hasFiles = true }
         try await stack.start(configuration: configuration, tls: tls)
-        state.withLock { $0.stack = stack }
+        state.withLock { ($0.stack, $0.shortage) = (stack, nil) }
+        return true
     }
 
     /// Gives the node its place in a cluster, durably, and starts it. The same place a second time is no error.
@@ -142,7 +165,7 @@ final class NodeRuntime: AdministeredNode {
             try await run(place)
         } catch {
             state.withLock { $0.isForming = false }
-            failed(error)
+            if error.shortage == nil { failed(error) }
             throw .failed(error)
         }
         state.withLock { $0.isForming = false }
@@ -166,6 +189,9 @@ final class NodeRuntime: AdministeredNode {
         await metrics.stop()
         monitor.stop()
         await administration.withLock { $0.take() }?.stop()
+        let opening = state.withLock { $0.opening.take() }
+        opening?.cancel()
+        await opening?.value
         await stack?.stop()
         audit.flush()
     }

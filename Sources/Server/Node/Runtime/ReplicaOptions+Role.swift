@@ -17,10 +17,11 @@ extension ReplicaOptions {
     /// while its state is damaged and cannot be applied to.
     static let queryRetainedLogBytes = 1 << 20
 
-    init(_ configuration: NodeConfiguration, place: NodeIdentity.Place, incarnation: Incarnation) {
+    init(_ configuration: NodeConfiguration, place: NodeIdentity.Place, incarnation: Incarnation, reserve: SpaceReserve? = nil) {
         self.init(node: place.node)
         let bounds = configuration.bounds
         self.incarnation = incarnation
+        self.reserve = reserve
         tickMilliseconds = configuration.tickMilliseconds
         electionTicks = configuration.electionTicks
         heartbeatTicks = configuration.heartbeatTicks

@@ -2,6 +2,7 @@ import AdminService
 import Admission
 import Core
 import Disclosures
+import Glibc
 import Logging
 import NIOCore
 import NodeFiles
@@ -34,10 +35,14 @@ final class ReplicaStack: AdministeredStack {
     let backups: BackupLedger
     let adapter: PeerAdapter
 
+    /// Bytes by which the state can grow on a full disk before it needs the reserve: some dozen changes of rights
+    /// between two checkpoints.
+    private static let stateHeadroomBytes: Int = 2 << 20
+
     /// Opens the files, which takes as long as the disk does, and puts the parts together; nothing listens yet.
     init(
         configuration: NodeConfiguration, identity: NodeIdentity, place: NodeIdentity.Place, tls: RenewableIdentity, loops: NodeLoops,
-        audit: AuditFile, logger: Logger, failed: @escaping @Sendable (NodeError) -> Void
+        audit: AuditFile, reserve: SpaceReserve, logger: Logger, failed: @escaping @Sendable (NodeError) -> Void
     ) throws(NodeError) {
         self.place = place
         backups = BackupLedger(directory: configuration.data, cluster: place.cluster)
@@ -50,16 +55,25 @@ final class ReplicaStack: AdministeredStack {
             let options = LogOptions(segmentBytes: bounds.segmentBytes, lowSpaceBytes: bounds.lowSpaceBytes, mayCreate: mayCreate)
             (log, recovered) = try SegmentLog.open(
                 directory: configuration.data + "/log",
-                identity: LogIdentity(cluster: place.cluster, node: place.node, incarnation: identity.incarnation), options: options)
+                identity: LogIdentity(cluster: place.cluster, node: place.node, incarnation: identity.incarnation), options: options,
+                reserve: reserve)
         } catch { throw .log(error) }
         let store: StateStore
         do throws(StoreError) {
+            var options = StateStore.Options(mapBytes: bounds.mapBytes, knownLevel: configuration.knownLevel, readsPages: bounds.readsPages)
+            options.headroomBytes = Self.stateHeadroomBytes
             store = try StateStore(
-                directory: configuration.data + "/state", cluster: place.cluster, options: .init(mapBytes: bounds.mapBytes, knownLevel: configuration.knownLevel, readsPages: bounds.readsPages),
+                directory: configuration.data + "/state", cluster: place.cluster, options: options,
                 canBeRebuilt: { membership in
                     (membership == .empty ? place.firstMembership : membership).members.contains { $0.id != place.node }
                 })
         } catch { throw .store(error) }
+        // Before this node has promised anything to anybody.
+        if !identity.hasFiles {
+            var complete = identity
+            complete.hasFiles = true
+            try complete.save(in: configuration.data)
+        }
         if let look = store.look {
             logger.warning(
                 "the state was read as a whole, since reading it had ended the process",
@@ -73,7 +87,7 @@ final class ReplicaStack: AdministeredStack {
             advertised: .init(peer: told.peer, admin: told.admin, client: told.client ?? ""), configured: configuration.peers)
         adapter = PeerAdapter(
             admission, level: { store.level }, save: { met in
-                do throws(NodeError) { try met.save(in: directory) } catch { failed(error) }
+                do throws(NodeError) { try Self.save(met, in: directory, reserve) } catch { failed(error) }
             }
         ) { hello, name, reason in
             audit.write("peerRefused", [("peer", .string("\(hello.node)")), ("certificate", .string(name)), ("reason", .string(reason))])
@@ -84,7 +98,7 @@ final class ReplicaStack: AdministeredStack {
         }
         do throws(ReplicaFailure) {
             replica = try Replica(
-                options: ReplicaOptions(configuration, place: place, incarnation: identity.incarnation), machine: store, log: log, recovered: recovered, transport: adapter,
+                options: ReplicaOptions(configuration, place: place, incarnation: identity.incarnation, reserve: reserve), machine: store, log: log, recovered: recovered, transport: adapter,
                 host: .system.withLoop(on: EventLoopLane(loops.peers.next())), failed: { failed(.replica($0)) },
                 alarm: { logger.warning("the clocks disagree", metadata: ["alarm": "\($0)"]) },
                 repair: { [backup] event in
@@ -130,6 +144,18 @@ final class ReplicaStack: AdministeredStack {
                 "applied": "\(store.applied.position.index)", "log entries": "\(recovered.entries.count)",
                 "after it": "\(recovered.entries.count { $0.index > store.applied.position.index })", "term": "\(recovered.hardState.term)",
             ])
+    }
+
+    /// Blocks until the disk has space. Meanwhile the node judges its peers by what it has in memory.
+    private static func save(_ met: MetStarts, in directory: String, _ reserve: SpaceReserve) throws(NodeError) {
+        while true {
+            do throws(NodeError) {
+                return try drawing(on: reserve) { () throws(NodeError) in try met.save(in: directory) }
+            } catch {
+                guard error.shortage != nil else { throw error }
+                sleep(1)
+            }
+        }
     }
 
     /// A line for the auditor and one for the log: what befell the state.

@@ -12,6 +12,7 @@ package final class AuditFile: Sendable {
     private let path: String
     private let descriptor: Int32
     private let node: String
+    private let reserve: SpaceReserve?
     private let changed: @Sendable (FileError?) -> Void
     private let queue = DispatchQueue(label: "kho-audit")
     private let state = Mutex(State())
@@ -19,6 +20,8 @@ package final class AuditFile: Sendable {
     private struct State {
         var waiting: [UInt8] = []
         var isScheduled = false
+        /// Acts that wait for their lines. Only those may use the reserve.
+        var awaited: Int = 0
         /// Lines not kept: too many waited, or the disk took none.
         var lost = 0
         /// How often lines could not be written or synced, and why at last.
@@ -30,6 +33,8 @@ package final class AuditFile: Sendable {
 
     /// Bytes that may wait; a storm of denials must not take the memory.
     private static let waitingMax = 4 << 20
+    /// Bytes that are allocated after the file's end for the time when the disk is full: some hundred lines.
+    private static let headroomBytes: Int = 256 << 10
 
     /// Opens the file for appending; made if it is missing, readable for its owner alone. A last line that a power cut tore is ended, so that
     /// the next one stands by itself.
@@ -37,11 +42,13 @@ package final class AuditFile: Sendable {
     /// - Parameter changed: called when lines can no longer be written or synced, with the reason, and with nil when they
     ///   can again. Must not block.
     package init(
-        path: String, node: String, changed: @escaping @Sendable (FileError?) -> Void = { _ in }
+        path: String, node: String, reserve: SpaceReserve? = nil,
+        changed: @escaping @Sendable (FileError?) -> Void = { _ in }
     ) throws(FileError) {
         self.path = path
         self.changed = changed
         self.node = node
+        self.reserve = reserve
         descriptor = try Self.opened(path)
         endTornLine()
     }
@@ -57,6 +64,7 @@ package final class AuditFile: Sendable {
                 throw error
             }
         }
+        SystemDisk.shared.borrow(descriptor: descriptor, path: path).keepHeadroom(headroomBytes)
         return descriptor
     }
 
@@ -115,8 +123,10 @@ package final class AuditFile: Sendable {
         let line = line(event, members)
         let before = state.withLock { state in
             state.waiting += line
+            state.awaited += 1
             return state.failures
         }
+        defer { state.withLock { $0.awaited -= 1 } }
         let failure: FileError? = await withCheckedContinuation { continuation in
             queue.async { [self] in
                 writeWaiting()
@@ -145,18 +155,26 @@ package final class AuditFile: Sendable {
             return (state.waiting, state.lost)
         }
         let bytes = waiting + (lost > 0 ? line("linesLost", [("lines", .int(Int64(lost)))]) : [])
-        var done = 0
+        var done = 0, attempt = 0
         while done < bytes.count {
             let n = bytes.withUnsafeBytes { Glibc.write(descriptor, $0.baseAddress.map { $0 + done }, bytes.count - done) }
             if n < 0 && errno == EINTR { continue }
-            // A full disk is told of by what stops the node; the audit of reads must not.
             guard n > 0 else {
-                failed("write", errno)
+                let code: Int32 = errno
+                defer { attempt += 1 }
+                if drawsOnReserve(after: code, attempt: attempt) { continue }
+                failed("write", code)
                 return giveUp(bytes, written: done, lost: lost)
             }
             done += n
         }
         if !bytes.isEmpty { worked("write") }
+    }
+
+    private func drawsOnReserve(after code: Int32, attempt: Int) -> Bool {
+        guard let reserve, let shortage = SpaceShortage(errno: code, path: path) else { return false }
+        return state.withLock { $0.awaited > 0 } && reserve.isOnDisk(of: descriptor)
+            && reserve.release(for: shortage, attempt: attempt)
     }
 
     /// On the queue only.
@@ -168,6 +186,7 @@ package final class AuditFile: Sendable {
             return
         }
         worked("sync")
+        SystemDisk.shared.borrow(descriptor: descriptor, path: path).keepHeadroom(Self.headroomBytes)
     }
 
     private func failed(_ operation: String, _ code: Int32) {

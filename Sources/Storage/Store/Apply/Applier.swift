@@ -60,17 +60,6 @@ final class Applier {
 
     var snapshot: Snapshot { Snapshot(catalogue: catalogue, state: state) }
 
-    func restore(_ snapshot: Snapshot) {
-        catalogue = snapshot.catalogue
-        state = snapshot.state
-        // Compiled from a catalogue that is not.
-        plans = PlanCache()
-        target = nil
-        (pending, deciding, oldestChange) = (PendingChanges(), [:], nil)
-        noted = LogIndex(0)
-        begin()
-    }
-
     /// Before the first entries of a transaction.
     func begin() {
         figures = []

@@ -7,7 +7,8 @@ import LMDB
 /// `@unchecked Sendable` because only the apply thread uses it, to which LMDB binds the transaction, and an installation waits for it.
 final class StateWriter: @unchecked Sendable {
     private let generation: Generation
-    private let applier: Applier
+    private let knownLevel: Level
+    private var applier: Applier
     private var transaction: WriteTransaction?
     /// What readers see: where an error leads back to.
     private var committed: Applier.Snapshot
@@ -22,6 +23,7 @@ final class StateWriter: @unchecked Sendable {
 
     init(_ generation: Generation, catalogue: Catalogue, state: AppliedState, knownLevel: Level) {
         self.generation = generation
+        self.knownLevel = knownLevel
         applier = Applier(catalogue: catalogue, state: state, databases: generation.databases, knownLevel: knownLevel)
         committed = applier.snapshot
     }
@@ -67,6 +69,9 @@ final class StateWriter: @unchecked Sendable {
     /// Forgets what was applied since the last commit.
     private func abandon() {
         transaction = nil
-        applier.restore(committed)
+        // A new one, as at a start: the same entries may come again, and no cache may remember them.
+        applier = Applier(
+            catalogue: committed.catalogue, state: committed.state, databases: generation.databases,
+            knownLevel: knownLevel)
     }
 }

@@ -30,6 +30,21 @@ struct DurableFiles: Sendable {
         }
     }
 
+    /// As `replace`, but the old file stays as the temporary one and is overwritten next time, which needs no free space.
+    /// The folder must have been synced since the start, or the disk might still know that file by the other name.
+    func exchange(_ folder: String, _ name: String, with bytes: [UInt8]) throws(StoreError) {
+        let path = folder + "/" + name
+        let temporary = path + ".new"
+        try calling { () throws(DiskError) in
+            var file = try disk.open(temporary, try disk.exists(temporary) ? .readWrite : .replace)
+            if try file.size() > bytes.count { file = try disk.open(temporary, .replace) }
+            try file.write(bytes, at: 0)
+            try file.syncData()
+            try disk.exchange(temporary, with: path)
+            try disk.openFolder(folder).sync()
+        }
+    }
+
     /// Gives a file of the folder another name.
     func rename(_ name: String, to other: String, in folder: String) throws(StoreError) {
         try calling { () throws(DiskError) in

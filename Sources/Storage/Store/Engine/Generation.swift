@@ -1,4 +1,5 @@
 import Core
+import Glibc
 import LMDB
 import Synchronization
 
@@ -153,13 +154,13 @@ final class Generation: @unchecked Sendable {
         self.cluster = cluster
         self.files = files
         // Its table of readers is of another life.
-        try files.remove(folder + "/lock.mdb")
+        try ReaderTable.prepare(in: folder, readers: options.readers)
         environment = try lmdb { () throws(LMDBError) in
             try Environment(folder: folder, options: options, mark: folder + "/" + Suspicion.unreadableName)
         }
         try Self.fill(environment, Self.dataFile(in: folder), files)
         checkpointed = checkpoint?.applied ?? .zero
-        knownDamage = Mutex(try files.read(folder + "/" + Self.damagedName).map { String(decoding: $0, as: UTF8.self) })
+        knownDamage = Mutex(try files.read(folder + "/" + Self.damagedName).map(Self.reason))
         if let checkpoint {
             // Before the first write, or LMDB would use pages again that the checkpoint needs.
             let environment = environment
@@ -185,7 +186,32 @@ final class Generation: @unchecked Sendable {
         }
     }
 
+    private var data: (any OpenFile)? { (try? environment.fileDescriptor()).map { files.borrow($0, dataFile) } }
+
+    /// Lets the data file grow by so many bytes on a full disk.
+    func keepHeadroom(_ bytes: Int) { if bytes > 0 { data?.keepHeadroom(bytes) } }
+
+    /// An error of the system that LMDB met, with its file and its true cause. By the thread that writes, if it wrote.
+    func named(_ error: StoreError) -> StoreError {
+        guard case let .environment(cause) = error, cause.code > 0 else { return error }
+        var code: Int32 = cause.code
+        if cause.isShortWrite, let data {
+            // The next write gets the errno. If it succeeds, space has come back meanwhile.
+            code = ENOSPC
+            let page = [UInt8](repeating: 0, count: environment.pageBytes)
+            do throws(DiskError) { try data.write(page, at: try data.size()) } catch { code = error.errno }
+        }
+        return .file(operation: "\(cause.operation)", path: dataFile, errno: code)
+    }
+
+    /// Removes the files of a generation that is not in force.
+    func discard() { try? files.removeFolder(folder) }
+
     private static let damagedName = "damaged"
+
+    private static func reason(_ mark: [UInt8]) -> String {
+        mark.isEmpty ? "the reason could not be saved on the full disk" : String(decoding: mark, as: UTF8.self)
+    }
 
     var damage: String? { knownDamage.withLock { $0 } }
 
@@ -193,7 +219,11 @@ final class Generation: @unchecked Sendable {
     func markDamaged(_ what: String) throws(StoreError) {
         guard damage == nil else { return }
         let text = String(decoding: what.utf8.prefix(1_000), as: UTF8.self)
-        try files.replace(folder, Self.damagedName, with: Array(text.utf8))
+        do throws(StoreError) { try files.replace(folder, Self.damagedName, with: Array(text.utf8)) } catch {
+            guard error.shortage != nil else { throw error }
+            // An empty file needs no block.
+            try files.replace(folder, Self.damagedName, with: [])
+        }
         knownDamage.withLock { $0 = text }
     }
 
@@ -266,7 +296,7 @@ final class Generation: @unchecked Sendable {
         }
         let checkpoint = Checkpoint(
             level: level, cluster: cluster, generation: number, applied: summary.applied, transaction: next.transaction.id, pages: pages)
-        try files.replace(folder, "checkpoint", with: checkpoint.encoded)
+        try files.exchange(folder, "checkpoint", with: checkpoint.encoded)
         // Only now may the pages of the checkpoint before be used again.
         pin = next
         checkpointed = summary.applied

@@ -151,7 +151,8 @@ extension ClusterStatus {
         switch alarm {
         case "DISPUTED": " (its state differs from a voter's: kho cluster verify)"
         case "TOKENS": Self.refused(node)
-        case "DEAF" where node.answer != nil && !isRefusedAsCopy(node):
+        case "OUT_OF_SPACE": node.replica?.spaceShortage.map { " (\($0))" } ?? ""
+        case "DEAF" where node.answer != nil && !isRefusedAsCopy(node) && node.replica?.spaceShortage == nil:
             levelFinding(of: node).map { " (\($0))" } ?? " (answers here, but not the leader: is \(node.member.peer) open?)"
         default: ""
         }

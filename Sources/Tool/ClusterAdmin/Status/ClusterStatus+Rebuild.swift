@@ -1,14 +1,21 @@
+import AdminWire
 import Console
 import KhoClient
 import Localization
 
 /// Whether a node's state may be replaced. Nothing takes back the mark that a state is damaged.
 extension ClusterStatus {
-    /// Throws unless another member can send this one a state. A state that is marked already has nothing to lose.
+    /// Throws unless another member can send this one a state, and that fits on its disk. A state that is marked
+    /// already has nothing to lose.
     package func checkRebuild(of name: String) throws(CommandError) {
         let node = try member(name)
         if let refusal = refusal(ofDirectoryOf: node) { throw refusal }
         guard node.answer?.damage == nil else { return }
+        if let obstacle = node.replica?.space?.obstacle(toRebuilding: name) {
+            throw CommandError(
+                ErrorCode.refused.rawValue, .relayed(obstacle),
+                remedy: "free disk space (df -h shows it), then repeat the command")
+        }
         let others = nodes.filter { $0.member.node != node.member.node }
         let obstacles = others.compactMap { other in
             obstacle(toCopying: other, to: node).map { Message("\(other.name): \($0)") }

@@ -84,6 +84,7 @@ struct NodeCommand: ParsableCommand {
                         schema: "kho.node.rebuild/1",
                         body: ["name": .string(answer.name), "rebuilt": .bool(isDone), "appliedIndex": status.replica.map(\.appliedIndex).document])
                     output.print(report)
+                    if let shortage = status.replica?.spaceShortage { StandardStreams.warn(.relayed(shortage)) }
                     guard isDone else { throw CommandError.checkFailed("\(node) is not rebuilt yet; the rebuild continues", remedy: "kho node status \(node)") }
                     return
                 }

@@ -51,7 +51,7 @@ package struct FullDiskRig: Sendable {
             figures.points += 1
             guard case .file(_, _, ENOSPC) = failure else { violation("the disk is full, and the answer is \(String(describing: failure))"); return figures }
             if lowAt == 0 || lowAt >= written.count { violation("low at \(lowAt) of \(written.count)") }
-            // The process ends and begins again; an election, a compaction, and there is room.
+            // The log is opened again; an election, a compaction, and there is room.
             for isCut in [false, true] {
                 figures.images += 1
                 if isCut { disk.cutPower() } else { disk.restart() }

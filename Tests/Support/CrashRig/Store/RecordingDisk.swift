@@ -66,6 +66,11 @@ final class RecordingDisk: Disk, @unchecked Sendable {
         try real.rename(old, to: new)
     }
 
+    func exchange(_ old: String, with new: String) throws(DiskError) {
+        try shadow.exchange(inside(old), with: inside(new))
+        try real.exchange(old, with: new)
+    }
+
     func remove(_ path: String) throws(DiskError) {
         borrowed.removeAll { $0.utf8.elementsEqual(inside(path).utf8) }
         try shadow.remove(inside(path))
