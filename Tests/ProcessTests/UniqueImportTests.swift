@@ -66,6 +66,24 @@ private func interruptedImport(into dataset: DatasetDescription, by client: KhoC
 }
 
 extension ProcessTests {
+    @Test func aFieldOfAReplacedUniqueIndexIsNotDeletedBeforeItsSuccessorIsBuilt() async throws {
+        let numbered = try await Numbered()
+        let (world, file) = (numbered.world, "\(numbered.world.folder)/\(numbered.code).yaml")
+        func apply(_ members: String) async throws -> CommandResult {
+            try Files.write("{kind: dataset, code: \(numbered.code), \(members)}", to: file)
+            return try await world.run(["apply", "-f", file])
+        }
+        let (n, m) = ("{name: n, kind: int64, sensitivity: public}", "{name: m, kind: int64, sensitivity: public}")
+        let widened = try await apply("fields: [\(n), \(m)], indexes: [{fields: [n, m], unique: [n]}]")
+        #expect(widened.errors.contains("stays in force"))
+        #expect(!widened.errors.contains("accepts duplicates"))
+        let rows: String = (10..<600).map { "k\($0),\($0)" }.joined(separator: " ")
+        try #require(try await numbered.load(rows, ["--batch", "600"]).status == 0)
+        let refused = try await apply("fields: [\(n)], removed: [m], indexes: [{fields: [n], unique: [n]}]")
+        #expect(refused.status == 65)
+        #expect(refused.errors.contains("replace the index first"))
+    }
+
     @Test func aDuplicateWithoutItsLastTryIsLeftForTheResumedImport() async throws {
         let numbered = try await Numbered()
         let client = try numbered.world.client(DemoCatalogue.home.identity)

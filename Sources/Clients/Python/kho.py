@@ -218,6 +218,8 @@ class Dataset:
     keeps_changes: bool = False
     #: The columns that `scan` takes as its `order` without a condition, as `licence_date` or `fold(owner)`.
     orders: tuple[str, ...] = ()
+    #: Those that only a pause keeps out of `fields`, each with the pause's end, as `2027-03-02T17:00:00Z`.
+    paused_fields: tuple[tuple[Field, str], ...] = ()
 
 
 @dataclass(frozen=True, slots=True)
@@ -911,42 +913,43 @@ def _description(data: bytes) -> tuple[_Info, list[Dataset], bool]:
             Action(body.number(1)),
         )
         body.number(4)
-        fields = []
-        for _ in range(body.number(2)):
-            number, name, title, kind, scale = body.number(2), body.text(), body.text(), body.number(1), body.number(1)
-            kind_name = _KINDS[kind] if 0 < kind < len(_KINDS) else f"kind {kind}"
-            fields.append(
-                Field(
-                    number,
-                    name,
-                    title,
-                    kind_name,
-                    scale,
-                    body.truth(),
-                    _member(Sensitivity, body.number(1)),
-                    body.number(4),
-                    body.number(4) or 4096,
-                    False,
-                )
-            )
-        found.append((head, fields))
+        found.append((head, _described_fields(body)))
     more = body.truth()
     write_only: dict[int, set[int]] = {}
     if body.rest >= 2:
         for _ in range(body.number(2)):
             write_only[body.number(4)] = {body.number(2) for _ in range(body.number(2))}
     summaries = {}
+    paused: dict[int, tuple[tuple[Field, str], ...]] = {}
     # Bytes after what a release knows never make a body malformed.
     with contextlib.suppress(_Violation):
         for _ in range(body.number(2)):
             number = body.number(4)
             summaries[number] = _summary(_Body(body.take(body.number(4))))
+        # The titles of keys.
+        for _ in range(body.number(2)):
+            body.number(4)
+            body.bytes16()
+        for _ in range(body.number(2)):
+            number, until, _actions = body.number(4), body.text(), body.number(1)
+            paused[number] = paused.get(number, ()) + tuple((each, until) for each in _described_fields(body))
     datasets = []
     for head, fields in found:
         hidden = write_only.get(head[0], set())
         marked = tuple(_write_only(each) if each.number in hidden else each for each in fields)
-        datasets.append(Dataset(*head, marked, *summaries.get(head[0], (False, ()))))
+        datasets.append(Dataset(*head, marked, *summaries.get(head[0], (False, ())), paused.get(head[0], ())))
     return info, datasets, more
+
+
+def _described_fields(body: _Body) -> list[Field]:
+    fields = []
+    for _ in range(body.number(2)):
+        number, name, title, kind, scale = body.number(2), body.text(), body.text(), body.number(1), body.number(1)
+        kind_name = _KINDS[kind] if 0 < kind < len(_KINDS) else f"kind {kind}"
+        required, sensitivity = body.truth(), _member(Sensitivity, body.number(1))
+        code_list, most = body.number(4), body.number(4) or 4096
+        fields.append(Field(number, name, title, kind_name, scale, required, sensitivity, code_list, most, False))
+    return fields
 
 
 def _summary(summary: _Body) -> tuple[bool, tuple[str, ...]]:
@@ -1738,8 +1741,15 @@ class _Known:
 
         return shape(self.dataset) == shape(other.dataset)
 
-    def named(self, name: str) -> Field:
+    def named(self, name: str, to_write: bool = False) -> Field:
+        """A write may name a paused field: only the node knows whether the pause is all that forbids it."""
         if name not in self.fields:
+            for paused, until in self.dataset.paused_fields:
+                if paused.name != name:
+                    continue
+                if to_write:
+                    return paused
+                raise Denied(f"sharing is paused: until {until}", 2005)
             code, names = self.dataset.code, ", ".join(self.fields)
             raise Invalid(f"{code} has no field {name!r} that the caller sees; it has {names}")
         return self.fields[name]
@@ -1756,7 +1766,7 @@ class _Known:
         if not isinstance(operation, Delete):
             kind = 1 if isinstance(operation, Put) else 2
             for name, value in operation.fields.items():
-                seen = self.named(name)
+                seen = self.named(name, to_write=True)
                 try:
                     fields.append((seen.number, *_content(value, seen.kind, seen.scale)))
                 except Invalid as error:

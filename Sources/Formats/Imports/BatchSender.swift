@@ -172,7 +172,7 @@ struct BatchSender: Sendable {
             if !error.detail.isEmpty { return one(place, column, .refused, error.detail) }
             return one(place, column, .refused, "KHO-\(error.number): \(error.english)")
         // Who does not see every record cannot know that the key is free, and a whole record needs every field's right.
-        case let .node(error) where error.code == .denied && !additions.isEmpty:
+        case let .node(error) where error.number == ErrorCode.denied.rawValue && !additions.isEmpty:
             let place = error.operation ?? (part.count == 1 ? 0 : nil)
             guard let place, place < part.count else {
                 return (nil, Reject(line: first.line, rule: .refused, message: ""))

@@ -20,8 +20,9 @@ final class ImportTarget: Sendable {
     func description(for records: ArraySlice<MappedRecord>) throws(KhoError) -> DatasetDescription {
         let dataset = newest.withLock { $0 }
         guard dataset.describedAt != first.describedAt else { return dataset }
-        for field in first.schema.fields where !isUnchanged(field, in: dataset.schema) {
+        for field in first.schemaWithPausedFields.fields where !isUnchanged(field, in: dataset.schema) {
             guard records.contains(where: { $0.values.contains { $0.0 == field.id } }) else { continue }
+            if let pause = dataset.pause(ofField: field.name) { throw .node(pause) }
             throw Self.stop("field \(field.name) was renamed, changed or removed during the import")
         }
         return dataset

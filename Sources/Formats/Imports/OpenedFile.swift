@@ -67,7 +67,7 @@ package struct OpenedFile {
         shortenedLine = surveyed.shortenedLine
         let keeping = dataset.fieldsKept(isWhole: isWhole)
         kept = surveyed.missing.filter { keeping.contains($0.id) }
-        cleared = surveyed.missing.filter { !keeping.contains($0.id) }
+        cleared = surveyed.missing.filter { !keeping.contains($0.id) && dataset.schema.field($0.id) != nil }
     }
 
     /// Reads all records. One that is rejected gives no key.

@@ -47,6 +47,9 @@ struct RecordOperations: Sendable {
 
     /// The keys whose records exist and are visible to the caller.
     private func existing(among keys: [[UInt8]]) async throws(KhoError) -> Set<[UInt8]> {
+        if dataset.actions.isDisjoint(with: [.get, .scan]), let pause = dataset.pause(of: [.get, .scan]) {
+            throw .node(pause)
+        }
         if dataset.actions.contains(.get) {
             let found = try await client.multiGet(keys, from: dataset.id, options).value
             return Set(zip(keys, found).filter { $0.1 != nil }.map(\.0))
@@ -75,8 +78,9 @@ struct RecordOperations: Sendable {
 }
 
 extension DatasetDescription {
-    /// Whether the caller can ask which records there are. One that cannot writes whole ones.
-    package var knowsItsRecords: Bool { !actions.isDisjoint(with: [.get, .scan]) }
+    /// Whether the caller can ask which records there are. One that cannot writes whole ones, which a pause must not
+    /// bring about: that would clear the fields that a file leaves out.
+    package var knowsItsRecords: Bool { !actions.isDisjoint(with: [.get, .scan]) || pause(of: [.get, .scan]) != nil }
 
     /// What a node would answer to the record, where the description tells. A dataset that has an order has a usable
     /// index, and so no record with a long key yet.

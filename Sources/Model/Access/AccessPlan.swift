@@ -14,6 +14,11 @@ package final class AccessPlan: Sendable {
         package let condition: Condition?
         /// Where it comes from, for explanations.
         package let source: Source
+        /// The agreement's daily limit.
+        package var recordsADay: UInt32?
+
+        /// The agreement's code; nil for the owner and for the dataset's class.
+        package var agreement: String? { if case let .agreement(code) = source { code } else { nil } }
     }
 
     package enum Source: Sendable, Equatable {
@@ -78,6 +83,10 @@ package final class AccessPlan: Sendable {
     /// The agreements among the grants, each with the beginning of its term or the end of its last pause.
     package let terms: [(agreement: AgreementID, from: LogTime?)]
     package let pausing: Pausing
+    /// The fields that only a pause keeps out of `known`.
+    package let pausedFields: FieldMask
+    /// What the grants let a writer learn of unique values.
+    package let unique: UniqueRights
 
     /// Compiles a plan. Costs by the number of agreements between the two.
     ///
@@ -92,6 +101,7 @@ package final class AccessPlan: Sendable {
         for principal: Principal, dataset: Dataset, in catalogue: Catalogue, at time: LogTime, level: Level, heeding: HeededPauses
     ) -> AccessPlan {
         var pausing = Pausing()
+        var agreementEnds: [LogTime] = []
         var grants: [Grant] = []
         var terms: [(agreement: AgreementID, from: LogTime?)] = []
         var validUntil: LogTime?
@@ -125,25 +135,27 @@ package final class AccessPlan: Sendable {
                 if let from = agreement.from, time < from { continue }
                 if let until = agreement.until, time >= until { continue }
                 expect(agreement.pauses.pending(at: time))
-                if heeding != .none, let pause = agreement.pauses.last, pause.isInForce(at: time) {
-                    pausing.agreementEnds.append((agreement.actions, pause.until))
+                if let pause = agreement.pauses.last, pause.isInForce(at: time), heeding.includes(pause) {
+                    agreementEnds.append(pause.until)
                     continue
                 }
                 terms.append((agreement.id, [agreement.from, agreement.pauses.resumed(by: time)].compactMap { $0 }.max()))
                 grants.append(
                     Grant(
                         actions: agreement.actions, fields: agreement.fields.intersection(all),
-                        condition: agreement.condition?.substituting(attributes), source: .agreement(code: agreement.code)))
+                        condition: agreement.condition?.substituting(attributes), source: .agreement(code: agreement.code),
+                        recordsADay: agreement.recordsADay))
             }
         }
-        let isAgreementPaused = !pausing.agreementEnds.isEmpty
+        let isAgreementPaused = !agreementEnds.isEmpty
         if !grants.isEmpty || isAgreementPaused, !grants.contains(where: { $0.source == .owner }) {
             expect(dataset.pauses.pending(at: time))
             pausing.resumed = dataset.pauses.resumed(by: time)
-            if heeding == .all, dataset.pauses.isInForce(at: time) { pausing.datasetEnd = dataset.pauses.last?.until }
+            pausing.isOfDataset = heeding == .all && dataset.pauses.isInForce(at: time)
         }
-        if pausing.isOfDataset || isAgreementPaused {
-            let fewer: HeededPauses = pausing.isOfDataset ? .ofAgreements : .none
+        if let end = pausing.isOfDataset ? dataset.pauses.last?.until : Pausing.nextEnd(among: agreementEnds) {
+            let fewer: HeededPauses = .ofAgreements(endingAfter: pausing.isOfDataset ? time : end)
+            pausing.end = end
             pausing.lifted = compile(for: principal, dataset: dataset, in: catalogue, at: time, level: level, heeding: fewer)
         }
         if pausing.isOfDataset { (grants, terms) = ([], []) }
@@ -166,7 +178,7 @@ package final class AccessPlan: Sendable {
     }
 
     /// Whether every field is shown in every record, to each of these actions.
-    private static func showsAll(_ fields: FieldMask, by grants: [Grant], to actions: [Actions]) -> Bool {
+    static func showsAll(_ fields: FieldMask, by grants: [Grant], to actions: [Actions]) -> Bool {
         actions.allSatisfy { action in
             let shown = grants.filter { $0.condition == nil && $0.actions.contains(action) }
             return fields.isSubset(of: shown.reduce(FieldMask.none) { $0.union($1.fields) })
@@ -208,9 +220,11 @@ package final class AccessPlan: Sendable {
         let writable = writers.reduce(FieldMask.none) { $0.union($1.fields) }
         self.writable = writable
         known = visible.union(writable)
+        pausedFields = pausing.lifted?.withoutPauses.known.subtracting(visible.union(writable)) ?? FieldMask.none
         let unbounded = writers.filter { $0.condition == nil }
         let everywhere = unbounded.isEmpty ? nil : unbounded.reduce(FieldMask.none) { $0.union($1.fields) }
-        let unique = Self.hiddenUniqueFields(of: dataset, grants)
+        let unique = UniqueRights(dataset, grants)
+        self.unique = unique
         writableEverywhere = everywhere
         writableFreely = everywhere?.subtracting(unique.barred)
         (needsProbe, probed) = (unique.barred, unique.probed)
@@ -220,33 +234,6 @@ package final class AccessPlan: Sendable {
         } else {
             showsEveryKey = !unconditional.isDisjoint(with: Actions(Actions.served)) && !visible.isEmpty
             putsByCondition = false
-        }
-    }
-
-    /// The unique fields whose values the grants do not show in every record: those without `probe`, and those with it.
-    /// A row condition does not bound `probe`, since a value may be taken by any record.
-    private static func hiddenUniqueFields(of dataset: Dataset, _ grants: [Grant]) -> (barred: FieldMask, probed: FieldMask) {
-        var (barred, probed) = (FieldMask.none, FieldMask.none)
-        let probing = grants.reduce(FieldMask.none) { $1.actions.contains(.probe) ? $0.union($1.fields) : $0 }
-        for fields in dataset.indexes.map(\.uniqueFields) {
-            if showsAll(fields, by: grants, to: [.scan]) || showsAll(fields, by: grants, to: [.count]) {
-                let isPersonal = !fields.intersection(dataset.personalFields).isEmpty
-                if isPersonal, !grants.contains(where: { $0.source == .owner }) { probed = probed.union(fields) }
-                continue
-            }
-            if fields.isSubset(of: probing) { probed = probed.union(fields) } else { barred = barred.union(fields) }
-        }
-        return (barred, probed)
-    }
-
-    /// The codes of the agreements by which the principal learns that a value of one of these fields is taken.
-    package func agreementsProbing(_ fields: FieldMask) -> [String] {
-        grants.compactMap { grant in
-            let reads = grant.condition == nil && !grant.actions.isDisjoint(with: [.scan, .count])
-            guard reads || grant.actions.contains(.probe), !grant.fields.intersection(fields).isEmpty,
-                case let .agreement(code) = grant.source
-            else { return nil }
-            return code
         }
     }
 
@@ -350,7 +337,8 @@ package final class AccessPlan: Sendable {
         return granted.map(fields(of: write).isSubset) ?? false
     }
 
-    private func fields(of write: WriteKind) -> FieldMask {
+    /// The fields on which the write needs the right.
+    package func fields(of write: WriteKind) -> FieldMask {
         if case let .update(fields) = write { fields } else { existing }
     }
 

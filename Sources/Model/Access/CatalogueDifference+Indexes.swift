@@ -3,16 +3,33 @@ import Core
 import Records
 
 extension CatalogueDifference {
-    /// A line for each index that is dropped or added. A renamed field changes none.
+    /// A line for each index that is dropped, replaced or added. A renamed field changes none.
     mutating func compareIndexes(_ before: Dataset?, _ after: Dataset) {
         if let before {
-            for index in before.indexes where !after.indexes.contains(index) {
-                let detail = "questions that it serves read the whole dataset, and orders by it are refused"
+            for index in before.indexes {
+                guard let kept = after.indexes.first(where: { $0.id == index.id }) else {
+                    let lapses: Bool =
+                        after.indexes.contains { !before.hasIndex($0.id) && $0.succeeds(index) }
+                        && !after.indexes.contains { before.hasIndex($0.id) && $0.isAsStrict(as: index) }
+                    let detail: String =
+                        lapses
+                        ? "it goes at once, so duplicates are accepted until its successor is built"
+                        : "questions that it serves read the whole dataset, and orders by it are refused"
+                    lines.append(Line("- index \(before.text(of: index))", detail: detail))
+                    continue
+                }
+                guard kept.isReplaced, kept.successors != index.successors else { continue }
+                let detail = "it stays in force, and keeps the values unique, until its successor is built"
                 lines.append(Line("- index \(before.text(of: index))", detail: detail))
             }
         }
-        for index in after.indexes where before?.indexes.contains(index) != true {
-            let detail = before == nil ? "" : "it is built in the background; kho index list \(after.code)"
+        for index in after.listedIndexes where before?.indexes.contains(index) != true {
+            let detail: String =
+                switch before?.hasIndex(index.id) {
+                case nil: ""
+                case true?: "it was still in force, and is not built again"
+                case false?: "it is built in the background; kho index list \(after.code)"
+                }
             lines.append(Line("+ index \(after.text(of: index))", detail: detail))
         }
     }
@@ -22,10 +39,13 @@ extension CatalogueDifference {
     mutating func nameWritersWithoutProbe(from old: Catalogue, to new: Catalogue, at time: LogTime) {
         if kind == .dataset, let dataset = new.dataset(code: code) {
             for agreement in new.agreements where agreement.dataset == dataset.id {
-                let names = dataset.names(of: new.fieldsBarred(byIndexesSince: old, to: agreement, at: time))
-                guard !names.isEmpty else { continue }
+                let barred: FieldMask = new.fieldsBarred(byIndexesSince: old, to: agreement, at: time)
+                guard !barred.isEmpty else { continue }
+                let (names, all) = (dataset.names(of: barred), dataset.names(of: dataset.fieldsUnique(with: barred)))
                 let detail =
-                    "can no longer put records or update \(names); give it the action probe on the unique fields"
+                    names == all
+                    ? "can no longer put records or update \(names); give it the action probe on the unique fields"
+                    : "can no longer put records or update \(names); it needs the action probe on each of \(all)"
                 lines.append(Line("~ agreement \(agreement.code)", .stopsWrites, detail: detail))
             }
         }
@@ -35,16 +55,14 @@ extension CatalogueDifference {
         let earlier = old.agreement(code: code).map { old.fieldsBarred(to: $0, at: time) } ?? FieldMask.none
         // The dataset's line names these.
         let named = new.fieldsBarred(byIndexesSince: old, to: agreement, at: time)
-        let names = dataset.names(of: new.fieldsBarred(to: agreement, at: time).subtracting(earlier.union(named)))
-        guard !names.isEmpty else { return }
-        let detail = "cannot put records or update \(names); give it the action probe on the unique fields"
+        let barred: FieldMask = new.fieldsBarred(to: agreement, at: time).subtracting(earlier.union(named))
+        guard !barred.isEmpty else { return }
+        let (names, all) = (dataset.names(of: barred), dataset.names(of: dataset.fieldsUnique(with: barred)))
+        let detail =
+            names == all
+            ? "cannot put records or update \(names); give it the action probe on the unique fields"
+            : "cannot put records or update \(names); it needs the action probe on each of \(all)"
         lines.append(Line("~ write without probe", .stopsWrites, detail: detail))
-    }
-}
-
-extension Dataset {
-    fileprivate func names(of fields: FieldMask) -> String {
-        schema.fields.filter { fields.contains($0.id) }.map(\.name).joined(separator: ", ")
     }
 }
 
@@ -76,7 +94,7 @@ extension Catalogue {
     fileprivate func fieldsBarred(byIndexesSince old: Catalogue, to agreement: Agreement, at time: LogTime) -> FieldMask
     {
         guard let before = old.dataset(agreement.dataset), let after = dataset(agreement.dataset),
-            after.indexes.contains(where: { $0.uniqueColumns > 0 && !before.indexes.contains($0) })
+            after.indexes.contains(where: { $0.uniqueColumns > 0 && !before.hasIndex($0.id) })
         else { return .none }
         return fieldsBarred(to: agreement, at: time, since: old)
     }

@@ -43,6 +43,7 @@ package enum Explanation {
                 let writers = plan.grants.filter { $0.fields.contains(field.id) && $0.actions.contains(.write) }
                 reasons = writers.map { source($0, dataset) + ", to write it alone" }
             }
+            if reasons.isEmpty, let pause = pause(of: plan, until: { $0.known.contains(field.id) }) { reasons = [pause] }
             let verdict =
                 shown ? "visible"
                 : ever ? (holding == nil ? "visible in some records" : "withheld")
@@ -54,7 +55,11 @@ package enum Explanation {
         }
         var warnings = catalogue.principal(plan.principal).map { SelfOpening.warnings(for: $0, dataset: dataset, in: catalogue) } ?? []
         for field in dataset.schema.fields where plan.writable.contains(field.id) && plan.needsProbe.contains(field.id) {
-            warnings.append("field \(field.name) is unique: without the action probe, the principal can neither update it nor put records")
+            let lacking: FieldMask = plan.unique.lackingProbe(toWrite: field.id), names = dataset.names(of: lacking)
+            warnings.append(
+                lacking == FieldMask([field.id])
+                    ? "field \(field.name) is unique: without the action probe, the principal can neither update it nor put records"
+                    : "field \(field.name) is unique together with others: to update it or put records, the principal needs probe on \(names)")
         }
         if plan.pausing.isOfDataset, let pause = dataset.pauses.last {
             warnings.append("the dataset is paused until \(TimestampText.write(pause.until.milliseconds))")
@@ -65,6 +70,11 @@ package enum Explanation {
             "fields": .array(rows), "notInForce": .array(idleAgreements(plan, dataset, catalogue).map { .string($0) }),
             "warnings": .array(warnings.map { .string($0) }),
         ]
+    }
+
+    /// The reason for something that only a pause forbids; nil if no pause does.
+    package static func pause(of plan: AccessPlan, until allows: (AccessPlan) -> Bool) -> String? {
+        plan.endOfPause(until: allows).map { "sharing is paused until \(TimestampText.write($0.milliseconds))" }
     }
 
     /// Agreements of the principal that grant nothing now, and why: it may be that one of them was expected to.

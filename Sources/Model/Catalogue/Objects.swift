@@ -105,7 +105,7 @@ package struct Dataset: Equatable, Sendable {
     package var person: Person?
     /// Its changes are kept, so that consumers can follow it by WATCH.
     package var keepsChanges = false
-    /// Its secondary indexes, built or not, by ascending numbers.
+    /// Its secondary indexes, built or not, listed or replaced, by ascending numbers.
     package var indexes: [IndexDefinition] = []
     package var schema: Schema
     /// The number that the next new field gets.

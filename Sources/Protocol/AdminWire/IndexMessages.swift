@@ -31,6 +31,8 @@ package struct IndexStatistics: AdminObject {
     package var longKeys: Int64 = 0
     /// Requests that it has served on this node since its start; nil on a storage node.
     package var uses: Int64?
+    /// The numbers of its successors, if it only stays until those are built.
+    package var replacedBy: [Int64]?
 
     package init() {}
 
@@ -45,6 +47,7 @@ package struct IndexStatistics: AdminObject {
         coder.required("duplicates", &duplicates)
         coder.required("longKeys", &longKeys)
         coder.required("uses", &uses)
+        coder.optional("replacedBy", &replacedBy)
     }
 }
 

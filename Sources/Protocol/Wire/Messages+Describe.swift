@@ -72,6 +72,8 @@ public struct DatasetDescription: Equatable, Sendable {
     public var schema: Schema
     /// Fields that the principal may write and not read: withheld in every record. Told behind the datasets, and unknown of a node of release 0.1.0.
     public var writeOnly: [FieldID]
+    /// What pauses keep out of `actions` and `schema`, in the order in which it comes back.
+    package var pausedRights: [PausedRights] = []
     /// Told behind the datasets too, and unknown of a node of release 0.1.0.
     public var summary: DatasetSummary?
     /// The policy index of the answer that it came in, for `WriteOptions.describedAt`. Equality ignores it.
@@ -81,6 +83,7 @@ public struct DatasetDescription: Equatable, Sendable {
         (a.id, a.code, a.name, a.owner, a.keyName) == (b.id, b.code, b.name, b.owner, b.keyName)
             && (a.sharing, a.actions, a.schema) == (b.sharing, b.actions, b.schema)
             && a.writeOnly == b.writeOnly && a.summary == b.summary && a.keyTitle == b.keyTitle
+            && a.pausedRights == b.pausedRights
     }
 
     public init(
@@ -131,7 +134,8 @@ public struct DatasetDescription: Equatable, Sendable {
         var out = ByteWriter(capacity: 1_024)
         encode(into: &out)
         summary?.encode(into: &out)
-        return out.count + 16 + 2 * writeOnly.count + (keyTitle.map { 8 + $0.utf8.count } ?? 0)
+        for rights in pausedRights { rights.encode(into: &out) }
+        return out.count + 8 * pausedRights.count + 16 + 2 * writeOnly.count + (keyTitle.map { 8 + $0.utf8.count } ?? 0)
     }
 }
 
@@ -154,14 +158,15 @@ extension Description {
         let partial = datasets.filter { !$0.writeOnly.isEmpty }
         let summed = datasets.filter { $0.summary != nil }
         let titled = datasets.filter { $0.keyTitle != nil }
-        guard !partial.isEmpty || !summed.isEmpty || !titled.isEmpty else { return }
+        let paused = datasets.flatMap { dataset in dataset.pausedRights.map { (dataset.id, $0) } }
+        guard !partial.isEmpty || !summed.isEmpty || !titled.isEmpty || !paused.isEmpty else { return }
         out.write(UInt16(partial.count))
         for dataset in partial {
             out.write(dataset.id.rawValue)
             out.write(UInt16(dataset.writeOnly.count))
             for field in dataset.writeOnly { out.write(field.rawValue) }
         }
-        guard !summed.isEmpty || !titled.isEmpty else { return }
+        guard !summed.isEmpty || !titled.isEmpty || !paused.isEmpty else { return }
         out.write(UInt16(summed.count))
         for dataset in summed {
             out.write(dataset.id.rawValue)
@@ -170,11 +175,17 @@ extension Description {
             // With its length, so that a later release can tell more.
             out.write32(summary.bytes)
         }
-        guard !titled.isEmpty else { return }
+        guard !titled.isEmpty || !paused.isEmpty else { return }
         out.write(UInt16(titled.count))
         for dataset in titled {
             out.write(dataset.id.rawValue)
             out.write16(dataset.keyTitle ?? "")
+        }
+        guard !paused.isEmpty else { return }
+        out.write(UInt16(paused.count))
+        for (dataset, rights) in paused {
+            out.write(dataset.rawValue)
+            rights.encode(into: &out)
         }
     }
 
@@ -195,6 +206,11 @@ extension Description {
         for _ in 0..<(try reader.readCount16(minimumSize: 6)) {
             let (dataset, title) = (DatasetID(try reader.readUInt32()), try reader.readString16())
             if let place = place(dataset) { datasets[place].keyTitle = title }
+        }
+        guard !reader.isAtEnd else { return }
+        for _ in 0..<(try reader.readCount16(minimumSize: 9)) {
+            let (dataset, rights) = (DatasetID(try reader.readUInt32()), try PausedRights(from: &reader))
+            if let place = place(dataset) { datasets[place].pausedRights.append(rights) }
         }
     }
 }

@@ -88,6 +88,7 @@ final class DisclosureBatch {
         guard let fields = record.personalFields(among: read.asked, for: read.action, rights: &rights) else {
             return true
         }
+        if read.maySpareLimits, record.isShownWithoutLimit(read.asked, for: read.action) { spareLimits(of: read) }
         guard read.allowances.isEmpty || charge(read, isEnough: { others, _ in read.plan.shows(fields, by: others) })
         else { return false }
         let line = line(of: read, fields: fields, isNotFound: false)
@@ -239,8 +240,15 @@ final class DisclosureBatch {
         -> Bool
     {
         rights = read.plan.rightIndices(for: read.action)
+        if read.maySpareLimits, read.plan.answersWithoutLimit(read.action, about: read.asked, andKeys: andKeys) {
+            spareLimits(of: read)
+        }
         return charge(read, records) { read.plan.answers(about: fields, andKeys: andKeys, by: $0, without: $1) }
     }
+
+    /// Takes the limited agreements out of `rights`. The line then does not name them, so neither its mark nor a node
+    /// that reads it back charges them.
+    private func spareLimits(of read: LoggedRead) { rights.removeAll { read.allowances[$0] != nil } }
 
     /// Takes the agreements out of `rights` whose limit is reached, and charges the other limited ones.
     private func charge(_ read: LoggedRead, _ count: UInt64 = 1, isEnough: (_ others: [Int], _ spent: [Int]) -> Bool)

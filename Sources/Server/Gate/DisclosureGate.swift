@@ -73,8 +73,9 @@ package final class DisclosureGate: @unchecked Sendable {
     /// Calls `retry` when the backlog has shrunk or the log has failed.
     package func afterBacklog(_ retry: @escaping () -> Void) { retries.append(retry) }
 
-    /// The error at a daily limit, with the time until midnight.
-    package var limitReached: WireError {
+    /// The error at a daily limit, with the time until midnight; `PAUSED` if a pause is the cause.
+    func limitReached(pausedUntil end: LogTime?) -> WireError {
+        if let end { return .paused(until: end) }
         let now: Int64 = log.now
         var error: WireError = .limitReached
         error.retryAfterMilliseconds = UInt32(clamping: LocalDay(at: now).end - now)
@@ -83,17 +84,23 @@ package final class DisclosureGate: @unchecked Sendable {
 
     // MARK: Writes
 
-    /// Whether, for some field, every agreement by which a write could learn of its value has reached its daily limit.
-    /// Call it before the write is tried: afterwards that refusal would tell that the value is taken.
-    package func isAtLimit(probingBy agreements: [[String]], _ view: borrowing ReadView) -> Bool {
-        fields: for codes in agreements {
-            for code in codes {
-                guard let limit = view.catalogue.agreement(code: code)?.recordsADay else { continue fields }
-                if let charged = try? batch.charged(to: code, view), charged < limit { continue fields }
+    /// The refusal of a write that could learn of taken values only by agreements that are at their daily limit. Call
+    /// it before the write is tried: afterwards that refusal would tell that the value is taken.
+    ///
+    /// - Parameter probes: for each dataset, the fields of `AccessPlan.probed` that the write sets.
+    package func refusal(
+        of probes: [(plan: AccessPlan, fields: FieldMask)], _ view: borrowing ReadView
+    ) throws(StoreError) -> WireError? {
+        for (plan, fields) in probes {
+            var spent: [String] = []
+            for grant in plan.withoutPauses.grants {
+                guard let code = grant.agreement, let limit = grant.recordsADay else { continue }
+                if try batch.charged(to: code, view) >= limit { spent.append(code) }
             }
-            return true
+            guard !spent.isEmpty, plan.unique.needs(spent, toWrite: fields) else { continue }
+            return limitReached(pausedUntil: plan.endOfPause { !$0.unique.needs(spent, toWrite: fields) })
         }
-        return false
+        return nil
     }
 
     /// Adds the line that `DUPLICATE` needs, if any, and makes the stream's error wait for it.

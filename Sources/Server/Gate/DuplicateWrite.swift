@@ -40,14 +40,12 @@ package struct DuplicateWrite {
         (line.index, line.gateway) = (view.state.position.index.rawValue, attribution.gateway)
         (line.dataset, line.operation) = (dataset.code, "\(opcode)".uppercased())
         var purposes: [String] = []
-        for code in plan.agreementsProbing(FieldMask([field])) {
+        for code in plan.unique.agreements(tellingOf: field) {
             line.right.append(DisclosureLine.right(ofAgreement: code))
             if let purpose = catalogue.agreement(code: code)?.purpose, !purpose.isEmpty { purposes.append(purpose) }
         }
         // The refusal names one field, and tells of all that are unique together with it.
-        let unique = dataset.indexes.map(\.uniqueFields).filter { $0.contains(field) }.reduce(FieldMask([field])) {
-            $0.union($1)
-        }
+        let unique: FieldMask = dataset.fieldsUnique(with: FieldMask([field]))
         var values: [String] = []
         for field in dataset.schema.fields where unique.contains(field.id) {
             line.fields.append(field.name)

@@ -54,7 +54,7 @@ package struct GatedRead {
     func logQuery(_ paging: Paging, _ query: Query, in read: LoggedRead) throws(ReadRefusal) {
         let fields: FieldMask = query.fields.intersection(read.personal.fields)
         guard gate.batch.logQuery(paging.selection, arrangement: paging.arrangement, about: fields, in: read) else {
-            throw .error(gate.limitReached)
+            throw .error(gate.limitReached(pausedUntil: read.pauseAtLimit))
         }
     }
 
@@ -71,9 +71,9 @@ package struct GatedRead {
     func holdErrors(for receipt: Receipt) { if receipt.ticket > 0 { outbox.errorTickets[stream] = receipt.ticket } }
 
     /// Returns the error for a record that was left out. It depends on that record, so it will be held.
-    func refusal(_ omission: Omission, _ receipt: Receipt) -> ReadRefusal {
+    func refusal(_ omission: Omission, _ receipt: Receipt, pausedUntil end: LogTime? = nil) -> ReadRefusal {
         holdErrors(for: receipt)
-        return .error(omission == .limitReached ? gate.limitReached : WireError(.tooLarge))
+        return .error(omission == .limitReached ? gate.limitReached(pausedUntil: end) : WireError(.tooLarge))
     }
 }
 

@@ -23,7 +23,7 @@ extension GatedRead {
         let lookup: Lookup = try append(key, at: location, fields: fields, toFrameAt: start, read, plan, view)
         if case let .omitted(omission) = lookup {
             outbox.frames.cancelFrame(at: start)
-            throw refusal(omission, gate.receipt(of: read))
+            throw refusal(omission, gate.receipt(of: read), pausedUntil: read?.pauseAtLimit)
         }
         plan.countGet(isFound: lookup == .found)
         try endFrame(at: start, gate.receipt(of: read))
@@ -48,7 +48,7 @@ extension GatedRead {
                 // The client asks again for the rest.
                 if counts.records + counts.notFound > 0 { break answering }
                 outbox.frames.cancelFrame(at: start)
-                throw refusal(omission, gate.receipt(of: read))
+                throw refusal(omission, gate.receipt(of: read), pausedUntil: read?.pauseAtLimit)
             }
         }
         outbox.frames.overwrite(UInt16(counts.records + counts.notFound), at: countOffset)

@@ -72,6 +72,14 @@ final class LoggedRead {
         (self.asked, self.index, self.allowances, self.id) = (asked, index, allowances, id)
     }
 
+    /// Whether the plan has a limit, and its grants without one would allow the request too.
+    var maySpareLimits: Bool {
+        !allowances.isEmpty && plan.allowsWithoutLimit(origin.operation == .watch ? .watch : action)
+    }
+
+    /// The end of the pause without which the request would not have met its daily limit.
+    var pauseAtLimit: LogTime? { plan.endOfPause(atLimitOf: action, asked: asked) }
+
     /// Returns a line without keys.
     ///
     /// - Parameter rights: indices of the plan's grants.

@@ -21,13 +21,22 @@ package struct Paging {
         let opened = PageToken(
             token, key: view.catalogue.tokenKey, principal: plan.principal, dataset: plan.dataset, selection: selection,
             fields: fields, arrangement: arrangement)
-        guard let opened, opened.use == use, holds(opened.rights, plan, view) else {
-            throw .error(WireError(.invalidToken))
+        guard let opened, opened.use == use else { throw .error(WireError(.invalidToken)) }
+        guard holds(opened.rights, plan, view) else {
+            throw .error(outdated(pausedUntil: plan.endOfPause { holds(opened.rights, $0, view) }))
         }
         switch opened.position {
         case let .at(key): return .at(key)
         case let .after(key): return .after(key)
         }
+    }
+
+    /// The error for a token of other rights. After `INVALID_TOKEN` clients go on by themselves with the rights that
+    /// are left, which they cannot do in an ordered scan.
+    private func outdated(pausedUntil end: LogTime?) -> WireError {
+        guard let end else { return WireError(.invalidToken) }
+        if use == .scan, !arrangement.isEmpty { return .paused(until: end) }
+        return WireError(.invalidToken, detail: "sharing is paused until \(TimestampText.write(end.milliseconds))")
     }
 
     private func holds(_ rights: PageToken.Rights, _ plan: AccessPlan, _ view: borrowing ReadView) -> Bool {

@@ -40,6 +40,8 @@ package final class RowBatch {
     @exclusivity(unchecked) package private(set) var counts: ReadCounts = ReadCounts()
     /// Why the last step left out the last row that it found; nil if it did not.
     package internal(set) var omission: Omission?
+    /// `LoggedRead.pauseAtLimit` of the last step.
+    var pauseAtLimit: LogTime?
     var receipt: Receipt = Receipt()
     /// Whether the request has its `asked` line.
     var isQueryLogged: Bool = false

@@ -9,7 +9,9 @@ import Wire
 extension GatedRead {
     /// Throws if the batch is empty because its first row was left out.
     package func checkProgress(of batch: RowBatch) throws(ReadRefusal) {
-        if batch.count == 0, let omission = batch.omission { throw refusal(omission, batch.receipt) }
+        if batch.count == 0, let omission = batch.omission {
+            throw refusal(omission, batch.receipt, pausedUntil: batch.pauseAtLimit)
+        }
     }
 
     // MARK: SCAN
@@ -33,7 +35,7 @@ extension GatedRead {
             batch.isQueryLogged = true
         }
         if batch.rows.bytes.capacity == 0 { swap(&batch.rows, &gate.spareRows) }
-        batch.omission = nil
+        (batch.omission, batch.pauseAtLimit) = (nil, read?.pauseAtLimit)
         do throws(StoreError) {
             return try view.find(
                 &search, from: start, keys: (selection.from, selection.to, selection.prefix), examinedMax: examinedMax
@@ -82,7 +84,7 @@ extension GatedRead {
         let read: LoggedRead? = try admit(.watch, plan, asked: fields, id: batch.receipt.id, view)
         defer { batch.receipt = gate.receipt(of: read, after: batch.receipt) }
         if let read { try logPrefix(of: feed, batch, in: read) }
-        batch.omission = nil
+        (batch.omission, batch.pauseAtLimit) = (nil, read?.pauseAtLimit)
         do throws(StoreError) {
             return try feed.step(through: plan, view, examinedMax: examinedMax) { key, record in
                 let offset: Int = batch.beginRow(key)
@@ -109,7 +111,7 @@ extension GatedRead {
         let isAllowed: Bool =
             feed.begins
             ? gate.batch.logQuery(Selection(prefix: feed.prefix), about: .none, in: read) : gate.batch.mayQuery(read)
-        guard isAllowed else { throw .error(gate.limitReached) }
+        guard isAllowed else { throw .error(gate.limitReached(pausedUntil: read.pauseAtLimit)) }
         batch.isQueryLogged = feed.begins
     }
 

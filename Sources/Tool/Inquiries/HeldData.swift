@@ -88,6 +88,7 @@ package struct HeldData {
     private static func hidesSomething(_ dataset: DatasetDescription) -> Bool { dataset.summary?.figures == nil }
 
     private static func gap(of dataset: DatasetDescription) -> Gap? {
+        if dataset.pausedRights.contains(where: { !$0.fields.isEmpty }) { return .paused }
         guard dataset.summary?.person != nil else { return .numberHidden }
         return hidesSomething(dataset) ? .partlyHidden : nil
     }

@@ -43,6 +43,28 @@ import Testing
         #expect(try await visitor.open("/mo/en/").html.contains("<span>Paused</span>"))
     }
 
+    @Test func aPausedFieldIsRefusedAsPausedAndAHiddenOneAsUnknown() async throws {
+        let served = try #require(ServedCluster.current)
+        try served.apply(
+            "{kind: principal, agency: tax, code: clerk, identities: {bus: clerk}}",
+            "{kind: dataset, code: cases, owner: owner, class: sharedByDefault, fields: ["
+                + "{name: name, kind: string, sensitivity: public}, {name: ill, kind: bool, sensitivity: personal}, "
+                + "{name: poor, kind: bool, sensitivity: personal}]}",
+            "{kind: agreement, code: care, dataset: cases, consumer: tax/clerk, actions: [get, scan, count, write], "
+                + "fields: [ill], purpose: p}")
+        try served.cluster.commandWhenReady(
+            ["agreement", "pause", "care", "--urgent", "--until", "2099-01-01", "--reason", "r"])
+        let (base, clerk) = ("/v1/datasets/cases/", try served.token(of: "clerk"))
+        for path in ["records/a?fields=", "records?fields=", "records?order=", "count?by="] {
+            #expect(try await served.get(base + path + "ill", as: clerk)["detail"] == "until 2099-01-01T17:00:00Z")
+            #expect(try await served.get(base + path + "poor", as: clerk).status == 400)
+        }
+        #expect(try await served.get(base + "records?where=ill%3Dtrue", as: clerk)["code"] == "KHO-2005")
+        let patch = try await served.send(
+            base + "records/a", as: clerk, method: "PATCH", body: #"{"fields":{"ill":true}}"#)
+        #expect(try await patch.answer()["code"] == "KHO-2005")
+    }
+
     @Test func aFieldOfAPausedAgreementComesBackWithoutAChangeOfTheCatalogue() async throws {
         let served = try #require(ServedCluster.current)
         try served.apply(

@@ -24,6 +24,31 @@ import Testing
         #expect(changed == ["- index (fold(open))", "+ index (open, person) unique (open)"])
     }
 
+    @Test func aReplacedIndexIsSaidToStay() throws {
+        var world = try World()
+        world.catalogue.raise(to: .four, at: LogIndex(50))
+        func details(_ fields: Document) throws -> [String] {
+            let old = world.catalogue
+            let document: Document = ["code": "d", "indexes": [["fields": fields, "unique": ["open"]]]]
+            let result = try world.catalogue.apply(.init(kind: .dataset, document: document), at: old.policyIndex.next)
+            return CatalogueDifference(result, from: old, to: world.catalogue, at: World.now).lines.map(\.detail)
+        }
+        _ = try details(["open"])
+        #expect(try details(["open", "person"]).first?.hasPrefix("it stays in force") == true)
+        #expect(try details(["open", "person"]) == [])
+        #expect(try details(["open"]).last == "it was still in force, and is not built again")
+    }
+
+    @Test func theExplanationNamesTheFieldThatLacksProbe() throws {
+        var world = try World()
+        world.catalogue.raise(to: .three, at: LogIndex(50))
+        try world.agree("w", ["write", "probe"], ["open"])
+        _ = try lines(&world, ["indexes": [["fields": ["open", "person"], "unique": ["open", "person"]]]])
+        let document = Explanation.document(
+            of: world.plan(), dataset: world.dataset, catalogue: world.catalogue, record: nil, key: nil)
+        #expect(document["warnings"]?.array?.first?.string?.hasSuffix("needs probe on person") == true)
+    }
+
     @Test func aUniqueIndexNamesTheAgreementsThatItStops() throws {
         var world = try World()
         world.catalogue.raise(to: .three, at: LogIndex(50))

@@ -13,7 +13,7 @@ extension DatasetView {
         if (try? Condition.parse(text, allowsAttributes: false, resolve: visibleField)) != nil {
             selection.filter = text
         } else if let condition = try? Condition.parse(filter: text, resolve: visibleField) {
-            selection.filter = condition.text { self.description.schema.field($0)?.name ?? "" }
+            selection.filter = condition.text { self.description.schemaWithPausedFields.field($0)?.name ?? "" }
         }
         return selection
     }
@@ -38,5 +38,7 @@ extension DatasetView {
         return problem
     }
 
-    private func visibleField(_ name: String) -> FieldDefinition? { description.schema.field(named: name) }
+    private func visibleField(_ name: String) -> FieldDefinition? {
+        description.schemaWithPausedFields.field(named: name)
+    }
 }

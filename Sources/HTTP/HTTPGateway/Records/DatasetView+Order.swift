@@ -9,14 +9,15 @@ extension DatasetView {
         guard !order.isEmpty else { return }
         let name = Records.Column.fieldName(inOrder: order)
         guard description.schema.field(named: name) == nil else { return }
-        throw Problem(.invalidCondition, detail: "order: \(unknown(field: name)); \(Self.orderForm)")
+        throw pause(ofField: name)
+            ?? Problem(.invalidCondition, detail: "order: \(unknown(field: name)); \(Self.orderForm)")
     }
 
     /// Throws unless the name is empty or that of a field by which the caller can count.
     func check(group name: String) throws(Problem) {
         guard !name.isEmpty else { return }
         guard let field = description.schema.field(named: name) else {
-            throw Problem(.invalidCondition, detail: "by: \(unknown(field: name))")
+            throw pause(ofField: name) ?? Problem(.invalidCondition, detail: "by: \(unknown(field: name))")
         }
         guard !description.groupFields.contains(field) else { return }
         let names = description.groupFields.map(\.name).joined(separator: ", ")

@@ -10,8 +10,9 @@ enum FieldValues {
             throw .invalid(#"fields must be an object, such as {"name": "…"}"#)
         }
         var fields: [WriteOperation.Field] = []
+        let schema = view.description.schemaWithPausedFields
         for member in members {
-            guard let field = view.description.schema.field(named: member.name) else {
+            guard let field = schema.field(named: member.name) else {
                 var problem = Problem(.schemaViolation, detail: view.unknown(field: member.name))
                 problem.rule = SchemaRule.unknownField.text
                 throw problem

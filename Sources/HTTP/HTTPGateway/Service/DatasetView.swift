@@ -36,11 +36,16 @@ package final class DatasetView: Sendable {
         var all: [FieldID] = []
         for name in list {
             guard let field = description.schema.field(named: name) else {
-                throw .invalid("fields: \(unknown(field: name))")
+                throw pause(ofField: name) ?? .invalid("fields: \(unknown(field: name))")
             }
             all.append(field.id)
         }
         return all
+    }
+
+    /// The problem of a field that only a pause hides.
+    func pause(ofField name: String) -> Problem? {
+        description.pause(ofField: name).map { Problem(.node($0), hasToken: true) }
     }
 
     /// What is wrong with a name that is no field's. The same for a hidden field.

@@ -99,6 +99,7 @@ extension Problem {
         {
             cause = error.detail
         }
+        if case let .node(error) = error, let end = error.endOfPause { cause = "sharing is paused until \(end)" }
         let done = written > 0 ? "at least \(written) records are written" : "some records may be written"
         return "\(cause); \(done); the same file may be sent again"
     }

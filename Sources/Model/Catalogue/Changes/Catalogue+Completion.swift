@@ -355,7 +355,7 @@ extension Document {
     fileprivate func member(_ name: String) -> Document? { self[name] }
 
     /// A code as text: in YAML 219 is a number.
-    func code(_ name: String) -> String? { self[name]?.string ?? self[name]?.int.map { String($0) } }
+    package func code(_ name: String) -> String? { self[name]?.string ?? self[name]?.int.map { String($0) } }
 
     /// The document with the members of `old` that this one does not name; `null` names a member, and takes it away.
     func completed(by old: Document?) -> Document {

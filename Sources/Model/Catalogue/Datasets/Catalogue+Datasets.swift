@@ -81,6 +81,9 @@ extension Catalogue {
         dataset.person = try dataset.person(describedBy: reader, replacing: old)
         dataset.keepsChanges = try reader.bool("changes", default: false)
         dataset.indexes = try dataset.indexes(describedBy: reader, replacing: old, firstNumber: old == nil ? nextID + 1 : nextID)
+        if let old, level.keepsReplacedIndexes {
+            dataset.indexes = try IndexSuccession.indexes(of: dataset, replacing: old)
+        }
         dataset.kept = old?.kept
         dataset.listed = try reader.bool("listed", default: false)
         guard !dataset.listed || dataset.about != nil else {

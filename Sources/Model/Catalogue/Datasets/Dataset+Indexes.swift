@@ -30,7 +30,7 @@ extension Dataset {
         describedBy reader: DocumentReader, replacing old: Dataset?, firstNumber: UInt32
     ) throws(CatalogueError) -> [IndexDefinition] {
         guard reader.members.contains(where: { $0.name == "indexes" }) else {
-            let kept = old?.indexes ?? []
+            let kept = old?.listedIndexes ?? []
             guard let gone = kept.flatMap(\.columns).first(where: { schema.field($0.field) == nil }) else {
                 return kept
             }
@@ -71,7 +71,7 @@ extension Dataset {
                 throw CatalogueError(path: path, message: "the same index is listed above")
             }
             let kept = old?.indexes.first(where: isSame)
-            indexes.append(kept ?? IndexDefinition(id: number, columns: columns, uniqueColumns: unique.count))
+            indexes.append(IndexDefinition(id: kept?.id ?? number, columns: columns, uniqueColumns: unique.count))
             if kept == nil { number += 1 }
         }
         return indexes.sorted { $0.id < $1.id }

@@ -9,6 +9,9 @@ package struct IndexDefinition: Equatable, Sendable {
     package var columns: [Column]
     /// The number of leading columns that are unique together; 0 for none.
     package var uniqueColumns: Int
+    /// The numbers of the indexes that replace it, ascending. It stays in force until all of them are built. Empty for
+    /// an index that the dataset's document lists.
+    package var successors: [UInt32] = []
 
     package init(id: UInt32, columns: [Column], uniqueColumns: Int = 0) {
         (self.id, self.columns, self.uniqueColumns) = (id, columns, uniqueColumns)
@@ -16,6 +19,18 @@ package struct IndexDefinition: Equatable, Sendable {
 
     /// The fields of the unique columns.
     package var uniqueFields: FieldMask { FieldMask(columns.prefix(uniqueColumns).map(\.field)) }
+
+    /// Whether it only stays until its successors are built.
+    package var isReplaced: Bool { !successors.isEmpty }
+
+    /// Whether it takes over from a unique index that is no longer listed: they have a unique field in common.
+    package func succeeds(_ old: IndexDefinition) -> Bool { !uniqueFields.intersection(old.uniqueFields).isEmpty }
+
+    /// Whether it refuses every duplicate that the other index refuses.
+    package func isAsStrict(as other: IndexDefinition) -> Bool {
+        uniqueColumns > 0
+            && columns.prefix(uniqueColumns).allSatisfy(other.columns.prefix(other.uniqueColumns).contains)
+    }
 
     // Layout: number u32, unique columns u8, columns u8, and of each: field u16, folded bool.
 

@@ -37,7 +37,7 @@ extension Catalogue {
         if dataset.listed { members.append(.init("listed", true)) }
         if let about = dataset.about { members.append(.init("about", document(of: about))) }
         members.append(.init("fields", .array(dataset.schema.fields.map(document(of:)))))
-        if !dataset.indexes.isEmpty { members.append(.init("indexes", .array(dataset.indexes.map(dataset.document(of:))))) }
+        if !dataset.indexes.isEmpty { members.append(.init("indexes", .array(dataset.listedIndexes.map(dataset.document(of:))))) }
         return .object(members)
     }
 

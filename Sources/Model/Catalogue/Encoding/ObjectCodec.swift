@@ -131,7 +131,9 @@ extension Dataset: CatalogueObject {
     }
 
     /// The tagged members in which format 4 ends.
-    private enum Tag: UInt8 { case keyTitle = 1, person, changes, indexes, listed, source, reviewed, confirmed, pauses }
+    private enum Tag: UInt8 {
+        case keyTitle = 1, person, changes, indexes, listed, source, reviewed, confirmed, pauses, successors
+    }
 
     private var taggedMembers: [(tag: Tag, value: [UInt8])] {
         var members: [(tag: Tag, value: [UInt8])] = []
@@ -152,6 +154,7 @@ extension Dataset: CatalogueObject {
         if let reviewed { members.append((.reviewed, reviewed.encoded())) }
         if let confirmed { members.append((.confirmed, confirmed.encoded())) }
         if pauses != Pauses() { members.append((.pauses, pauses.encoded())) }
+        if indexes.contains(where: \.isReplaced) { members.append((.successors, IndexSuccession.encoded(indexes))) }
         return members
     }
 
@@ -175,7 +178,8 @@ extension Dataset: CatalogueObject {
                 indexes = try value.reading { [schema] reader throws(DecodingError) in
                     var all: [IndexDefinition] = []
                     repeat { all.append(try IndexDefinition(from: &reader, schema)) } while !reader.isAtEnd
-                    guard all.count <= Limits.indexesPerDataset, zip(all, all.dropFirst()).allSatisfy({ $0.id < $1.id }) else {
+                    let most = Limits.indexesPerDataset + Limits.replacedIndexes
+                    guard all.count <= most, zip(all, all.dropFirst()).allSatisfy({ $0.id < $1.id }) else {
                         throw .invalid(at: reader.position, "too many indexes, or their numbers do not ascend")
                     }
                     return all
@@ -190,7 +194,11 @@ extension Dataset: CatalogueObject {
             case .reviewed: reviewed = try Stamp(decoding: value)
             case .confirmed: confirmed = try Stamp(decoding: value)
             case .pauses: pauses = try Pauses(decoding: value)
+            case .successors: try IndexSuccession.decode(value, into: &indexes)
             }
+        }
+        guard listedIndexes.count <= Limits.indexesPerDataset else {
+            throw .invalid(at: reader.position, "too many indexes, or their numbers do not ascend")
         }
     }
 

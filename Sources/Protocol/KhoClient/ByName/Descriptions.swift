@@ -68,8 +68,15 @@ extension DatasetDescription {
     /// The field of this name; the error lists the others.
     func definition(of name: String) throws(KhoError) -> FieldDefinition {
         if let field = schema.field(named: name) { return field }
+        if let pause = pause(ofField: name) { throw .node(pause) }
         let names = schema.fields.map(\.name).joined(separator: ", ")
         throw .invalid("\(code) has no field \"\(name)\" that the caller sees; it has \(names)")
+    }
+
+    /// The same for a write, which may name a paused field: the node tells why it is refused.
+    func definition(toWrite name: String) throws(KhoError) -> FieldDefinition {
+        if let field = schemaWithPausedFields.field(named: name) { return field }
+        return try definition(of: name)
     }
 
     /// The fields of these names; nil for all.

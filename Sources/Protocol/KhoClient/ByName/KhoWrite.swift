@@ -30,7 +30,8 @@ public struct KhoWrite: Sendable {
         var numbered: [WriteOperation.Field] = []
         // Sorted, so that of several faults the same one is reported each time.
         for (name, given) in fields.sorted(by: { $0.key < $1.key }) {
-            let (field, value) = (try known.definition(of: name), given?.khoValue ?? .null)
+            let field = try known.definition(toWrite: name)
+            let value = given?.khoValue ?? .null
             guard value != .withheld, value != .masked else {
                 throw .invalid(
                     "\(name): a withheld or masked value cannot be written; leave the field out of an update")

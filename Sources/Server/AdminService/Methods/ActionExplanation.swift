@@ -38,15 +38,23 @@ struct ActionExplanation {
     private func row(
         _ field: FieldDefinition, _ plan: AccessPlan, _ dataset: Dataset, _ allowed: FieldMask?
     ) -> Document {
-        let grants = plan.grants.filter { $0.actions.contains(action) && $0.fields.contains(field.id) }
+        func covers(_ grant: AccessPlan.Grant) -> Bool {
+            grant.actions.contains(action) && grant.fields.contains(field.id)
+        }
+        let grants = plan.grants.filter(covers)
         let access: String
         var reason = grants.map { Self.text($0, dataset) }.joined(separator: "; ")
         if grants.isEmpty {
             access = "denied"
-            reason = "nothing grants it"
+            reason = Explanation.pause(of: plan) { $0.grants.contains(where: covers) } ?? "nothing grants it"
         } else if action == .write, plan.needsProbe.contains(field.id) {
             access = "denied"
-            reason = "it is unique, and needs the action probe"
+            let lacking: FieldMask = plan.unique.lackingProbe(toWrite: field.id)
+            let probe: String =
+                lacking == FieldMask([field.id])
+                ? "it is unique, and needs the action probe"
+                : "it is unique together with others, and needs the action probe on \(dataset.names(of: lacking))"
+            reason = Explanation.pause(of: plan) { !$0.needsProbe.contains(field.id) } ?? probe
         } else if action == .probe {
             // Any record may have taken a value, so no row condition bounds it.
             access = "allowed"

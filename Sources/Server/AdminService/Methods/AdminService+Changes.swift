@@ -25,8 +25,8 @@ extension AdminService {
             var difference: CatalogueDifference
             /// The dataset whose records it asks about, if it has any.
             var dataset: DatasetID?
-            /// Whether it gives a unique index to a dataset that was there before.
-            var buildsUniqueIndex = false
+            /// The warnings of `UniqueIndexCheck`.
+            var indexWarnings: [String] = []
         }
     }
 
@@ -69,7 +69,7 @@ extension AdminService {
     ) async throws(Failure) -> ChangeAnswer {
         let stack = try stack()
         try await barrier(stack)
-        var plan = try plan(changes, caller, stack)
+        var plan = try plan(changes, isDryRun: isDryRun, caller, stack)
         try await ask(&plan, stack)
         var index: Int64?
         if !isDryRun {
@@ -81,7 +81,7 @@ extension AdminService {
 
     /// Makes the changes on a copy of the catalogue.
     private func plan(
-        _ changes: [CatalogueChange], _ caller: AdminCaller, _ stack: any AdministeredStack
+        _ changes: [CatalogueChange], isDryRun: Bool, _ caller: AdminCaller, _ stack: any AdministeredStack
     ) throws(Failure) -> Plan {
         let (catalogue, state) = try view(stack) { view throws(StoreError) in (view.catalogue, view.state) }
         // The right is checked again where the change is applied.
@@ -90,19 +90,26 @@ extension AdminService {
         var changed = catalogue
         for (position, change) in changes.enumerated() {
             let before = changed
+            let check: UniqueIndexCheck? = try indexCheck(of: change, in: before, stack)
             do throws(CatalogueError) {
                 try changed.expectSubject(of: change)
                 let (result, whole) = try changed.applyCompleted(
                     change, by: plan.actor, at: state.position.index.next, time: state.time)
                 try expectHarmless(result, changed, stack)
+                let old = result.kind == .dataset ? before.dataset(code: result.code) : nil
+                var warnings: [String] = []
+                if let check {
+                    _ = changed.retireIndexes(of: check.old.id, built: check.built, at: state.position.index.next)
+                    if let new = changed.dataset(check.old.id) {
+                        warnings = try check.warnings(for: new, at: plan.level, isDryRun: isDryRun)
+                    }
+                }
                 var difference = CatalogueDifference(result, from: before, to: changed, at: state.time)
                 if change.verb == .apply, result.effect != .created { difference.addKept(change.document, in: changed) }
-                let old = result.kind == .dataset ? before.dataset(code: result.code) : nil
-                let added = old.flatMap { old in changed.dataset(old.id)?.indexes.filter { !old.indexes.contains($0) } }
                 plan.steps.append(
                     .init(
                         change: change, whole: whole, result: result, difference: difference, dataset: old?.id,
-                        buildsUniqueIndex: added?.contains { $0.uniqueColumns > 0 } == true))
+                        indexWarnings: warnings))
             } catch { throw Self.refused(position, error.path, error.message) }
             try expectEmpty(plan.steps[position], at: position, stack)
         }
@@ -114,6 +121,15 @@ extension AdminService {
             plan.steps[position].difference.nameStoppedWriters(from: catalogue, to: changed, at: state.time)
         }
         return plan
+    }
+
+    /// Nil unless the change is of an existing dataset.
+    private func indexCheck(
+        of change: CatalogueChange, in catalogue: Catalogue, _ stack: any AdministeredStack
+    ) throws(Failure) -> UniqueIndexCheck? {
+        guard change.kind == .dataset, let code = change.document.code("code"), let old = catalogue.dataset(code: code)
+        else { return nil }
+        return try view(stack) { view throws(StoreError) in try UniqueIndexCheck(old, view) }
     }
 
     /// A dataset is deleted when it has no records. The state machine checks that too, but no dry run gets there.
@@ -256,9 +272,7 @@ extension AdminService {
                     (try? view(stack) { view throws(StoreError) in view.warnings(about: step.result.code) }) ?? []
             }
             let (kind, code) = (step.result.kind.name, step.result.code)
-            if step.buildsUniqueIndex, !isDryRun {
-                warnings.append("a new unique index of \(code) accepts duplicates until it is built")
-            }
+            warnings += step.indexWarnings
             objects.append(
                 ChangedObject(
                     kind: kind, code: code, effect: step.result.effect.rawValue,

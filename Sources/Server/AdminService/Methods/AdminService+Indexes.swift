@@ -80,6 +80,7 @@ extension ReadView {
                 row.state = status.isUsable ? .ready : status.isBuilt ? .unused : .building
                 (row.records, row.entries) = (Int64(records), Int64(status.entries))
                 (row.duplicates, row.longKeys) = (Int64(status.duplicates), Int64(status.longKeys))
+                if index.isReplaced { row.replacedBy = index.successors.map { Int64($0) } }
                 all.append(row)
             }
         }

@@ -99,7 +99,23 @@ struct DescribeHandler {
             writeOnly: fields.map(\.id).filter { !plan.visible.contains($0) },
             summary: summary)
         description.keyTitle = dataset.keyTitle
+        description.pausedRights = pausedRights(to: dataset, inForce)
         return description
+    }
+
+    /// What pauses keep out of the description, so that a client can tell a paused field from an unknown one.
+    private func pausedRights(to dataset: Dataset, _ inForce: AccessPlan) -> [PausedRights] {
+        var (actions, known) = (inForce.described.actions, inForce.described.known)
+        return inForce.afterPauses.compactMap { time, later in
+            let (moreActions, moreFields) = (later.actions.subtracting(actions), later.known.subtracting(known))
+            guard !moreActions.isEmpty || !moreFields.isEmpty else { return nil }
+            (actions, known) = (later.actions, later.known)
+            var fields: [FieldDefinition] = dataset.schema.fields.filter { moreFields.contains($0.id) }
+            for position in fields.indices { fields[position].codeList = nil }
+            return PausedRights(
+                until: TimestampText.write(time.milliseconds), actions: DatasetActions(rawValue: moreActions.rawValue),
+                fields: fields)
+        }
     }
 
     private func summary(of dataset: Dataset, _ inForce: AccessPlan, _ view: borrowing ReadView) throws(StoreError) -> DatasetSummary {

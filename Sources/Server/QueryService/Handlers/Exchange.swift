@@ -101,6 +101,26 @@ struct Exchange {
         deny(dataset, with: .paused(until: plan.endOfPause(for: action)))
     }
 
+    /// Refuses what only a pause forbids. An older state may not know that the pause is over.
+    func refuse(_ plan: AccessPlan, pausedUntil end: LogTime?) {
+        if basis.isNewest { deny(plan.dataset, with: .paused(until: end)) } else { retryAfterBarrier() }
+    }
+
+    /// Whether a pause hides none of the fields that are asked for. Otherwise the request is refused: a client would
+    /// take a field that is left out for null.
+    @inline(__always)
+    func admits(_ fields: FieldMask?, by plan: AccessPlan) -> Bool {
+        guard let fields else { return true }
+        return admits(named: fields, by: plan)
+    }
+
+    @inline(never)
+    private func admits(named fields: FieldMask, by plan: AccessPlan) -> Bool {
+        let paused: FieldMask = fields.intersection(plan.pausedFields)
+        if !paused.isEmpty { refuse(plan, pausedUntil: plan.endOfPause { paused.isSubset(of: $0.known) }) }
+        return paused.isEmpty
+    }
+
     /// Refuses a caller that is no active principal, with an audit line.
     func refuseUnauthenticated() {
         loop.audit(identity.refusal(of: party))

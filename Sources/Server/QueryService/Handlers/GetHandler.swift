@@ -17,7 +17,9 @@ enum GetHandler {
         _ view: borrowing ReadView
     ) {
         guard !connection.isCancelled(exchange.stream) else { return exchange.fail(.cancelled) }
-        guard let plan = exchange.plan(get.dataset, for: .get, view) else { return }
+        guard let plan = exchange.plan(get.dataset, for: .get, view), exchange.admits(get.fields, by: plan) else {
+            return
+        }
         let info: ReplyInfo = exchange.info(view, plan.schema.version)
         do throws(StoreError) {
             let outcome: Outbox.PlainOutcome = try connection.outbox.appendPlainRecord(
@@ -46,7 +48,9 @@ enum GetHandler {
     static func multiGet(_ message: MultiGetBody, _ exchange: borrowing Exchange, _ view: borrowing ReadView)
         throws(ReadRefusal)
     {
-        guard let plan = exchange.plan(message.head.dataset, for: .get, view) else { return }
+        guard let plan = exchange.plan(message.head.dataset, for: .get, view),
+            exchange.admits(message.head.fields, by: plan)
+        else { return }
         try exchange.gate.multiGet(message, info: exchange.info(view, plan.schema.version), through: plan, view)
         exchange.finish()
     }

@@ -29,20 +29,28 @@ struct QueryStep {
     ) {
         guard let plan = exchange.plan(dataset, for: action, view) else { return nil }
         var isRevocable = false
-        let result: Result<Query, Query.Failure>
-        do throws(Query.Failure) {
-            result = .success(
-                try Query(
-                    action, filter: selection.filter, order: order, group: group, through: plan
-                ) { list in
+        func parse(through plan: AccessPlan) -> Result<Query, Query.Failure> {
+            Result { () throws(Query.Failure) in
+                try Query(action, filter: selection.filter, order: order, group: group, through: plan) { list in
                     // No record of the list is read, so its pause does not count.
-                    let time = view.state.time
                     let found = exchange.loop.plans.plan(
-                        principal: exchange.principal, dataset: list, in: view.catalogue, at: time)?.described
+                        principal: exchange.principal, dataset: list, in: view.catalogue, at: view.state.time)?
+                        .described
                     isRevocable = found?.showsOnlyWhatIsOpen != true
                     return found?.actions.isEmpty == false
-                })
-        } catch { result = .failure(error) }
+                }
+            }
+        }
+        var result: Result<Query, Query.Failure> = parse(through: plan)
+        if case .failure = result {
+            for later in plan.afterPauses {
+                // A query that is wrong without the pauses too gets that reason.
+                result = parse(through: later.plan)
+                if case .failure = result, exchange.basis.isNewest { continue }
+                exchange.refuse(plan, pausedUntil: later.time)
+                return nil
+            }
+        }
         // An older state may not know whether the caller sees the code list.
         if isRevocable, !exchange.basis.isNewest {
             exchange.retryAfterBarrier()
@@ -65,6 +73,21 @@ struct QueryStep {
             if progress.isRaceLost { search.raceEntries = 0 }
             return search
         } catch { throw .store(error) }
+    }
+
+    /// The end of the pause that keeps the caller from an index for the query's order; nil if none does.
+    func endOfPauseOfIndex(_ view: borrowing ReadView) throws(ReadRefusal) -> LogTime? {
+        guard let dataset = view.catalogue.dataset(plan.dataset) else { return nil }
+        for (time, later) in plan.afterPauses {
+            let planner = IndexPlanner(query, through: later, schema: dataset.schema)
+            for index in dataset.indexes {
+                guard case .success = planner.path(through: index) else { continue }
+                do throws(StoreError) { if try view.status(of: index).isUsable { return time } } catch {
+                    throw .store(error)
+                }
+            }
+        }
+        return nil
     }
 
     /// Notes how the step was served, for later steps and for administrators.

@@ -103,6 +103,7 @@ struct ScanHandler {
             return exchange.submit(.scan(message), mustBeNewest: exchange.request.mustBeNewest)
         }
         guard let plan = exchange.plan(message.preamble.dataset, for: .scan, view) else { return }
+        guard exchange.admits(message.preamble.fields, by: plan) else { return }
         scan.position = try message.paging.start(of: message.token, plan, view)
         if isBrief { exchange.loop.turnMetrics.briefScans += 1 }
         try step(isFirst: true, view)
@@ -112,11 +113,13 @@ struct ScanHandler {
         let (message, batch) = (scan.message, scan.batch)
         guard
             let step = QueryStep(
-                .scan, on: message.preamble.dataset, message.selection, order: message.order, exchange, view)
+                .scan, on: message.preamble.dataset, message.selection, order: message.order, exchange, view),
+            exchange.admits(message.preamble.fields, by: step.plan)
         else { return }
         var search: QueryPlan = try step.search(scan.progress, view)
         let stepBegan: MonotonicTime = .now()
         guard !search.lacksIndex else {
+            if let end = try step.endOfPauseOfIndex(view) { return exchange.refuse(step.plan, pausedUntil: end) }
             step.note(search, &scan.progress, since: stepBegan, view)
             throw .error(.noIndex)
         }

@@ -18,6 +18,7 @@ struct WatchHandler {
     func step(_ view: borrowing ReadView) throws(ReadRefusal) {
         let (message, batch) = (watch.message, watch.batch)
         guard let plan = exchange.plan(message.preamble.dataset, for: [.watch, .scan], view) else { return }
+        guard exchange.admits(message.preamble.fields, by: plan) else { return }
         guard let dataset = view.catalogue.dataset(plan.dataset), dataset.keepsChanges else { throw .error(.noChanges) }
         let seal = PositionSeal(
             key: view.catalogue.tokenKey, cluster: exchange.settings.clusterID, principal: exchange.principal,

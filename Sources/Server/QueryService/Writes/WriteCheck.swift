@@ -8,27 +8,9 @@ import Wire
 /// Keeps out of the log what a principal may write to no record, as of a snapshot. It grants nothing: the state machine decides when it applies.
 enum WriteCheck {
     struct Denial: Equatable {
-        let operation: Int
         let dataset: DatasetID
-        let code: ErrorCode
-        /// The unique field, if nothing but the lack of `probe` forbids the operation.
-        var unique: FieldDefinition?
-        /// Nothing but a pause forbids it.
-        var isPaused = false
-        var endOfPause: LogTime?
-
         /// Follows from the catalogue and the operation's fields, never from a value.
-        var error: WireError {
-            if isPaused {
-                var error = WireError.paused(until: endOfPause)
-                error.operation = operation
-                return error
-            }
-            let detail = unique.map {
-                "field \($0.name) is unique: to update it or put records, ask the dataset's owner for the action probe"
-            }
-            return WireError(code, operation: operation, field: unique?.id, detail: detail ?? "")
-        }
+        let error: WireError
     }
 
     /// What becomes of a write's `described at`.
@@ -55,42 +37,46 @@ enum WriteCheck {
     }
 
     /// The first operation that is not allowed; nil if all are.
-    /// Notes in `writer` by which agreements the write can tell that a value is taken.
+    /// Notes in `writer` of which fields the write can tell that a value is taken.
     static func denied(_ write: WriteBody, by writer: inout Writer, view: borrowing ReadView, plans: inout PlanCache) -> Denial? {
         let principal = writer.principal
         guard let who = view.catalogue.principal(principal), who.active else {
-            return Denial(operation: 0, dataset: DatasetID(0), code: .unauthenticated)
+            return Denial(dataset: DatasetID(0), error: WireError(.unauthenticated, operation: 0))
         }
         let (policyIndex, time) = (view.state.policyIndex, view.state.time)
         for (place, operation) in write.operations.enumerated() {
             let plan =
                 plans.lastPlan(principal: principal, dataset: operation.dataset, policyIndex: policyIndex, at: time)
                 ?? plans.plan(principal: principal, dataset: operation.dataset, in: view.catalogue, at: time)
-            guard let plan, plan.allows(AccessPlan.WriteKind(operation, in: write.bytes)) else {
-                let unique = uniqueField(barring: operation, in: write.bytes, plan, view)
-                let isPaused = plan?.isPaused(write: AccessPlan.WriteKind(operation, in: write.bytes)) ?? false
-                let end = isPaused ? plan?.endOfPause(for: .write) : nil
-                return Denial(operation: place, dataset: operation.dataset, code: .denied, unique: unique, isPaused: isPaused, endOfPause: end)
+            let kind = AccessPlan.WriteKind(operation, in: write.bytes)
+            guard let plan, plan.allows(kind) else {
+                var error: WireError = reason(against: kind, plan, view.catalogue.dataset(operation.dataset))
+                error.operation = place
+                return Denial(dataset: operation.dataset, error: error)
             }
             if !plan.probed.isEmpty, operation.kind != .delete {
-                let fields = operation.kind == .put ? FieldMask.all : operation.mask(in: write.bytes)
-                for field in fields.intersection(plan.probed).fields {
-                    let codes = plan.agreementsProbing(FieldMask([field]))
-                    if !writer.probesBy.contains(codes) { writer.probesBy.append(codes) }
-                }
+                writer.noteProbe(of: plan.fields(of: kind).intersection(plan.probed), by: plan)
             }
         }
         return nil
     }
 
-    /// A field that needs `probe`, of an operation that sets only fields which the principal may write.
-    private static func uniqueField(
-        barring operation: EncodedOperation, in bytes: RawSpan, _ plan: AccessPlan?, _ view: borrowing ReadView
-    ) -> FieldDefinition? {
-        guard let plan, operation.kind != .delete, let schema = view.catalogue.dataset(operation.dataset)?.schema
-        else { return nil }
-        let needed = operation.kind == .put ? schema.mask : operation.mask(in: bytes)
-        guard needed.isSubset(of: plan.writable) else { return nil }
-        return schema.fields.first { needed.contains($0.id) && plan.needsProbe.contains($0.id) }
+    /// Why the plan forbids such a write. It names no field that the principal does not know.
+    private static func reason(against kind: AccessPlan.WriteKind, _ plan: AccessPlan?, _ dataset: Dataset?) -> WireError {
+        if let end = plan?.endOfPause(until: { $0.allows(kind) }) { return .paused(until: end) }
+        guard let plan = plan?.withoutPauses, let dataset, plan.fields(of: kind).isSubset(of: plan.writable),
+            let field = plan.fields(of: kind).intersection(plan.needsProbe).fields.first.flatMap(dataset.schema.field)
+        else { return WireError(.denied) }
+        let lacking: FieldMask = plan.unique.lackingProbe(toWrite: field.id).intersection(plan.known)
+        let (name, names) = (field.name, dataset.names(of: lacking))
+        let detail: String =
+            if lacking.isEmpty {
+                "field \(name) is unique by a rule that your rights do not cover: ask an administrator for kho access explain"
+            } else if lacking == FieldMask([field.id]) {
+                "field \(name) is unique: to update it or put records, ask the dataset's owner for the action probe"
+            } else {
+                "field \(name) is unique together with others: ask the dataset's owner for the action probe on \(names)"
+            }
+        return WireError(.denied, field: field.id, detail: detail)
     }
 }

@@ -15,10 +15,17 @@ struct Writer {
     var party: PresentedHandles.Party?
     /// The handle by which the party asks.
     var handle: UInt32 = 0
-    /// For each field of `AccessPlan.probed` that the write sets, the agreements by which it can tell that a value is
-    /// taken.
-    var probesBy: [[String]] = []
-    var probes: Bool { !probesBy.isEmpty }
+    /// For each dataset, the fields of `AccessPlan.probed` that the write sets.
+    var probed: [(plan: AccessPlan, fields: FieldMask)] = []
+    var probes: Bool { !probed.isEmpty }
+
+    mutating func noteProbe(of fields: FieldMask, by plan: AccessPlan) {
+        if let known = probed.firstIndex(where: { $0.plan === plan }) {
+            probed[known].fields = probed[known].fields.union(fields)
+        } else if !fields.isEmpty {
+            probed.append((plan, fields))
+        }
+    }
 
     /// The bearer goes with the command, so that it is refused if the token stands for nobody when it is applied.
     var bearer: Bearer? { if case let .token(bearer)? = party?.ground { bearer } else { nil } }
@@ -64,10 +71,10 @@ final class WriteHandler {
                 guard WriteCheck.description(of: write, view) == .inEntry else { return nil }
                 guard var writer = writer(caller, from: connection, view) else { return nil }
                 guard WriteCheck.denied(write, by: &writer, view: view, plans: &loop.plans) == nil else { return nil }
-                return loop.gate.isAtLimit(probingBy: writer.probesBy, view) ? nil : writer
+                return try loop.gate.refusal(of: writer.probed, view) == nil ? writer : nil
             }
         } catch {
-            connection.fail(stream, WireError(.internal))
+            connection.fail(stream, loop.report(error))
             return true
         }
         // A principal that was bound from an older state is confirmed after a barrier first.
@@ -101,9 +108,9 @@ final class WriteHandler {
         var writer = exchange.writer
         guard writer.mayWrite else { return exchange.deny(message.operations[0].dataset) }
         guard let denial = WriteCheck.denied(message, by: &writer, view: view, plans: &loop.plans) else {
-            guard !loop.gate.isAtLimit(probingBy: writer.probesBy, view) else {
-                return exchange.fail(with: loop.gate.limitReached)
-            }
+            do throws(StoreError) {
+                if let refusal = try loop.gate.refusal(of: writer.probed, view) { return exchange.fail(with: refusal) }
+            } catch { return exchange.refuse(.store(error)) }
             let check = WriteCheck.description(of: message, view)
             return propose(message, check, stream: exchange.stream, by: writer, from: exchange.connection)
         }
@@ -133,7 +140,7 @@ final class WriteHandler {
                 let isRemembered = try view.remembers(message.sequence, of: message.session, by: exchange.principal)
                 if isRemembered || message.session == .none { return exchange.fail(with: .catalogueChanged) }
             }
-        } catch { return exchange.fail(.internal) }
+        } catch { return exchange.refuse(.store(error)) }
         exchange.deny(denial.dataset, with: denial.error)
     }
 

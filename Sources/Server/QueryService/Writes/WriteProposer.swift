@@ -81,7 +81,8 @@ final class WriteProposer: @unchecked Sendable {
         case .session(let session): connection.reply(.sessionOpened(SessionOpened(session: session)), on: stream)
         case .failed(let error) where write.isOutdated && error.code == .denied:
             connection.fail(stream, .catalogueChanged)
-        case .failed(let error):
+        case .failed(let refusal):
+            let error: WireError = pause(behind: result, of: write) ?? refusal
             if error.code == .denied {
                 loop.audit(
                     connection.identity.denial(
@@ -91,6 +92,20 @@ final class WriteProposer: @unchecked Sendable {
             if error.code == .unauthenticated { loop.audit(connection.identity.refusal(of: writer.party)) }
             connection.fail(stream, error)
         }
+    }
+
+    /// `PAUSED`, if a pause is why the state machine has refused the write.
+    private func pause(behind result: ProposalResult, of write: ProposedWrite) -> WireError? {
+        guard case .applied(.rejected(let rejection)?, _) = result, let refused = RefusedWrite(write.command, rejection)
+        else { return nil }
+        // If the state cannot be read, the state machine's reason stays.
+        let end: LogTime? = try? loop.store.withReadView { view throws(StoreError) in
+            try refused.endOfPause(view, plans: &loop.plans)
+        }
+        guard let end else { return nil }
+        var error: WireError = .paused(until: end)
+        error.operation = rejection.operation
+        return error
     }
 
     /// Answers `DUPLICATE`. It leaves after the gate's next commit is durable, if it needs a line.

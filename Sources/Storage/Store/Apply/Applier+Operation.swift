@@ -176,7 +176,7 @@ extension Applier.WriteTarget {
 
     /// Whether the writer may use the condition. Only a reader of the whole record may know whether it exists and when
     /// it changed. A reader that is shown part of every record knows which ones exist.
-    fileprivate func mayAsk(_ condition: WriteCondition) -> Bool {
+    func mayAsk(_ condition: WriteCondition) -> Bool {
         switch condition {
         case .none: true
         case .absent, .present: readsAll || level.correctsRights && plan.showsEveryKey

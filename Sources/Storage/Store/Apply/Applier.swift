@@ -137,7 +137,7 @@ final class Applier {
         case let .mark(mark): return try take(mark, at: entry, &transaction)
         case let .indexStep(index):
             guard catalogue.level.knowsIndexes else { throw .unknownCommand(entry.index) }
-            try step(index: index, &transaction)
+            try step(index: index, at: entry, &transaction)
             return .written(entry.index)
         case let .act(act, actor):
             guard catalogue.level.knowsStewardship else { throw .unknownCommand(entry.index) }
@@ -211,6 +211,14 @@ final class Applier {
     /// Makes a changed copy the catalogue, with all that follows from it in the state.
     private func store(_ changed: Catalogue, _ results: [CatalogueResult], at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) {
         guard changed.policyIndex != catalogue.policyIndex else { return }
+        try adopt(changed, results, at: entry, &transaction)
+        if results.contains(where: { $0.kind == .dataset }) { try retireIndexes(at: entry, &transaction) }
+    }
+
+    /// Writes the results of a change, and starts and drops its indexes. An entry may do so twice.
+    func adopt(
+        _ changed: Catalogue, _ results: [CatalogueResult], at entry: LogEntry, _ transaction: inout WriteTransaction
+    ) throws(StoreError) {
         for result in results {
             if let (key, value) = result.stored { try put(&transaction, databases.catalogue, key, value) }
             for (key, value) in result.withdrawn { try put(&transaction, databases.catalogue, key, value) }

@@ -12,7 +12,7 @@ extension Applier {
     private static let declaredRecords = Limits.indexesPerDataset * Limits.indexStepRecords
 
     /// `Command.indexStep`. Does nothing for an index that is built or gone.
-    func step(index: UInt32, _ transaction: inout WriteTransaction) throws(StoreError) {
+    func step(index: UInt32, at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) {
         guard let position = try find(index: index, transaction) else { return }
         switch statuses[position].status.phase {
         case .built: break
@@ -20,13 +20,30 @@ extension Applier {
         case .building:
             guard let (dataset, definition) = catalogue.index(index) else { throw IndexKey.damage }
             _ = try build(definition, of: dataset, at: position, recordsMax: Limits.indexStepRecords, &transaction)
+            if statuses[position].status.isBuilt { try retireIndexes(at: entry, &transaction) }
         }
+    }
+
+    /// Drops the replaced indexes whose successors are built. That changes the catalogue, and so the policy index.
+    func retireIndexes(at entry: LogEntry, _ transaction: inout WriteTransaction) throws(StoreError) {
+        var (changed, results) = (catalogue, [CatalogueResult]())
+        for dataset in catalogue.datasets where dataset.indexes.contains(where: \.isReplaced) {
+            var built: [UInt32] = []
+            for index in dataset.indexes {
+                let position: Int = try position(ofIndex: index.id, transaction)
+                if statuses[position].status.isBuilt { built.append(index.id) }
+            }
+            if let result = changed.retireIndexes(of: dataset.id, built: built, at: entry.index) {
+                results.append(result)
+            }
+        }
+        if !results.isEmpty { try adopt(changed, results, at: entry, &transaction) }
     }
 
     /// Makes the first step of each index that `catalogue` has and `old` lacks, and marks the others as dropped.
     func noteIndexes(since old: Catalogue, _ transaction: inout WriteTransaction) throws(StoreError) {
         for dataset in old.datasets {
-            for index in dataset.indexes where catalogue.dataset(dataset.id)?.indexes.contains(index) != true {
+            for index in dataset.indexes where catalogue.dataset(dataset.id)?.hasIndex(index.id) != true {
                 let position = try position(ofIndex: index.id, transaction)
                 var dropped = IndexStatus(phase: .dropped)
                 dropped.statistics = statuses[position].status.statistics
@@ -36,7 +53,7 @@ extension Applier {
         }
         var rest = Self.declaredRecords
         for dataset in catalogue.datasets {
-            for index in dataset.indexes where old.dataset(dataset.id)?.indexes.contains(index) != true {
+            for index in dataset.indexes where old.dataset(dataset.id)?.hasIndex(index.id) != true {
                 statuses.append((index.id, IndexStatus()))
                 let most = min(rest, Limits.indexStepRecords)
                 rest -= try build(index, of: dataset, at: statuses.count - 1, recordsMax: most, &transaction)

@@ -54,6 +54,7 @@ extension DatasetDescription {
     /// The visible field of this name. A field that there is not and one that the caller never sees give the same error.
     package func field(named name: String) throws(CommandError) -> FieldDefinition {
         guard let field = schema.field(named: name) else {
+            if let pause = pause(ofField: name) { throw CommandError(pause) }
             throw .badData(
                 Message("dataset \(code) has no field \"\(name)\"").suggesting(name, among: schema.fields.map(\.name)),
                 details: ["its fields: \(schema.fields.map(\.name).joined(separator: ", "))"],
@@ -78,7 +79,7 @@ extension DatasetDescription {
     /// that a mistake is shown with its place before anything is sent.
     package func filter(_ text: String) throws(CommandError) -> String {
         let text = TextRules.isNFC(text) ? text : TextRules.normalised(text)
-        let schema = schema
+        let schema = schemaWithPausedFields
         func field(_ name: String) -> FieldDefinition? { schema.field(named: name) }
         do throws(ConditionError) {
             if (try? Condition.parse(text, allowsAttributes: false, resolve: field)) != nil { return text }

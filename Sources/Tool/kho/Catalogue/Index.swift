@@ -55,6 +55,10 @@ struct IndexCommand: ParsableCommand {
             let status = try await ClusterStatus.take(administration, isBrief: true)
             let served = await IndexCommand.askQueryNodes(.indexList, request, status, administration)
             output.print(Self.report(indexes, served: served))
+            for index in indexes where index.replacedBy != nil {
+                StandardStreams.note(
+                    "index \(index.number) is replaced, and stays in force until its successor is built")
+            }
             for finding in indexes.flatMap(\.findings) { StandardStreams.warn(.relayed(finding)) }
             guard indexes.contains(where: { $0.state == .building }), let leader = status.leader,
                 leader.answer?.alarms.contains("LOW_SPACE") == true

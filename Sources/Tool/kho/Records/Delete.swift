@@ -106,7 +106,7 @@ struct DeleteCommand: AsyncParsableCommand {
     private func writable(_ client: KhoClient) async throws(CommandError) -> DatasetDescription {
         let found = try await client.dataset(named: dataset)
         guard found.actions.contains(.write) else {
-            throw CommandError(WireError(.denied), target: "dataset \(dataset)")
+            throw CommandError(found.pause(of: .write) ?? WireError(.denied), target: "dataset \(dataset)")
         }
         return found
     }

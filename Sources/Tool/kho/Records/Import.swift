@@ -203,7 +203,9 @@ struct ImportCommand: AsyncParsableCommand {
 
     /// Only a node knows the other records, the indexes and the agreements.
     private func tellUnchecked(_ dataset: DatasetDescription) {
-        if !dataset.actions.contains(.write) {
+        if let pause = dataset.pause(of: .write) {
+            StandardStreams.warn(CommandError(pause).message)
+        } else if !dataset.actions.contains(.write) {
             StandardStreams.warn("you have no right to write \(dataset.code): ask its owner for an agreement")
         }
         StandardStreams.note("""

@@ -46,7 +46,8 @@ struct WritingOptions: ParsableArguments {
         let index: LogIndex
         do {
             index = try await client.write(to: &dataset, WriteOptions(context: disclosure.context)) { dataset in
-                let fields = kind == .delete ? [] : try arguments.values(dataset.schema, keyName: dataset.keyName, complete: kind == .put)
+                let schema = dataset.schemaWithPausedFields
+                let fields = kind == .delete ? [] : try arguments.values(schema, keyName: dataset.keyName, complete: kind == .put)
                 let operation = WriteOperation(
                     kind: kind, dataset: dataset.id, key: KeyText.typed(key), condition: condition?.value ?? .none,
                     fields: fields.map { .init($0.0, $0.1) })

@@ -77,7 +77,10 @@ final class Answers {
         }
     }
 
-    record Description(Info info, List<Dataset> datasets, boolean hasMore) {
+    /** A field that only a pause keeps out of its dataset's description, and the pause's end. */
+    record PausedField(long dataset, Field field, String until) {}
+
+    record Description(Info info, List<Dataset> datasets, boolean hasMore, List<PausedField> paused) {
         private static final int PROBE = 64;
 
         static Description read(Input in) throws Malformed {
@@ -86,12 +89,14 @@ final class Answers {
             List<Dataset> datasets = new ArrayList<>(count);
             for (int i = 0; i < count; i++) datasets.add(dataset(in));
             boolean hasMore = in.bool();
-            if (in.isAtEnd()) return new Description(info, datasets, hasMore);
+            if (in.isAtEnd()) return new Description(info, datasets, hasMore, List.of());
+            List<PausedField> paused = List.of();
             Map<Long, List<Integer>> writeOnly = Map.of();
             Map<Long, Summary> summaries = Map.of();
             try {
                 writeOnly = writeOnly(in);
                 if (!in.isAtEnd()) summaries = summaries(in);
+                if (!in.isAtEnd()) paused = pausedFields(in);
             } catch (Malformed e) {
                 // Something else that a newer node appended.
             }
@@ -100,7 +105,7 @@ final class Answers {
                 List<Integer> fields = writeOnly.getOrDefault(number, List.of());
                 datasets.set(i, marked(datasets.get(i), fields, summaries.getOrDefault(number, Summary.NONE)));
             }
-            return new Description(info, datasets, hasMore);
+            return new Description(info, datasets, hasMore, paused);
         }
 
         private static Dataset dataset(Input in) throws Malformed {
@@ -146,6 +151,22 @@ final class Answers {
         private static Map<Long, Summary> summaries(Input in) throws Malformed {
             Map<Long, Summary> all = new HashMap<>();
             for (int left = in.count(in.u16(), 8); left > 0; left--) all.put(in.u32(), Summary.read(new Input(in.bytes32())));
+            return all;
+        }
+
+        /** They follow the titles of keys, which are skipped. */
+        private static List<PausedField> pausedFields(Input in) throws Malformed {
+            for (int titles = in.u16(); titles > 0; titles--) {
+                in.skip(4);
+                in.skip(in.u16());
+            }
+            List<PausedField> all = new ArrayList<>();
+            for (int left = in.isAtEnd() ? 0 : in.u16(); left > 0; left--) {
+                long dataset = in.u32();
+                String until = in.string16();
+                in.skip(1);
+                for (int fields = in.u16(); fields > 0; fields--) all.add(new PausedField(dataset, field(in), until));
+            }
             return all;
         }
 

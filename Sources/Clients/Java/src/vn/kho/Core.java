@@ -1,9 +1,29 @@
 package vn.kho;
 
+import java.util.ArrayList;
+import java.util.List;
+
 /** What all callers of a client share: the connection, descriptions of datasets, and sessions of writes. */
 final class Core {
     /** A dataset as a system sees it, and the policy index as of which it does. */
-    record Known(Dataset dataset, long policy) {}
+    record Known(Dataset dataset, long policy, List<Answers.PausedField> paused) {
+        /** The refusal, or PAUSED if it is about a field that only a pause hides. */
+        KhoException explained(KhoException refusal) {
+            for (Answers.PausedField each : paused) {
+                if (each.field().name().equals(refusal.unknownField)) return KhoException.paused(each.until());
+            }
+            return refusal;
+        }
+
+        /** The dataset with its paused fields: only a node knows whether the pause is all that forbids a write. */
+        Dataset toWrite() {
+            if (paused.isEmpty()) return dataset;
+            List<Field> fields = new ArrayList<>(dataset.fields());
+            for (Answers.PausedField each : paused) fields.add(each.field());
+            return new Dataset(dataset.number(), dataset.code(), dataset.name(), dataset.owner(), dataset.keyName(),
+                    dataset.sharing(), dataset.actions(), dataset.schemaVersion(), fields);
+        }
+    }
 
     final Settings settings;
     final Connector connector;
@@ -50,7 +70,7 @@ final class Core {
             throw attempt.verdict(KhoException.denied("there is no dataset " + code
                     + ", or the caller sees nothing of it; describe() lists the datasets that it sees"));
         }
-        Known described = new Known(answer.datasets().get(0), answer.info().policyIndex());
+        Known described = new Known(answer.datasets().get(0), answer.info().policyIndex(), answer.paused());
         known.put(requester.principal(token, attempt) + "\n" + code, described);
         return described;
     }

@@ -10,6 +10,8 @@ public class KhoException extends RuntimeException {
 
     private final NodeError error;
     private String field = "";
+    /** The name that was not found in a description; null for any other failure. */
+    String unknownField;
 
     private KhoException(NodeError error, String message, Throwable cause) {
         super(message, cause);
@@ -181,7 +183,15 @@ public class KhoException extends RuntimeException {
     }
 
     static Invalid noField(String dataset, String field) {
-        return invalid("dataset " + dataset + " has no field " + field + ", or the caller does not see it");
+        Invalid refusal = invalid("dataset " + dataset + " has no field " + field + ", or the caller does not see it");
+        refusal.unknownField = Bytes.normal(field);
+        return refusal;
+    }
+
+    static Denied paused(String until) {
+        NodeError error = new NodeError(2005, 3, NodeError.Retry.NEVER, "sharing is paused",
+                "việc chia sẻ đang tạm ngừng");
+        return new Denied(error, error + ": until " + until, null);
     }
 
     static Invalid noPosition() {

@@ -35,7 +35,7 @@ final class Reading {
                 throw KhoException.broken(e.getMessage());
             } catch (KhoException.Denied | KhoException.Invalid e) {
                 if (hasChanged()) continue;
-                throw e;
+                throw known.explained(e);
             }
             if (reply.policy == known.policy() || !hasChanged()) return reply.value;
         }

@@ -111,6 +111,16 @@ public final class ClientTest {
     }
 
     @Case
+    void aPausedFieldIsNoUnknownOne() throws Exception {
+        ScriptedNode node = node("node");
+        node.pausedField = "phone";
+        Kho kho = client(node);
+        check(fails(KhoException.Denied.class, () -> kho.get("d", "k", "phone")).number() == 2005, "a read");
+        fails(KhoException.Invalid.class, () -> kho.get("d", "k", "other"));
+        check(kho.put("d", "k", Map.of("phone", "1")) == 99, "a write is left to the node");
+    }
+
+    @Case
     void badSettingsSayWhatToDo() {
         Path folder = certificates.folder;
         Path crt = folder.resolve("client.crt");

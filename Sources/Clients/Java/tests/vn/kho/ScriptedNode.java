@@ -30,6 +30,8 @@ final class ScriptedNode implements AutoCloseable {
     volatile long policy = 10;
     /** The fields of the dataset, all of them texts. */
     volatile List<String> fields = List.of("name", "owner");
+    /** The name of a further field that a pause hides; null for none. */
+    volatile String pausedField;
 
     private final SSLServerSocket server;
 
@@ -148,7 +150,10 @@ final class ScriptedNode implements AutoCloseable {
             for (int i = 0; i < fields.size(); i++) {
                 body.u16(i + 1).string16(fields.get(i)).string16("").u8(7).u8(0).bool(false).u8(1).u32(0).u32(0);
             }
-            return body.bool(false);
+            body.bool(false);
+            if (pausedField == null) return body;
+            body.u16(0).u16(0).u16(0).u16(1).u32(7).string16("2099-01-01T17:00:00Z").u8(0).u16(1);
+            return body.u16(9).string16(pausedField).string16("").u8(7).u8(0).bool(false).u8(1).u32(0).u32(0);
         }
     }
 

@@ -1,0 +1,47 @@
+import Core
+import Harness
+import Testing
+
+@testable import Demo
+
+extension ProcessTests {
+    @Test func commandsNameThePauseOfOneAgreementAmongSeveral() async throws {
+        let world = try await World.ready()
+        let code: String = "paused-\(SystemRandom.uint64())"
+        let fields: [Document] = ["a", "b"].map { ["name": .string($0), "kind": "int64", "sensitivity": "internal"] }
+        try await world.apply(
+            "dataset",
+            [
+                "code": .string(code), "owner": .string(DemoCatalogue.home.agency), "class": "sharedOnRequest",
+                "fields": .array(fields),
+            ])
+        func agree(_ suffix: String, _ actions: Document, _ fields: Document) async throws {
+            try await world.apply(
+                "agreement",
+                [
+                    "code": .string(code + suffix), "dataset": .string(code),
+                    "consumer": .string(DemoCatalogue.tax.path),
+                    "actions": actions, "fields": fields, "purpose": "p",
+                ])
+        }
+        func expectPause(_ words: String...) async throws {
+            let result = try await world.run([words[0], code] + words.dropFirst(), as: DemoCatalogue.tax.identity)
+            #expect(result.errors.contains("KHO-2005"), "\(words): \(result.errors)")
+        }
+        let file: String = "\(world.folder)/\(code).csv"
+        try Files.write("key,b\nk,5\n", to: file)
+        _ = try await world.succeed(["put", code, "k", "a=1", "b=2"], as: DemoCatalogue.home.identity)
+        try await agree("", ["get", "scan", "write"], "*")
+        _ = try await world.succeed(["agreement", "pause", code, "--urgent", "--until", "2099-01-01", "--reason", "r"])
+
+        try await agree("-rest", ["get", "scan"], ["a"])
+        try await expectPause("get", "k", "--fields", "b")
+        try await expectPause("scan", "--where", "b = 2")
+        try await expectPause("update", "k", "b=3")
+        try await expectPause("delete", "--all", "--yes")
+        try await expectPause("import", "-f", file)
+        // Without a right to read, an import would write whole records, and clear `a`.
+        try await agree("-rest", ["write"], ["a", "b"])
+        try await expectPause("import", "-f", file)
+    }
+}
