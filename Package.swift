@@ -46,9 +46,9 @@ let product: [Target] = [
         "Sources/Tool/kho",
         uses: [
             "Demo", "Standalone", "Inquiries", "Transfer", "ClusterAdmin", "Authority", "Console", "OpenAPI", "Imports",
-            "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Backup", "Disclosures", "AdminClient",
-            "AdminWire", "KhoClient", "Wire", "Tokens", "Catalogue", "Records", "Configuration", "Cryptography", "JSON",
-            "Core", arguments,
+            "Inference", "Reports", "Localization", "Tabular", "NodeFiles", "Backup", "Disclosures", "Store",
+            "AdminClient", "AdminWire", "KhoClient", "Wire", "Tokens", "Catalogue", "Records", "Configuration",
+            "Cryptography", "JSON", "Core", arguments,
         ], settings: unoptimized),
     module(
         "Sources/Tool/Demo",
@@ -78,8 +78,8 @@ let product: [Target] = [
         "Sources/Tool/ClusterAdmin",
         uses: [
             "Authority", "Console", "Inference", "Localization", "Tabular", "NodeFiles", "Backup", "Disclosures",
-            "AdminClient", "AdminWire", "KhoClient", "Access", "Catalogue", "Records", "Configuration", "Cryptography",
-            "JSON", "Core",
+            "Store", "AdminClient", "AdminWire", "KhoClient", "Access", "Catalogue", "Records", "Configuration",
+            "Cryptography", "JSON", "Core",
         ], settings: unoptimized),
     module(
         "Sources/Tool/Authority",

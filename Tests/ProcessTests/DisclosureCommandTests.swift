@@ -181,5 +181,12 @@ extension ProcessTests {
         let missed = try cluster.run(["disclosure", "search", "--person", "NO-1"])
         #expect(missed.status == 2 && missed.errors.contains("is cut off"), "\(missed.errors)")
         #expect(try cluster.run(["disclosure", "search", "--person", "NO-1", "--for-person"]).status == 2)
+
+        // The log of a storage node that has left had no reads, so it fails no check.
+        _ = try await succeed("member", "remove", late.name, "--yes")
+        let warnings =
+            try json(try cluster.run(["disclosure", "verify", "-o", "json"]).output)["warnings"]?.array ?? []
+        #expect(warnings.contains { $0["reason"]?.string?.contains("has left with this storage node") == true })
+        #expect(try !cluster.run(["disclosure", "report", year]).errors.contains("\(late.name) is no member"))
     }
 }

@@ -66,6 +66,7 @@ extension ReportDocument {
                     rows: months),
             ])
         showsDayAlone = isPublished
+        self = lacking((statistics.gaps ?? []).map { "Reads may be missing: \(Message.relayed($0))." })
     }
 
     /// `2026-11` as the reader writes it.

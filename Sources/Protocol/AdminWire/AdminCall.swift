@@ -51,6 +51,7 @@ package struct AdminCall<Request: AdminRequestBody, Answer: AdminValue>: Sendabl
     package static var disclosureMarks: AdminCall<MarksRequest, MarksPage> { .init(.disclosureMarks) }
     package static var disclosureVerify: AdminCall<LogVerifyRequest, LogPiece> { .init(.disclosureVerify) }
     package static var disclosureMark: AdminCall<NoBody, MarkAnswer> { .init(.disclosureMark) }
+    package static var disclosureRecord: AdminCall<RecordLossRequest, RecordLossAnswer> { .init(.disclosureRecord) }
 }
 
 /// The body of a request.

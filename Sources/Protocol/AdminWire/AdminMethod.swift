@@ -40,6 +40,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
     case disclosureMarks = "disclosure.marks"
     case disclosureVerify = "disclosure.verify"
     case disclosureMark = "disclosure.mark"
+    case disclosureRecord = "disclosure.record"
 
     private enum Effect {
         case reads
@@ -58,7 +59,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             .reads
         case .nodeBackupPiece, .accessExplain, .disclosureSearch:
             .discloses
-        case .clusterForm, .clusterRescan, .memberAdd, .nodeBackupEnd:
+        case .clusterForm, .clusterRescan, .memberAdd, .nodeBackupEnd, .disclosureRecord:
             .changesIdempotently
         case .nodeDrain, .nodeRestart, .nodeRebuild, .nodeBackup, .clusterGenesis, .clusterConfigure, .clusterUpgrade,
             .memberPromote, .memberRemove, .memberReplace, .memberTransfer, .catalogueApply, .catalogueChange,
@@ -87,7 +88,7 @@ package enum AdminMethod: String, CaseIterable, Sendable {
             .nodeBackupPiece, .clusterForm, .clusterGenesis, .clusterFigures, .clusterRescan, .memberList,
             .catalogueList, .catalogueShow, .catalogueApply, .catalogueChange, .accessExplain, .tokenCheck,
             .stewardship, .nodeAudit, .nodeBackupEnd, .nodePosition, .disclosureSearch, .disclosureUsage,
-            .disclosureMarks,
+            .disclosureMarks, .disclosureRecord,
             .disclosureVerify, .disclosureMark, .indexList, .indexExplain, .indexAdvise, .datasetQuality:
             false
         }

@@ -1,3 +1,5 @@
+import Core
+
 /// The request of `node.audit`. Times are milliseconds since 1970.
 package struct AuditRequest: AdminRequestBody {
     /// Commands before this time are left out.
@@ -39,6 +41,12 @@ package struct AuditPage: AdminObject {
     package var acts: [AuditAct] = []
     /// Where commands may be missing, as sentences: files that cannot be read, lines that were lost.
     package var gaps: [String] = []
+    /// The gaps of the period in the files of former members, on the first page. Their texts are in `gaps` too.
+    package var known: [ListedGap]?
+    /// How many acts the node has numbered, on the first page.
+    package var count: Int64?
+    /// The numbers of all acts that were read for this page, whatever their time.
+    package var runs: [Run]?
     /// Where the next page begins; nil on the last page.
     package var next: AuditPosition?
 
@@ -47,7 +55,28 @@ package struct AuditPage: AdminObject {
     package mutating func codeMembers(_ coder: inout MemberCoder) {
         coder.required("acts", &acts)
         coder.required("gaps", &gaps)
+        coder.optional("known", &known)
+        coder.optional("count", &count)
+        coder.optional("runs", &runs)
         coder.optional("next", &next)
+    }
+
+    /// Acts with consecutive numbers.
+    package struct Run: AdminObject {
+        package var first: Int64 = 0
+        package var last: Int64 = 0
+        /// The latest time that the first act can have, and the earliest of the last, in milliseconds since 1970.
+        package var from: Int64 = 0
+        package var until: Int64 = 0
+
+        package init() {}
+
+        package mutating func codeMembers(_ coder: inout MemberCoder) {
+            coder.required("first", &first)
+            coder.required("last", &last)
+            coder.required("from", &from)
+            coder.required("until", &until)
+        }
     }
 }
 
@@ -79,6 +108,10 @@ package struct AuditAct: AdminObject {
     package var endUser: String?
     /// How often a steward's request that changed nothing was repeated since its last line.
     package var count: Int64?
+    /// What the act has made of each object that it changed.
+    package var terms: [Document]?
+    /// The cluster's log time, if it was far from the node's clock.
+    package var logTime: String?
 
     package init() {}
 
@@ -100,5 +133,7 @@ package struct AuditAct: AdminObject {
         coder.optional("gateway", &gateway)
         coder.optional("endUser", &endUser)
         coder.optional("count", &count)
+        coder.optional("terms", &terms)
+        coder.optional("logTime", &logTime)
     }
 }

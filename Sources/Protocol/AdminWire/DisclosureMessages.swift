@@ -69,6 +69,10 @@ package struct LogPiece: AdminObject {
     package var gaps: [String] = []
     /// The logs of which the node has files, and all that have marks in the period. Only the first piece has them.
     package var logs: [Log] = []
+    /// The gaps of the period that the node knows of, in the first piece. A search has their texts in `gaps` too.
+    package var known: [ListedGap]?
+    /// What a verification has found lost or changed, unless it is recorded.
+    package var losses: [ListedGap]?
     /// The position of the next piece; nil in the last piece.
     package var next: JobPosition?
 
@@ -78,6 +82,8 @@ package struct LogPiece: AdminObject {
         coder.required("rows", &rows)
         coder.required("gaps", &gaps)
         coder.required("logs", &logs)
+        coder.optional("known", &known)
+        coder.optional("losses", &losses)
         coder.optional("next", &next)
     }
 
@@ -88,6 +94,10 @@ package struct LogPiece: AdminObject {
         package var node = ""
         /// The answering node has files of it.
         package var isHere = false
+        /// Only storage nodes that have left wrote it, so it has no reads.
+        package var isOfFormerStorage: Bool = false
+        /// The loss that it is if no node has files of it.
+        package var loss: ListedGap?
 
         package init() {}
         package init(log: String, node: String, isHere: Bool) {
@@ -98,6 +108,8 @@ package struct LogPiece: AdminObject {
             coder.required("log", &log)
             coder.required("node", &node)
             coder.required("here", &isHere)
+            coder.flag("formerStorage", &isOfFormerStorage)
+            coder.optional("loss", &loss)
         }
     }
 }
@@ -208,9 +220,14 @@ package struct MarksPage: AdminObject {
 package struct MarkAnswer: AdminObject {
     /// The cluster has a mark of all that the node had logged and counted.
     package var isMarked = false
+    /// All gaps that the node knows of.
+    package var known: [ListedGap]?
 
     package init() {}
     package init(isMarked: Bool) { self.isMarked = isMarked }
 
-    package mutating func codeMembers(_ coder: inout MemberCoder) { coder.required("marked", &isMarked) }
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.required("marked", &isMarked)
+        coder.optional("known", &known)
+    }
 }

@@ -86,11 +86,16 @@ package struct AddMemberAnswer: AdminObject {
 /// The request of `member.promote` and `member.remove`.
 package struct MemberRequest: AdminRequestBody {
     package var name = ""
+    /// For a removal: the member has just marked all lines of its disclosure log.
+    package var isMarked: Bool = false
 
     package init() {}
-    package init(name: String) { self.name = name }
+    package init(name: String, isMarked: Bool = false) { (self.name, self.isMarked) = (name, isMarked) }
 
-    package mutating func codeMembers(_ coder: inout MemberCoder) { coder.text("name", &name) }
+    package mutating func codeMembers(_ coder: inout MemberCoder) {
+        coder.text("name", &name)
+        coder.flag("marked", &isMarked)
+    }
 }
 
 /// The request of `member.replace`.

@@ -21,12 +21,15 @@ package struct UsageList: AdminObject {
     package var month = ""
     /// The sums, ordered by owner, dataset and principal.
     package var usage: [UsageSum] = []
+    /// The days whose reads may not all be counted, as sentences; nil without any.
+    package var gaps: [String]?
 
     package init() {}
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
         coder.required("month", &month)
         coder.required("usage", &usage)
+        coder.optional("gaps", &gaps)
     }
 }
 
@@ -57,6 +60,8 @@ package struct SharingStatistics: AdminObject {
     package var openDatasets: [OpenDataset] = []
     /// The twelve months that end with this one.
     package var months: [Month] = []
+    /// The days whose reads may not all be counted, as sentences; nil without any.
+    package var gaps: [String]?
 
     package init() {}
 
@@ -70,6 +75,7 @@ package struct SharingStatistics: AdminObject {
         coder.required("consumers", &consumers)
         coder.required("openDatasets", &openDatasets)
         coder.required("months", &months)
+        coder.optional("gaps", &gaps)
     }
 
     /// How much was read.

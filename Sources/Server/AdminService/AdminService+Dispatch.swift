@@ -14,10 +14,12 @@ extension AdminService {
         AdminReply, WireError
     > {
         let result: Result<Served, Failure>
-        do throws(Failure) { result = .success(try await carryOut(name, body, caller)) } catch {
+        var terms: [Document] = []
+        do throws(Failure) { result = .success(try await carryOut(name, body, caller, terms: &terms)) } catch {
             result = .failure(error)
+            if error.error.code != .outcomeUnknown { terms = [] }
         }
-        do throws(FileError) { try await audit(name, body, caller, remote, result) } catch {
+        do throws(FileError) { try await audit(name, body, caller, remote, result, terms: terms) } catch {
             // What was done stands, but nobody could prove it after a power cut. A refusal stays one.
             if case .success = result {
                 let detail = "the command was carried out, but its line in the audit file is not on the disk: \(error)"
@@ -27,7 +29,10 @@ extension AdminService {
         return result.map(\.reply).mapError(\.error)
     }
 
-    private func carryOut(_ name: String, _ body: Document, _ caller: AdminCaller) async throws(Failure) -> Served {
+    /// - Parameter terms: set to what the request decides, for its audit line.
+    private func carryOut(_ name: String, _ body: Document, _ caller: AdminCaller, terms: inout [Document])
+        async throws(Failure) -> Served
+    {
         let method = AdminMethod(rawValue: name)
         // Some handlers ask for nothing but a certificate that may connect.
         let allowsNode = method.map { $0.allowsPeerCertificate || $0.allowsNodeCertificate && isOwn(caller.name) }
@@ -35,12 +40,14 @@ extension AdminService {
             throw Failure(.unauthenticated, "a node's certificate allows backups of the node alone")
         }
         guard let method else { throw Failure(.unsupported, "no such method: \(name)") }
-        return try await dispatch(method, Incoming(service: self, body: body, caller: caller))
+        return try await dispatch(method, Incoming(service: self, body: body, caller: caller), terms: &terms)
     }
 
     /// The first three methods need the certificate alone. Every other handler checks the caller's right in the state
     /// that it answers from, unless `serve` has done so for a method that needs the leader.
-    private func dispatch(_ method: AdminMethod, _ incoming: Incoming) async throws(Failure) -> Served {
+    private func dispatch(_ method: AdminMethod, _ incoming: Incoming, terms: inout [Document]) async throws(Failure)
+        -> Served
+    {
         switch method {
         case .nodeIdentify: return try await incoming.serve(.nodeIdentify, by: identify)
         case .clusterForm: return try await incoming.serve(.clusterForm, by: form)
@@ -66,9 +73,9 @@ extension AdminService {
         case .memberTransfer: return try await incoming.serve(.memberTransfer, by: transferLeadership)
         case .catalogueList: return try await incoming.serve(.catalogueList, by: list)
         case .catalogueShow: return try await incoming.serve(.catalogueShow, by: show)
-        case .catalogueApply: return try await incoming.serve(.catalogueApply, by: apply)
-        case .catalogueChange: return try await incoming.serve(.catalogueChange, by: change)
-        case .stewardship: return try await incoming.serve(.stewardship, by: steward)
+        case .catalogueApply: return try await incoming.serve(.catalogueApply, by: apply, terms: &terms)
+        case .catalogueChange: return try await incoming.serve(.catalogueChange, by: change, terms: &terms)
+        case .stewardship: return try await incoming.serve(.stewardship, by: steward, terms: &terms)
         case .accessExplain: return try await incoming.serve(.accessExplain, by: explain)
         case .tokenCheck: return try await incoming.serve(.tokenCheck, by: checkToken)
         case .indexList: return try await incoming.serve(.indexList, by: listIndexes)
@@ -80,6 +87,7 @@ extension AdminService {
         case .disclosureMarks: return try await incoming.serve(.disclosureMarks, by: marks)
         case .disclosureVerify: return try await incoming.serve(.disclosureVerify, by: verifyLog)
         case .disclosureMark: return try await incoming.serve(.disclosureMark, by: markNow)
+        case .disclosureRecord: return try await incoming.serve(.disclosureRecord, by: recordLoss, terms: &terms)
         case .nodeBackupPiece:
             let (piece, bytes) = try await backupPiece(try incoming.request(of: .nodeBackupPiece), incoming.caller)
             // One line for a backup, when it is complete.
@@ -97,6 +105,16 @@ extension AdminService {
         func request<Request, Answer>(of call: AdminCall<Request, Answer>) throws(Failure) -> Request {
             do throws(MalformedDocument) { return try Request(document: body) } catch {
                 throw Failure(.invalidRequest, path: error.path, error.detail)
+            }
+        }
+
+        /// Serves a method whose audit line has the terms that it decides.
+        func serve<Request, Answer>(
+            _ call: AdminCall<Request, Answer>,
+            by handler: (Request, AdminCaller, inout [Document]) async throws(Failure) -> Answer,
+            terms: inout [Document]
+        ) async throws(Failure) -> Served {
+            try await serve(call) { request, caller async throws(Failure) in try await handler(request, caller, &terms)
             }
         }
 

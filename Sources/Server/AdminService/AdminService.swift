@@ -159,7 +159,12 @@ struct AdminService: Sendable {
     }
 
     /// Replicates a membership.
-    func propose(_ membership: Membership, _ stack: any AdministeredStack) async throws(Failure) -> Applied {
+    ///
+    /// - Parameter isMarked: the member that leaves has just marked all lines of its disclosure log.
+    func propose(
+        _ membership: Membership, isMarked: Bool = false, _ stack: any AdministeredStack
+    ) async throws(Failure) -> Applied {
+        try await noteDepartures(for: membership, isMarked: isMarked, stack)
         let replica = stack.replica
         return try applied(await withCheckedContinuation { continuation in replica.propose(membership) { continuation.resume(returning: $0) } })
     }

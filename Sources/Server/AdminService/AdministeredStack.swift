@@ -20,6 +20,8 @@ package protocol AdministeredStack: Sendable {
     var stewards: StewardService { get }
     /// This node's disclosure log.
     var disclosures: DisclosureLog { get }
+    /// The periods for which the logs may be incomplete.
+    var gaps: GapLedger { get }
     /// The rescan of the stored records.
     var rescan: RescanJob { get }
     /// The backup in progress.

@@ -23,7 +23,7 @@ extension GatedRead {
         if permit.receipt.id == 0, plan.personal?.isAsked(by: message.selection, query) == true,
             let read = try admit(.count, plan, asked: query.fields, view)
         {
-            try logQuery(permit.paging, query, in: read)
+            try logQuery(permit.paging, query, in: read, view)
             permit.receipt = gate.receipt(of: read)
         }
         return permit

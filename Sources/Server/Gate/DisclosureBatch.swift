@@ -124,7 +124,10 @@ final class DisclosureBatch {
     /// - Parameters:
     ///   - arrangement: the order of a scan or the group of a count.
     ///   - fields: the personal fields that it and the filter name.
-    func logQuery(_ selection: Selection, arrangement: String = "", about fields: FieldMask, in read: LoggedRead)
+    func logQuery(
+        _ selection: Selection, arrangement: String = "", about fields: FieldMask, subject: QuerySubject? = nil,
+        in read: LoggedRead
+    )
         -> Bool
     {
         guard chargeWholePlan(read, about: fields, andKeys: read.personal.hasKeys && selection.hasKeys) else {
@@ -133,6 +136,10 @@ final class DisclosureBatch {
         if read.id == 0 { read.id = newID() }
         read.hasLines = true
         var line = read.line(.asked, id: read.id, fields: fields, rights: rights)
+        for key in subject?.keys ?? [] {
+            line.keys.append(key)
+            if let person = subject?.person { line.persons.append(person) }
+        }
         let parts = [
             ("prefix", selection.prefix), ("from", selection.from), ("to", selection.to ?? []),
             ("filter", Array(selection.filter.utf8)),

@@ -51,9 +51,17 @@ package struct GatedRead {
     }
 
     /// Adds the `asked` line of a request that selects, orders or groups by personal data.
-    func logQuery(_ paging: Paging, _ query: Query, in read: LoggedRead) throws(ReadRefusal) {
+    func logQuery(_ paging: Paging, _ query: Query, in read: LoggedRead, _ view: borrowing ReadView) throws(ReadRefusal)
+    {
+        let subject: QuerySubject?
+        do throws(StoreError) { subject = try QuerySubject(of: paging.selection, in: read, view) } catch {
+            throw .store(error)
+        }
         let fields: FieldMask = query.fields.intersection(read.personal.fields)
-        guard gate.batch.logQuery(paging.selection, arrangement: paging.arrangement, about: fields, in: read) else {
+        guard
+            gate.batch.logQuery(
+                paging.selection, arrangement: paging.arrangement, about: fields, subject: subject, in: read)
+        else {
             throw .error(gate.limitReached(pausedUntil: read.pauseAtLimit))
         }
     }

@@ -31,7 +31,7 @@ extension GatedRead {
             holdErrors(for: batch.receipt)
         }
         if let read, !batch.isQueryLogged, read.personal.isAsked(by: selection, query) {
-            try logQuery(message.paging, query, in: read)
+            try logQuery(message.paging, query, in: read, view)
             batch.isQueryLogged = true
         }
         if batch.rows.bytes.capacity == 0 { swap(&batch.rows, &gate.spareRows) }

@@ -7,6 +7,8 @@ import Wire
 struct DryRun: Sendable {
     let answer: Document
     let isUnchanged: Bool
+    /// What it makes of its object, for the audit line.
+    let terms: [Document]
     /// The agency whose turn the change takes; nil if it needs none.
     let throttled: AgencyID?
 
@@ -22,6 +24,7 @@ struct DryRun: Sendable {
             result = try copy.perform(command, by: principal, at: state.position.index.next, time: state.time)
         } catch { throw StewardError(Rejection(of: error)) }
         (answer, isUnchanged) = (result.answer, result.isUnchanged)
+        terms = result.results.compactMap(copy.auditTerms)
         if case .steward(let agency) = asker, !command.takesAway { throttled = agency } else { throttled = nil }
     }
 }

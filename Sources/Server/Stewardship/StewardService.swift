@@ -26,9 +26,12 @@ package final class StewardService: Sendable {
 
     /// The method's answer. That of a change has `index` if an entry was written.
     ///
-    /// - Parameter bytesMax: the size of the largest frame that the caller takes.
+    /// - Parameters:
+    ///   - bytesMax: the size of the largest frame that the caller takes.
+    ///   - terms: set to what a change decides, if it has or may have taken effect. They are not for the caller.
     package func answer(
-        _ method: StewardMethod, _ body: Document, from caller: StewardCaller, bytesMax: Int = Limits.frameBytes
+        _ method: StewardMethod, _ body: Document, from caller: StewardCaller, bytesMax: Int = Limits.frameBytes,
+        terms: inout [Document]
     ) async -> Result<Document, StewardError> {
         guard case .change(let verb) = method else {
             return await withSnapshot(on: reading, for: caller) { asker, view throws(StewardError) in
@@ -38,14 +41,19 @@ package final class StewardService: Sendable {
         await enter(caller.principal)
         defer { leave(caller.principal) }
         do throws(StewardError) {
-            return .success(
-                try await change(StewardCommand(verb: verb, document: body, endUser: caller.endUser), by: caller))
-        } catch { return .failure(error) }
+            let command = StewardCommand(verb: verb, document: body, endUser: caller.endUser)
+            return .success(try await change(command, by: caller, terms: &terms))
+        } catch {
+            if case .refused(let refusal) = error, refusal.code != .outcomeUnknown { terms = [] }
+            return .failure(error)
+        }
     }
 
     // MARK: Changes
 
-    private func change(_ command: StewardCommand, by caller: StewardCaller) async throws(StewardError) -> Document {
+    private func change(_ command: StewardCommand, by caller: StewardCaller, terms: inout [Document])
+        async throws(StewardError) -> Document
+    {
         let dryRun = try await withSnapshot(on: changing, for: caller) { asker, view throws(StewardError) in
             try DryRun(command, by: caller.principal, as: asker, in: view.catalogue, after: view.state)
         }.get()
@@ -54,6 +62,7 @@ package final class StewardService: Sendable {
             if let agency = dryRun.throttled, let wait = throttle.withLock({ $0.take(for: agency, now: clock()) }) {
                 throw .refused(WireError(.throttled, retryAfterMilliseconds: wait))
             }
+            terms = dryRun.terms
             answer = try await propose(Command.act(command, actor: caller.principal).by(caller.bearer))
         }
         guard answer["kind"] == "agreement", let code = answer["code"]?.string else { return answer }

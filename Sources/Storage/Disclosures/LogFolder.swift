@@ -104,11 +104,33 @@ package protocol LogWalk: AnyObject {
     func step() -> WalkStep
 }
 
+/// Consecutive files of a log that do not fit their marks.
+package struct LogLoss: Equatable, Sendable {
+    package var log: UInt64
+    /// Everything before this position fits.
+    package var start: DisclosureMark.Position
+    package var lastFile: UInt32
+    /// The days of the lines; nil if neither a mark nor a line tells them.
+    package var days: ClosedRange<LocalDay>?
+
+    package init(log: UInt64, start: DisclosureMark.Position, lastFile: UInt32) {
+        (self.log, self.start, self.lastFile) = (log, start, lastFile)
+    }
+
+    /// Extends `days` to these.
+    package mutating func include(_ more: ClosedRange<LocalDay>) {
+        let old: ClosedRange<LocalDay> = days ?? more
+        days = min(old.lowerBound, more.lowerBound)...max(old.upperBound, more.upperBound)
+    }
+}
+
 /// What one step has found.
 package struct WalkStep: Sendable {
     package var rows: [Document] = []
     /// What could not be read, as sentences.
     package var gaps: [String] = []
+    /// What a verification has found lost or changed, unless it is recorded.
+    package var losses: [LogLoss] = []
     package var isLast = false
 
     /// The time of a step, well below any client's deadline.

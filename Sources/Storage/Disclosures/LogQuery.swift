@@ -85,14 +85,13 @@ struct LineMatcher {
         else { return nil }
         let (lineKeys, linePersons) = (line.keys.texts, line.persons.texts)
         var positions = Array(0..<max(lineKeys.count, linePersons.count))
-        if line.event == .asked {
-            guard [persons, keys].allSatisfy({ $0.isEmpty || Self.names($0, in: line.selection) }) else { return nil }
-        } else if !persons.isEmpty || !keys.isEmpty {
-            // The keys of a dataset that names no person may be people's numbers all the same.
-            let numbers = linePersons.isEmpty ? lineKeys : linePersons
-            positions.removeAll { !Self.has(persons, numbers, at: $0) || !Self.has(keys, lineKeys, at: $0) }
-            guard !positions.isEmpty else { return nil }
+        // The keys of a dataset that names no person may be people's numbers all the same.
+        let numbers = linePersons.isEmpty ? lineKeys : linePersons
+        positions.removeAll { !Self.has(persons, numbers, at: $0) || !Self.has(keys, lineKeys, at: $0) }
+        func isNamed(_ spellings: [[UInt8]]) -> Bool {
+            spellings.isEmpty || line.event == .asked && Self.names(spellings, in: line.selection)
         }
+        guard !positions.isEmpty || [persons, keys].allSatisfy(isNamed) else { return nil }
         func shown(_ texts: [String?], isAsked: Bool) -> Document {
             guard showsAll || isAsked else { return .null }
             return .array(positions.filter { $0 < texts.count }.map { texts[$0].map(Document.string) ?? .null })
@@ -147,7 +146,7 @@ struct LineMatcher {
     ) -> Document {
         func text(_ value: String) -> Document { value.isEmpty ? .null : .string(value) }
         func list(_ values: [String]) -> Document { .array(values.map(Document.string)) }
-        let count = Int64(line.keys.count)
+        let count = Int64(line.event == .asked ? 0 : line.keys.count)
         return .object([
             .init("time", .string(TimestampText.write(line.time, alwaysInMilliseconds: true))),
             .init("node", text(line.node)), .init("event", text(line.event.rawValue)),

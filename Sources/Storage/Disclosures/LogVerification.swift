@@ -4,13 +4,16 @@ import Records
 
 /// Compares the logs of a folder with their marks. Gives a row for each log, with its first stretch that does not fit.
 /// A log of which no mark could be checked is not `ok` either, and its row names no file. Files that are missing at
-/// a log's beginning may have expired under a lower `keep_days`, so the check goes on after them.
+/// a log's beginning may have expired under a lower `keep_days`, so they are reported apart. After a fault
+/// the check goes on with the next file, so that a recorded loss hides no later one.
 package final class LogVerification: LogWalk {
     private let folder: LogFolder
     private let keptFrom: LocalDay
     private let isCopy: Bool
     private let marks: KeptMark.Source
     private let sumsHash: (DisclosureMark) -> [UInt8]
+    /// Whether the loss of a file from an offset on is recorded, and so is no fault. Set before the first step.
+    package var isRecorded: (LogFile, _ offset: UInt64) -> Bool = { _, _ in false }
     private var logs: ArraySlice<UInt64>
     private var course: Course?
 
@@ -36,6 +39,11 @@ package final class LogVerification: LogWalk {
         var lost: (file: LogFile, before: LocalDay)?
         /// The first file of a copy whose plain form is only the beginning of the compressed one.
         var partial: LogFile?
+        /// The first fault that is not recorded, and all of them.
+        var fault: Fault?
+        var losses: [LogLoss] = []
+        /// The last file that had a fault. Its remaining marks are passed over.
+        var faultyFile: UInt32 = 0
         var (fitting, expired): (Int64, Int64) = (0, 0)
         var (markedBytes, unmarkedBytes): (UInt64, UInt64) = (0, 0)
 
@@ -78,10 +86,25 @@ package final class LogVerification: LogWalk {
                 continue
             }
             do throws(Fault) {
-                if try advance(current) { course = current } else { finish(current, nil, &step) }
-            } catch { finish(current, error, &step) }
+                if try advance(current) { course = current } else { finish(current, &step) }
+            } catch {
+                if leave(error.file, from: error.from, current) { current.fault = current.fault ?? error }
+                course = current
+            }
         }
         return step
+    }
+
+    /// Gives up the rest of a file. Returns false if that loss is recorded.
+    private func leave(_ file: LogFile, from offset: UInt64, _ course: Course) -> Bool {
+        (course.open, course.sums, course.faultyFile) = (nil, MarkSums(), file.number)
+        guard !isRecorded(file, offset) else { return false }
+        var loss = LogLoss(log: file.log, start: .init(file: file.number, bytes: offset), lastFile: file.number)
+        if offset == 0, course.losses.last?.lastFile == file.number &- 1 { loss = course.losses.removeLast() }
+        loss.lastFile = file.number
+        if let day = folder.day(of: file) { loss.include(day...day) }
+        course.losses.append(loss)
+        return true
     }
 
     private func loadMarks(_ course: Course) -> Bool {
@@ -98,7 +121,16 @@ package final class LogVerification: LogWalk {
     private func advance(_ course: Course) throws(Fault) -> Bool {
         guard let kept = course.marks.first else { return try countUnmarked(course) }
         course.node = kept.mark.node
-        if isCopy, course.open == nil, course.files.isEmpty {
+        if kept.file.number == course.faultyFile {
+            if course.losses.last?.lastFile == course.faultyFile {
+                course.losses[course.losses.count - 1].include(kept.days)
+                if !course.hasOpened, course.fault == nil {
+                    let next = LocalDay(rawValue: kept.days.upperBound.rawValue &+ 1)
+                    course.lost = (course.lost?.file ?? kept.file, max(next, course.lost?.before ?? next))
+                }
+            }
+            course.position = course.marks.removeFirst().mark.position
+        } else if isCopy, course.open == nil, course.files.isEmpty {
             course.later += 1
             course.position = course.marks.removeFirst().mark.position
         } else if let open = course.open, open.file.number == kept.file.number {
@@ -112,16 +144,13 @@ package final class LogVerification: LogWalk {
         } else if let file = course.files.first, file.number <= kept.file.number {
             course.files.removeFirst()
             (course.open, course.hash, course.hasOpened) = ((file, try lines(of: file)), SHA256(), true)
-        } else {
-            if kept.hasExpired(keptFrom: keptFrom) {
-                course.expired += 1
-            } else if !course.hasOpened {
-                let next = LocalDay(rawValue: kept.days.upperBound.rawValue &+ 1)
-                course.lost = (course.lost?.file ?? kept.file, max(next, course.lost?.before ?? next))
-            } else {
-                throw Fault(missing: kept.file)
-            }
+        } else if kept.hasExpired(keptFrom: keptFrom) {
+            course.expired += 1
             course.position = course.marks.removeFirst().mark.position
+        } else if course.hasOpened {
+            throw Fault(missing: kept.file)
+        } else {
+            _ = leave(kept.file, from: 0, course)
         }
         return true
     }
@@ -197,13 +226,19 @@ package final class LogVerification: LogWalk {
     }
 
     /// Adds the log's row. It has `missingBefore` if nothing else is wrong than that the first files are missing.
-    private func finish(_ course: Course, _ found: Fault?, _ step: inout WalkStep) {
+    private func finish(_ course: Course, _ step: inout WalkStep) {
+        let found: Fault? = course.fault
         func number(_ value: UInt64?) -> Document { value.map { .int(Int64(clamping: $0)) } ?? .null }
         func text(_ value: String?) -> Document { value.map(Document.string) ?? .null }
         let firstDay = course.expired > 0 ? CalendarDate(day: keptFrom.rawValue).text : nil
         let end = course.later > 0 ? course.time.map { TimestampText.write($0, alwaysInMilliseconds: true) } : nil
         // A node's log may be empty, or have expired wholly. A copy of such a log proves nothing.
-        let isUnchecked = course.fitting == 0 && (isCopy || course.unmarkedBytes > 0)
+        var isUnchecked: Bool = course.fitting == 0 && (isCopy || course.unmarkedBytes > 0)
+        if isUnchecked, !isCopy {
+            let unmarked: [LogFile] = folder.files.filter { $0.log == course.log && $0.number > course.faultyFile }
+            isUnchecked = unmarked.count { leave($0, from: 0, course) } > 0
+        }
+        step.losses += course.losses
         let lost = found == nil && !isUnchecked ? course.lost : nil
         if lost == nil, let file = course.lost?.file { step.gaps.append("the file \(file.name) is missing") }
         let fault = found ?? lost.map { Fault(missing: $0.file) }

@@ -89,9 +89,11 @@ package struct ShownData {
     /// - Parameters:
     ///   - period: the first and the last day that were asked for.
     ///   - unsearched: the nodes whose logs were not searched in full.
+    ///   - losses: the days for which lines may be lost, as sentences.
     ///   - isOfCopy: only a copy of one node's log was searched.
     package func document(
-        period: (since: CalendarDate?, until: CalendarDate?), unsearched: [String], isOfCopy: Bool, at time: Int64
+        period: (since: CalendarDate?, until: CalendarDate?), unsearched: [String], losses: [String] = [],
+        isOfCopy: Bool, at time: Int64
     ) -> ReportDocument {
         var notes: [Message] = ["Person's number: \(person.text)"]
         if let day = period.since { notes.append("Reads before \(day.text) are left out.") }
@@ -107,6 +109,7 @@ package struct ShownData {
         var gaps: [Message] = unsearched.map {
             "The log of the node \($0) could not be searched in full, so reads may be missing."
         }
+        gaps += losses.map { "Reads may be missing: \(Message.relayed($0))." }
         if isOfCopy { gaps.append("Only a copy of one node's log was searched, so reads may be missing.") }
         return ReportDocument(
             title: "Who was shown a person's data", time: time, logIndex: nil, notes: notes,
@@ -118,6 +121,8 @@ package struct ShownData {
 
     /// The answer for programs.
     package func report(gaps: [LogGap]) -> Report {
+        // Who recorded a loss, and why, is not for the person.
+        let gaps: [LogGap] = gaps.map { LogGap(node: $0.node, reason: $0.reason) }
         let members: [Document.Member] = [
             .init("person", .string(person.text)), .init("lines", .array(entries.map(\.document))),
         ]

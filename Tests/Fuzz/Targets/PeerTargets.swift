@@ -72,7 +72,7 @@ private func expectTouched(_ bytes: [UInt8]) throws {
         case .openSession?, nil: break
         case .mark?, .indexStep?:
             if noted.touched.newest(DatasetID(1)) == index { throw FuzzFinding(what: "a mark or a step touches records") }
-        case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?, .act?:
+        case .genesis?, .catalogue?, .catalogueChanges?, .level?, .byToken?, .act?, .gaps?:
             if noted.touched.newest(DatasetID(1)) != index { throw FuzzFinding(what: "what is no write does not touch everything") }
         }
     }

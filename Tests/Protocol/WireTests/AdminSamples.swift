@@ -160,6 +160,7 @@ struct AdminSamples {
         case .disclosureVerify:
             return .init(.disclosureVerify, [["from": ["job": 7, "piece": 1]]], ["rows": [], "gaps": [], "logs": []])
         case .disclosureMark: return .init(.disclosureMark, [.null], ["marked": true])
+        case .disclosureRecord: return .init(.disclosureRecord, [["losses": ["ab"], "reason": "r"]], ["index": 7])
         }
     }
 

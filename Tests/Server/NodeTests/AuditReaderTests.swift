@@ -61,6 +61,68 @@ import Testing
         #expect(some.flatMap(\.acts).map(\.target) == (3..<10).map(String.init))
     }
 
+    @Test func aClockThatJumpedAndCameBackHidesNoAct() throws {
+        let folder = try TemporaryFolder(prefix: "kho-audit")
+        defer { folder.remove() }
+        let ahead = Self.act(90_000).replacing("}", with: #","logTime":"1970-01-01T01:40:00.000Z"}"#)
+        // The rotated file is dated by the wrong clock too.
+        let reader = try reader(
+            in: folder,
+            ["audit.jsonl.1": Self.act(5_000) + Self.act(7), "audit.jsonl": ahead + Self.act(7_000) + Self.act(9_000)])
+        func targets(_ since: Int64, _ until: Int64) throws -> [String] {
+            try reader.page(AuditRequest(since: since * 1_000, until: until * 1_000)).acts.map(\.target)
+        }
+        #expect(try targets(4_000, 8_000) == ["5000", "7", "90000", "7000"])
+        #expect(try targets(8_000, 10_000) == ["9000"])
+    }
+
+    @Test func actsAreNumberedAcrossRemovalTruncationAndRestart() async throws {
+        let folder = try TemporaryFolder(prefix: "kho-audit")
+        defer { folder.remove() }
+        let (path, series) = (folder.path + "/audit.jsonl", Incarnation(7))
+        let members: [(String, Document)] = ["principal", "method", "target", "outcome", "remote"].map { ($0, "x") }
+        let losses: [() -> Int32] = [{ unlink(path) }, { truncate(path, 0) }, { rename(path, path + ".1") }]
+        var found: [[Int64]] = []
+        for lose in losses {
+            let audit = try AuditFile(path: path, node: "n1", directory: (folder.path, series))
+            try await audit.writeDurably("administration", members)
+            try #require(lose() == 0)
+            audit.write("denied", [])
+            try await audit.writeDurably("stewardship", members)
+            let runs = try AuditReader(path: path, series: series).page(AuditRequest()).runs ?? []
+            found.append(runs.flatMap { [$0.first, $0.last] })
+        }
+        #expect(found == [[2, 2], [4, 4], [4, 6]])
+    }
+
+    @Test func theTermsOfALargeFileAreAllListedWithoutValuesOfFieldsThatAreNotPublic() async throws {
+        let node = try LoggingNode()
+        try await node.run {
+            let field: Document = ["name": "area", "kind": "string", "sensitivity": "public"]
+            let number: Document = ["name": "number", "kind": "string", "sensitivity": "personal"]
+            try await node.succeed(
+                "catalogue.apply", ["kind": "dataset", "document": ["code": "dan", "fields": [number, field]]])
+            try await node.succeed("catalogue.apply", ["kind": "agency", "document": ["code": "so"]])
+            let area = String(repeating: "a", count: 900)
+            let changes: [Document] = (0..<70).map { index in
+                let agreement: Document = [
+                    "code": .string("g\(index)"), "dataset": "dan", "consumerAgency": "so", "actions": ["get"],
+                    "fields": "*", "purpose": "SECRET", "where": .string("area = '\(area)' AND number IN ('SECRET')"),
+                ]
+                return ["kind": "agreement", "document": agreement]
+            }
+            try await node.succeed("catalogue.change", ["changes": .array(changes)])
+            let acts = try AuditPage(document: try await node.succeed("node.audit")).acts.filter {
+                $0.target == "70 objects"
+            }
+            let terms: [Document] = acts.flatMap { $0.terms ?? [] }
+            #expect([acts.count, terms.count] == [2, 70])
+            #expect(terms.last?["where"]?.string == "(area = '\(area)' AND number IN (?))")
+            #expect(terms.last?["fields"] == ["number", "area"])
+            #expect(try !Files.text(node.auditFile).contains("SECRET"))
+        }
+    }
+
     @Test func aPageEndsInAFileFullOfDenials() throws {
         let folder = try TemporaryFolder(prefix: "kho-audit")
         defer { folder.remove() }

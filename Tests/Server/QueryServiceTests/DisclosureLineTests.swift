@@ -125,6 +125,20 @@ import Wire
         await world.stop()
     }
 
+    @Test func aQueryWhoseBoundsHoldOneVisibleRecordNamesItsPersonWhateverTheFilter() async throws {
+        let world = try await World.logged()
+        let near = try await Asker(world, as: "near")
+        // It sees every third house.
+        for (from, to) in [(3, 4), (1, 6), (1, 3), (0, 6)] {
+            _ = try await near.count(Selection(from: World.key(from), to: World.key(to), filter: "owner = 'x'"))
+        }
+        _ = try await near.scan(Selection(prefix: World.key(3), filter: "owner = 'x'"))
+        let (lines, person) = (try world.lines(), ["OWNER-CANARY-3!"])
+        #expect(lines.map(\.persons.strings) == [person, person, [], [], person])
+        #expect(lines.map(\.charge) == [1, 1, 1, 1, 1])
+        await world.stop()
+    }
+
     /// Also in steps of two records, so that one answer has lines of several turns.
     @Test(arguments: [2, Limits.scanExaminedRecords])
     func aScanOfPublicFieldsWithAPersonalFilterIsAskedAndReadWithItsKeys(_ examined: Int) async throws {

@@ -73,7 +73,7 @@ struct ModelState {
         case let .mark(mark):
             usage.take(mark)
             return .catalogueChanged(.null)
-        case .indexStep: return .written(entry.index)
+        case .indexStep, .gaps: return .written(entry.index)
         case let .catalogueChanges(changes, _):
             for change in changes { _ = self.change(change, entry) }
             return found(9, entry)

@@ -57,6 +57,7 @@ final class WrittenLog {
         while !all.isLast {
             let step = walk.step()
             #expect(step.rows.count <= WalkStep.rowsMax)
+            all.losses += step.losses
             (all.rows, all.gaps, all.isLast) = (all.rows + step.rows, all.gaps + step.gaps, step.isLast)
         }
         return all
@@ -79,6 +80,45 @@ final class WrittenLog {
             marks: { [marks] _, position in Array(marks.filter { $0.mark.position > position }.prefix(2)) },
             sumsHash: sumsHash)
         return try #require(finish(verification).rows.first)
+    }
+}
+
+@Suite struct LogLossTests {
+    @Test func aSearchFindsAQueryByThePersonThatItsBoundsSingleOut() throws {
+        let log = try WrittenLog()
+        var asked = WrittenLog.read(["k1"], ["0241"])
+        (asked.event, asked.selection) = (.asked, [.init("from", "k0z"), .init("to", "k2")])
+        try log.add([asked])
+        #expect(try log.search { $0.person = "0241" }.rows.map { [$0["records"], $0["keys"]] } == [[0, .null]])
+        #expect(try log.search { $0.key = "k1" }.rows.count == 1)
+        #expect(try log.search { $0.person = "024" }.rows.isEmpty)
+    }
+
+    @Test func aRecordedLossIsNoFaultAndHidesNoOther() throws {
+        let log = try WrittenLog()
+        for file: UInt32 in 1...7 { for key in ["a", "b"] { try log.add([WrittenLog.read([key])], to: file) } }
+        func verify(recorded: [LogLoss]) throws -> WalkStep {
+            let verification = LogVerification(
+                try LogFolder(log.path), keptFrom: WrittenLog.day, isCopy: false,
+                marks: { _, position in log.marks.filter { $0.mark.position > position } },
+                sumsHash: WrittenLog.sumsHash)
+            verification.isRecorded = { file, offset in
+                recorded.contains { file.number <= $0.lastFile && $0.start <= .init(file: file.number, bytes: offset) }
+            }
+            return log.finish(verification)
+        }
+        for file: UInt32 in [1, 3, 4] { try log.remove(file) }
+        try log.write(try #require(log.contents[6]).dropLast(9), 6)
+        let losses: [LogLoss] = try verify(recorded: []).losses
+        #expect(losses.map { [$0.start.file, $0.lastFile] } == [[1, 1], [3, 4], [6, 6]])
+        #expect(losses.map(\.days?.upperBound.rawValue) == [20_805, 20_820, 20_830])
+        let passed: WalkStep = try verify(recorded: losses)
+        #expect(passed.rows.map { [$0["ok"], $0["marks"]] } == [[true, 7]])
+        #expect(passed.gaps == [])
+        try log.remove(6)
+        let failed: WalkStep = try verify(recorded: losses)
+        #expect(failed.rows.map { $0["ok"] } == [false])
+        #expect(failed.losses.map(\.start) == [.init(file: 6, bytes: 0)])
     }
 }
 

@@ -1,6 +1,8 @@
 import AdminWire
 import Core
 import Disclosures
+import NodeFiles
+import Store
 import Threads
 
 /// The search or verification of a node's disclosure log: one at a time. It reads only while its caller waits for a
@@ -12,12 +14,17 @@ final class DisclosureJob: Sendable {
     final class Cursor: @unchecked Sendable {
         fileprivate let walk: any LogWalk
         fileprivate let logs: [LogPiece.Log]
+        /// The node's name, and the gaps that it knows of.
+        fileprivate let node: String
+        fileprivate let known: [KnownGap]
         fileprivate var next: Int64 = 0
         /// The piece before `next`, whose answer may have been lost.
         fileprivate var last: LogPiece?
         fileprivate var isDone: Bool { last?.next == nil }
 
-        init(_ walk: any LogWalk, logs: [LogPiece.Log]) { (self.walk, self.logs) = (walk, logs) }
+        init(_ walk: any LogWalk, logs: [LogPiece.Log], node: String = "", known: [KnownGap] = []) {
+            (self.walk, self.logs, self.node, self.known) = (walk, logs, node, known)
+        }
     }
 
     private let jobs: JobTable<Cursor>
@@ -63,6 +70,14 @@ final class DisclosureJob: Sendable {
         let step = await Blocking.run { cursor.walk.step() }
         var piece = LogPiece()
         (piece.rows, piece.gaps, piece.logs) = (step.rows, step.gaps, cursor.next == 0 ? cursor.logs : [])
+        if cursor.next == 0, !cursor.known.isEmpty {
+            piece.known = cursor.known.map(\.listed)
+            // An older `kho` reads only `gaps`.
+            if cursor.walk is LogSearch { piece.gaps += cursor.known.map(\.sentence) }
+        }
+        if !step.losses.isEmpty {
+            piece.losses = step.losses.map { KnownGap($0, .filesDamaged, node: cursor.node).listed }
+        }
         cursor.next += 1
         piece.next = step.isLast ? nil : JobPosition(job: number, piece: cursor.next)
         cursor.last = piece

@@ -3,6 +3,7 @@ import AdminWire
 import Core
 import NodeFiles
 import Records
+import Store
 import Threads
 import Wire
 
@@ -14,13 +15,19 @@ extension AdminService {
         let stack = try stack()
         await barrierIfPossible(stack)
         try authorise(caller, stack)
-        let reader = AuditReader(path: runtime.configuration.audit)
+        let reader = AuditReader(path: runtime.configuration.audit, series: runtime.identity.incarnation)
         // Before the file is read, so that a `linesLost` line which is written meanwhile is not missed.
-        let lost = runtime.audit.lostLines
+        let (lost, count) = (runtime.audit.lostLines, runtime.audit.actCount)
         guard var page = await Blocking.run({ try? reader.page(request) }) else {
             throw Failure(.refused, "the audit file was rotated while it was read")
         }
-        if lost > 0, request.from == nil {
+        guard request.from == nil else { return page }
+        var known: [KnownGap] = try knownGaps(stack).filter { $0.hidesActs && $0.until >= request.since ?? .min }
+        // A data directory takes all its acts with it.
+        for index in known.indices { known[index].from = 0 }
+        (page.count, page.known) = (Int64(clamping: count), known.map(\.listed))
+        page.gaps += known.map(\.sentence)
+        if lost > 0 {
             let now = TimestampText.write(WallClock.now(), alwaysInMilliseconds: true)
             page.gaps.append(AuditReader.gap(of: Int64(lost), before: now))
         }
@@ -40,7 +47,8 @@ extension AdminService {
     /// Writes the line before the caller is answered, so that it is in the file whatever happens to the node then.
     /// Throws if the line may not be on the disk.
     func audit(
-        _ method: String, _ body: Document, _ caller: AdminCaller, _ remote: String, _ result: Result<Served, Failure>
+        _ method: String, _ body: Document, _ caller: AdminCaller, _ remote: String, _ result: Result<Served, Failure>,
+        terms: [Document]
     ) async throws(FileError) {
         var outcome = "done"
         var answer = Document.null
@@ -72,7 +80,26 @@ extension AdminService {
         }
         line += [("outcome", .string(outcome)), ("index", answer["index"] ?? .null), ("remote", .string(remote))]
         line.append(("clusterID", runtime.identity.place.map { .string($0.cluster.description) } ?? .null))
-        try await runtime.audit.writeDurably("administration", line)
+        for part in Self.parts(of: terms) {
+            try await runtime.audit.writeDurably(
+                "administration", line + (part.isEmpty ? [] : [("terms", .array(part))]))
+            line.removeAll { $0.0 == "changes" }
+        }
+    }
+
+    /// Bytes of terms in one line: a quarter of the longest line that is read.
+    private static let termsBytesMax: Int = 64 << 10
+
+    /// Divides the terms of a large file among several lines. Returns at least one part.
+    private static func parts(of terms: [Document]) -> [[Document]] {
+        var (parts, bytes): ([[Document]], Int) = ([[]], 0)
+        for object in terms {
+            let size: Int = object.encoded().count
+            if bytes > 0, bytes + size > termsBytesMax { (parts, bytes) = (parts + [[]], 0) }
+            parts[parts.count - 1].append(object)
+            bytes += size
+        }
+        return parts
     }
 
     /// Approving and revoking are one method, and so are draining and resuming, and the two ends of a backup.

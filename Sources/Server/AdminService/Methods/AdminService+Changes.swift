@@ -2,6 +2,7 @@ import Access
 import AdminWire
 import Catalogue
 import Core
+import Stewardship
 import Store
 import Threads
 
@@ -16,6 +17,8 @@ extension AdminService {
         var actor = PrincipalID(0)
         /// One step for each change that was asked for, in order.
         var steps: [Step] = []
+        /// What the changes make of their objects, for the audit line.
+        var terms: [Document] = []
 
         struct Step {
             var change: CatalogueChange
@@ -31,7 +34,9 @@ extension AdminService {
     }
 
     /// Changes objects, all or none.
-    func change(_ request: ChangeRequest, _ caller: AdminCaller) async throws(Failure) -> ChangeAnswer {
+    func change(_ request: ChangeRequest, _ caller: AdminCaller, terms: inout [Document]) async throws(Failure)
+        -> ChangeAnswer
+    {
         guard (1...Limits.catalogueChanges).contains(request.changes.count) else {
             throw Failure(.invalidRequest, path: "changes", "expected 1 to \(Limits.catalogueChanges) changes")
         }
@@ -39,14 +44,16 @@ extension AdminService {
         for (position, one) in request.changes.enumerated() {
             changes.append(try catalogueChange(one, path: "changes[\(position)]."))
         }
-        return try await carryOut(changes, isDryRun: request.isDryRun, caller)
+        return try await carryOut(changes, isDryRun: request.isDryRun, caller, terms: &terms)
     }
 
     /// Changes one object.
-    func apply(_ request: ApplyRequest, _ caller: AdminCaller) async throws(Failure) -> ApplyAnswer {
+    func apply(_ request: ApplyRequest, _ caller: AdminCaller, terms: inout [Document]) async throws(Failure)
+        -> ApplyAnswer
+    {
         let change = try catalogueChange(request, path: "")
         let answer: ChangeAnswer
-        do throws(Failure) { answer = try await carryOut([change], isDryRun: false, caller) } catch {
+        do throws(Failure) { answer = try await carryOut([change], isDryRun: false, caller, terms: &terms) } catch {
             var error = error
             // There is one change, which its caller did not number.
             if error.error.path.hasPrefix("changes[0]") {
@@ -65,7 +72,7 @@ extension AdminService {
     }
 
     private func carryOut(
-        _ changes: [CatalogueChange], isDryRun: Bool, _ caller: AdminCaller
+        _ changes: [CatalogueChange], isDryRun: Bool, _ caller: AdminCaller, terms: inout [Document]
     ) async throws(Failure) -> ChangeAnswer {
         let stack = try stack()
         try await barrier(stack)
@@ -73,6 +80,7 @@ extension AdminService {
         try await ask(&plan, stack)
         var index: Int64?
         if !isDryRun {
+            terms = plan.terms
             index = try await propose(plan, stack)
             try await recheck(&plan, stack)
         }
@@ -104,6 +112,7 @@ extension AdminService {
                         warnings = try check.warnings(for: new, at: plan.level, isDryRun: isDryRun)
                     }
                 }
+                if let terms = changed.auditTerms(after: result) { plan.terms.append(terms) }
                 var difference = CatalogueDifference(result, from: before, to: changed, at: state.time)
                 if change.verb == .apply, result.effect != .created { difference.addKept(change.document, in: changed) }
                 plan.steps.append(

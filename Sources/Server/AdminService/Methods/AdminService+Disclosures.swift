@@ -2,6 +2,7 @@ import AdminWire
 import Catalogue
 import Core
 import Disclosures
+import NodeFiles
 import Stewardship
 import Store
 import Threads
@@ -21,7 +22,9 @@ extension AdminService {
             let search = LogSearch(
                 query, in: found.folder, showsAll: false, marked: found.marked, began: began,
                 keptFrom: found.expired.isEmpty ? nil : found.keptFrom, copied: (found.copied, runtime.identity.name))
-            return DisclosureJob.Cursor(search, logs: found.logs + found.expiredElsewhere)
+            return DisclosureJob.Cursor(
+                search, logs: found.logs + found.expiredElsewhere,
+                known: found.gaps.filter { $0.hidesReads(on: query.days) })
         }
     }
 
@@ -31,11 +34,13 @@ extension AdminService {
         return try await disclosureJob.begin(for: caller.description) { () async throws(Failure) in
             let found = try await inventory(of: LogQuery().days, stack)
             let verification = LogVerification.of(
-                found.folder.without(found.copied), keptFrom: found.keptFrom, isCopy: false, expiredLogs: found.expired
+                found.folder.without(found.copied), keptFrom: found.keptFrom, isCopy: false, expiredLogs: found.expired,
+                gaps: found.gaps
             ) { log, position in
                 (try? storedMarks(of: log, after: position, stack))?.map { KeptMark($0) }
             }
-            return DisclosureJob.Cursor(verification, logs: found.logs)
+            let known: [KnownGap] = found.gaps.filter { $0.hidesReads(on: found.keptFrom...LocalDay(rawValue: .max)) }
+            return DisclosureJob.Cursor(verification, logs: found.logs, node: runtime.identity.name, known: known)
         }
     }
 
@@ -80,8 +85,10 @@ extension AdminService {
 
     /// Writes the counts and marks the log now, as the node does every ten minutes.
     func markNow(_ request: NoBody, _ caller: AdminCaller) async throws(Failure) -> MarkAnswer {
-        MarkAnswer(
-            isMarked: try await loggingStack(for: caller, needsQuorum: false).markDisclosuresNow(within: .seconds(5)))
+        let stack = try await loggingStack(for: caller, needsQuorum: false)
+        var answer = MarkAnswer(isMarked: await stack.markDisclosuresNow(within: .seconds(5)))
+        answer.known = try knownGaps(stack).map(\.listed)
+        return answer
     }
 
     // MARK: Lines of administrators
@@ -155,6 +162,7 @@ extension AdminService {
         var keptFrom: LocalDay
         /// Logs that another member has marked last. Files of them in this folder are copies.
         var copied: Set<UInt64>
+        var gaps: [KnownGap]
         /// This node's logs that have lost files of these days to `keep_days`.
         var expired: [UInt64] = []
         /// Other nodes' logs whose marks of these days have all expired.
@@ -176,12 +184,15 @@ extension AdminService {
         var old: [UInt64: (node: String, files: Set<LogFile>)] = [:]
         var copied: Set<UInt64> = []
         let keptFrom = keptFrom
+        let gaps: [KnownGap] = try knownGaps(stack)
+        var summaries: [UInt64: LogSummary] = [:]
         let others = try view(stack) { view throws(StoreError) in try view.membership().members }
             .map(\.name).filter { $0 != runtime.identity.name }
         for newest in try view(stack, { view throws(StoreError) in try view.lastMarks() }) {
             if others.contains(newest.mark.node) { copied.insert(newest.mark.log) }
             var page = try storedMarks(of: newest.mark.log, after: .zero, stack)
             while let last = page.last?.mark {
+                summaries[last.log, default: LogSummary(newest.mark, gaps: gaps)].add(page)
                 for kept in page.map({ KeptMark($0) }) where kept.days.overlaps(days) {
                     if !kept.hasExpired(keptFrom: keptFrom) {
                         (marked[kept.file], nodes[last.log]) = (kept.mark.position.bytes, newest.mark.node)
@@ -199,16 +210,18 @@ extension AdminService {
         let here = folder.without(copied).logs
         marked = marked.filter { !copied.contains($0.key.log) }
         let logs = Set(here + nodes.keys).sorted().map {
-            LogPiece.Log(log: Hex.encode($0), node: nodes[$0] ?? runtime.identity.name, isHere: here.contains($0))
+            summaries[$0]?.listed(isHere: here.contains($0))
+                ?? LogPiece.Log(log: Hex.encode($0), node: runtime.identity.name, isHere: true)
         }
-        var found = Inventory(folder: folder, marked: marked, logs: logs, keptFrom: keptFrom, copied: copied)
+        var found = Inventory(
+            folder: folder, marked: marked, logs: logs, keptFrom: keptFrom, copied: copied, gaps: gaps)
         let present = Set(folder.files.map { LogFile(log: $0.log, number: $0.number) })
         for (log, (node, files)) in old.sorted(by: { $0.key < $1.key }) where !files.isSubset(of: present) {
             if here.contains(log) {
                 found.expired.append(log)
             } else if nodes[log] == nil {
                 let isOwn = node == runtime.identity.name
-                let named = LogPiece.Log(log: Hex.encode(log), node: node, isHere: isOwn)
+                guard let named = summaries[log]?.listed(isHere: isOwn) else { continue }
                 if isOwn { found.expired.append(log) }
                 if isOwn { found.logs.append(named) } else { found.expiredElsewhere.append(named) }
             }
@@ -219,5 +232,5 @@ extension AdminService {
 
 extension AdminCaller {
     /// The caller as the disclosure log names it.
-    fileprivate var principal: String { "\(name.role)/\(agency)/\(system)" }
+    var principal: String { "\(name.role)/\(agency)/\(system)" }
 }

@@ -21,7 +21,7 @@ extension AdminService {
     /// Takes a member out of the cluster. Its number is never given again, and its data directory is refused from then on.
     func removeMember(_ request: MemberRequest, _ caller: AdminCaller) async throws(Failure) -> MembersAnswer {
         let name = request.name
-        return try await changeMembership { membership throws(Failure) in
+        return try await changeMembership(isMarked: request.isMarked) { membership throws(Failure) in
             let member = try Self.member(name, membership)
             guard membership.voters != [member.id] else { throw Failure(.refused, path: "name", "\(name) is the only voter") }
             return membership.removing(member.id)
@@ -120,12 +120,14 @@ extension AdminService {
     private static let lookMilliseconds = 10
 
     /// Proposes what `make` makes of the membership in force, nil for no change, and waits until it is settled.
-    func changeMembership(_ make: (Membership) throws(Failure) -> Membership?) async throws(Failure) -> MembersAnswer {
+    func changeMembership(
+        isMarked: Bool = false, _ make: (Membership) throws(Failure) -> Membership?
+    ) async throws(Failure) -> MembersAnswer {
         let stack = try stack()
         let replica = stack.replica
         var index: Int64?
         if let next = try make(replica.membership) {
-            index = try await propose(next, stack).index
+            index = try await propose(next, isMarked: isMarked, stack).index
             let end = MonotonicTime.now().adding(milliseconds: Self.settlingMilliseconds)
             while replica.membership.isJoint {
                 guard MonotonicTime.now() < end else {

@@ -7,7 +7,9 @@ import Wire
 
 extension AdminService {
     /// A steward method, for every agency.
-    func steward(_ request: StewardshipRequest, _ caller: AdminCaller) async throws(Failure) -> Document {
+    func steward(_ request: StewardshipRequest, _ caller: AdminCaller, terms: inout [Document]) async throws(Failure)
+        -> Document
+    {
         guard let method = StewardMethod(rawValue: request.method) else {
             throw Failure(.unsupported, "no such method: \(request.method)")
         }
@@ -15,7 +17,7 @@ extension AdminService {
         try await barrier(stack)
         let catalogue = try view(stack) { view throws(StoreError) in view.catalogue }
         let actor = StewardCaller(administrator: try administrator(caller, catalogue).id)
-        switch await stack.stewards.answer(method, request.body, from: actor) {
+        switch await stack.stewards.answer(method, request.body, from: actor, terms: &terms) {
         case .success(let answer): return answer
         case .failure(.refused(let error)): throw Failure(error)
         case .failure(.store(let error)):

@@ -90,6 +90,7 @@ extension QueryEvent {
         var members: [(String, Document)] = [("principal", .string(line.principal))]
         members += member("gateway", line.gateway) + member("endUser", line.endUser)
         members += [("method", .string(line.method)), ("target", .string(line.target))]
+        if !line.terms.isEmpty { members.append(("terms", .array(line.terms))) }
         members.append(("outcome", .string(line.error.map { "KHO-\($0)" } ?? "done")))
         members.append(("index", line.index.map { .int($0) } ?? .null))
         return members + [("remote", .string(line.remote)), ("clusterID", .string(line.clusterID))]

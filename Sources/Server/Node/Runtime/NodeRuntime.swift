@@ -64,7 +64,10 @@ final class NodeRuntime: AdministeredNode {
             logger.notice("a new data directory was made; if this node had data, stop khod and mount its disk", metadata: ["data": "\(directory.path)"])
         }
         do throws(FileError) {
-            audit = try AuditFile(path: configuration.audit, node: configuration.name, reserve: reserve) { error in
+            audit = try AuditFile(
+                path: configuration.audit, node: configuration.name, reserve: reserve,
+                directory: (configuration.data, identity.incarnation)
+            ) { error in
                 guard let error else { return logger.notice("lines of the audit file are saved again") }
                 logger.error(
                     "lines of the audit file are not saved: administrative acts end with an error",

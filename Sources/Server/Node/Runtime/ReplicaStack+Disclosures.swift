@@ -10,11 +10,13 @@ import Threads
 extension ReplicaStack {
     /// Opens the disclosure log. Blocks on the disk.
     static func openDisclosures(
-        _ configuration: NodeConfiguration, store: StateStore, clock: DisclosureClock, audit: AuditFile, logger: Logger
+        _ configuration: NodeConfiguration, store: StateStore, clock: DisclosureClock, end: DisclosureEnd?,
+        audit: AuditFile, logger: Logger
     ) -> DisclosureLog {
         var options = DisclosureLog.Options(folder: configuration.disclosures.folder, node: configuration.name)
         options.freeBytesMin = configuration.disclosureFreeBytesMin
         options.keepDays = configuration.disclosures.keepDays
+        options.wrote = { end?.wrote($0, bytes: $1, at: $2) }
         options.wallClock = { clock.now }
         options.stateDay = LocalDay(at: store.applied.time.milliseconds)
         options.marked = { log, days in
@@ -71,7 +73,7 @@ extension ReplicaStack {
     /// Whether the node raises the alarm `DISCLOSURES`.
     var hasDisclosureAlarm: Bool {
         let metrics = disclosures.metrics
-        return store.level.logsDisclosures && (metrics.trouble != nil || metrics.wasBroken)
+        return store.level.logsDisclosures && (metrics.trouble != nil || metrics.wasBroken || gaps.isAlarm)
     }
 
     func disclosureStatus(_ configuration: NodeConfiguration) -> NodeStatus.Disclosures {

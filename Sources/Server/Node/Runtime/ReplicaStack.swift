@@ -29,6 +29,7 @@ final class ReplicaStack: AdministeredStack {
     let stewards: StewardService
     let disclosures: DisclosureLog
     let disclosureUpkeep: DisclosureUpkeep
+    let gaps: GapLedger
     private let indexBuilder: IndexBuilder
     let rescan = RescanJob()
     let backup = BackupJob()
@@ -119,7 +120,10 @@ final class ReplicaStack: AdministeredStack {
                 delegate: adapter, logger: logger)
         } catch { throw .peers(error) }
         let clock = DisclosureClock()
-        disclosures = Self.openDisclosures(configuration, store: store, clock: clock, audit: audit, logger: logger)
+        audit.compareClock { [weak store] in store?.applied.time.milliseconds }
+        gaps = GapLedger(configuration, identity: identity, store: store, replica: replica) { clock.now }
+        disclosures = Self.openDisclosures(
+            configuration, store: store, clock: clock, end: gaps.end, audit: audit, logger: logger)
         disclosureUpkeep = DisclosureUpkeep(
             disclosures, clock: clock, store: store, replica: replica, configuration: configuration, logger: logger)
         if configuration.role == .query {
@@ -184,6 +188,7 @@ final class ReplicaStack: AdministeredStack {
         replica.start()
         indexBuilder.start()
         disclosureUpkeep.start()
+        gaps.start()
         if let query, let address = configuration.listen.client {
             guard let listen = Endpoint(address) else { throw .listen(service: "clients", address: address, reason: "not host:port") }
             await disclosureUpkeep.timekeeper.settle()
@@ -198,7 +203,10 @@ final class ReplicaStack: AdministeredStack {
         await indexBuilder.stop()
         await query?.stop()
         queryAudit?.end()
+        let writesCounts: Bool = disclosures.condition != .failed
         await stopDisclosures()
+        gaps.stop()
+        if writesCounts, let end = gaps.end { await Blocking.run { end.stop() } }
         rescan.cancel()
         backup.abort("the node stops")
         let replica = replica

@@ -16,12 +16,17 @@ package final class AuditFile: Sendable {
     private let changed: @Sendable (FileError?) -> Void
     private let queue = DispatchQueue(label: "kho-audit")
     private let state = Mutex(State())
+    private let numbering: (series: Incarnation, file: CounterFile)?
+    private let logTime = Mutex<@Sendable () -> Int64?>({ nil })
 
     private struct State {
         var waiting: [UInt8] = []
         var isScheduled = false
         /// Acts that wait for their lines. Only those may use the reserve.
         var awaited: Int = 0
+        /// The number of the last act, and of the last one that no longer waits.
+        var acts: UInt64 = 0
+        var settledActs: UInt64 = 0
         /// Lines not kept: too many waited, or the disk took none.
         var lost = 0
         /// How often lines could not be written or synced, and why at last.
@@ -41,17 +46,29 @@ package final class AuditFile: Sendable {
     ///
     /// - Parameter changed: called when lines can no longer be written or synced, with the reason, and with nil when they
     ///   can again. Must not block.
+    /// - Parameter directory: the data directory, which counts the acts so that a reader misses lost lines.
     package init(
         path: String, node: String, reserve: SpaceReserve? = nil,
+        directory: (path: String, incarnation: Incarnation)? = nil,
         changed: @escaping @Sendable (FileError?) -> Void = { _ in }
     ) throws(FileError) {
         self.path = path
         self.changed = changed
         self.node = node
         self.reserve = reserve
+        numbering = directory.map { ($0.incarnation, CounterFile(path: $0.path + "/act-count")) }
         descriptor = try Self.opened(path)
+        if let kept = numbering?.file.read(count: 2), kept[0] == numbering?.series.rawValue {
+            state.withLock { ($0.acts, $0.settledActs) = (kept[1], kept[1]) }
+        }
         endTornLine()
     }
+
+    /// Sets the source of the cluster's log time. An act's line has that time too if the node's clock is far from it.
+    package func compareClock(with time: @escaping @Sendable () -> Int64?) { logTime.withLock { $0 = time } }
+
+    /// How many numbered acts the files should have.
+    package var actCount: UInt64 { state.withLock { $0.settledActs } }
 
     /// The file's descriptor. The name of a new file is on the disk.
     private static func opened(_ path: String) throws(FileError) -> Int32 {
@@ -82,16 +99,19 @@ package final class AuditFile: Sendable {
         queue.async { [self] in
             writeWaiting()
             syncWritten()
-            do throws(FileError) {
-                let new = try Self.opened(path)
-                defer { close(new) }
-                // The number stays, so that whoever writes needs no lock for it.
-                guard dup2(new, descriptor) >= 0 else { throw FileError(operation: "dup2", path: path, code: errno) }
-                _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
-            } catch { return done(error) }
-            endTornLine()
+            do throws(FileError) { try openAgain() } catch { return done(error) }
             done(nil)
         }
+    }
+
+    /// On the queue only.
+    private func openAgain() throws(FileError) {
+        let new = try Self.opened(path)
+        defer { close(new) }
+        // The number stays, so that whoever writes needs no lock for it.
+        guard dup2(new, descriptor) >= 0 else { throw FileError(operation: "dup2", path: path, code: errno) }
+        _ = fcntl(descriptor, F_SETFD, FD_CLOEXEC)
+        endTornLine()
     }
 
     /// Whether the last lines could not be written or synced.
@@ -104,8 +124,8 @@ package final class AuditFile: Sendable {
 
     /// Adds a line: the time, the node, the event, then these members in their order. Does not wait.
     package func write(_ event: String, _ members: [(String, Document)]) {
-        let line = line(event, members)
         let schedule = state.withLock { state in
+            let line = line(event, members + stamp(event, &state))
             guard state.waiting.count + line.count <= Self.waitingMax else {
                 state.lost += 1
                 return false
@@ -120,8 +140,8 @@ package final class AuditFile: Sendable {
     /// Adds a line, and returns when it and those before it are on the disk; costs a sync. However many wait. Throws if
     /// that is not sure.
     package func writeDurably(_ event: String, _ members: [(String, Document)]) async throws(FileError) {
-        let line = line(event, members)
         let before = state.withLock { state in
+            let line = line(event, members + stamp(event, &state))
             state.waiting += line
             state.awaited += 1
             return state.failures
@@ -138,6 +158,19 @@ package final class AuditFile: Sendable {
         if let failure { throw failure }
     }
 
+    /// The members that place an act among the others; none for another event.
+    private func stamp(_ event: String, _ state: inout State) -> [(String, Document)] {
+        guard let numbering, event == "administration" || event == "stewardship" else { return [] }
+        state.acts += 1
+        let members: [(String, Document)] = [
+            ("series", .string(numbering.series.description)), ("number", .int(Int64(clamping: state.acts))),
+        ]
+        guard let time = logTime.withLock({ $0() }), time > 0,
+            abs(time - WallClock.now()) > Limits.auditClockMilliseconds
+        else { return members }
+        return members + [("logTime", .string(TimestampText.write(time, alwaysInMilliseconds: true)))]
+    }
+
     private func line(_ event: String, _ members: [(String, Document)]) -> [UInt8] {
         let all: [(String, Document)] = [
             ("time", .string(TimestampText.write(WallClock.now(), alwaysInMilliseconds: true))), ("node", .string(node)), ("event", .string(event)),
@@ -149,11 +182,16 @@ package final class AuditFile: Sendable {
 
     /// On the queue only.
     private func writeWaiting() {
-        let (waiting, lost) = state.withLock { state in
+        var status = stat()
+        // Lines in a removed file would be lost. If no new one can be made, the count of acts tells of them.
+        if fstat(descriptor, &status) == 0, status.st_nlink == 0 { try? openAgain() }
+        let (waiting, lost, acts) = state.withLock { state in
             state.isScheduled = false
             defer { (state.waiting, state.lost) = ([], 0) }
-            return (state.waiting, state.lost)
+            return (state.waiting, state.lost, state.acts)
         }
+        if let numbering, acts > actCount { numbering.file.write([numbering.series.rawValue, acts]) }
+        defer { state.withLock { $0.settledActs = acts } }
         let bytes = waiting + (lost > 0 ? line("linesLost", [("lines", .int(Int64(lost)))]) : [])
         var done = 0, attempt = 0
         while done < bytes.count {
@@ -179,6 +217,7 @@ package final class AuditFile: Sendable {
 
     /// On the queue only.
     private func syncWritten() {
+        defer { numbering?.file.sync() }
         while fdatasync(descriptor) != 0 {
             if errno == EINTR { continue }
             // A pipe or a device has nothing to sync.

@@ -2,21 +2,20 @@ import AdminWire
 import Compression
 import Core
 import Glibc
-import JSON
-import Records
-import Wire
 
 /// Reads the administrative commands of a node's audit file, and of the files that logrotate has made of it in the same
 /// folder: `audit.jsonl.1`, `audit.jsonl-20261226.gz`. Blocks; its memory is one page.
 package struct AuditReader {
     let path: String
+    /// The data directory whose acts are listed in `AuditPage.runs`.
+    let series: Incarnation?
     /// Bytes of commands after which a page ends: an eighth of a frame.
     var pageBytes = 1 << 20
     /// Bytes read after which a page ends, so that a file full of denials does not make the request time out.
     var scanBytes = 256 << 20
 
     /// Creates a reader for the audit file at `path` and its rotated files.
-    package init(path: String) { self.path = path }
+    package init(path: String, series: Incarnation? = nil) { (self.path, self.series) = (path, series) }
 
     /// The file of the request's position is gone: it was compressed or deleted since the previous page.
     package struct Rotated: Error {}
@@ -33,7 +32,7 @@ package struct AuditReader {
 
     /// The commands from the request's position on, oldest file first.
     package func page(_ request: AuditRequest) throws(Rotated) -> AuditPage {
-        var scan = Scan(request)
+        var scan = AuditScan(request, series: series, now: WallClock.now())
         var (files, gaps) = files(since: request.since)
         if let from = request.from {
             guard let first = files.firstIndex(where: { $0.inode == from.file }) else { throw Rotated() }
@@ -44,7 +43,7 @@ package struct AuditReader {
         for file in files where scan.page.next == nil {
             read(file, from: file.inode == request.from?.file ? request.from?.offset ?? 0 : 0, into: &scan)
         }
-        return scan.page
+        return scan.finish()
     }
 
     /// What a page says of lost lines.
@@ -52,26 +51,31 @@ package struct AuditReader {
         "lines that could not be written before \(time): \(lines)"
     }
 
-    /// The files that may have lines of this time or later, and why others cannot be read.
+    /// All files, since a wrong clock may have dated them, and why some of this time or later cannot be read.
     private func files(since: Int64?) -> (files: [File], gaps: [String]) {
         let name = Array(path.utf8.split(separator: UInt8(ascii: "/")).last ?? path.utf8[...])
         let folder = String(decoding: path.utf8.dropLast(name.count), as: UTF8.self)
-        guard let current = Self.file(path) else { return ([], ["\(path) is not a regular file"]) }
-        var gaps: [String] = [], names: [String] = []
+        let current: File? = Self.file(path)
+        var gaps: [String] = current == nil ? ["\(path) is not a regular file"] : [], names: [String] = []
         do throws(DiskError) { names = try SystemDisk.shared.names(in: folder.isEmpty ? "." : folder) } catch {
             gaps.append("\(error)")
         }
         var rotated: [File] = []
         for other in names where Self.isRotation(other, of: name) {
-            guard let file = Self.file(folder + other), file.inode != current.inode, file.modified >= since ?? .min
-            else { continue }
+            guard let file = Self.file(folder + other), file.inode != current?.inode else { continue }
             if [".xz", ".bz2", ".zst", ".lz4", ".zip"].contains(where: other.hasSuffix) {
-                gaps.append("\(file.path) is not compressed with gzip")
+                if file.modified >= since ?? .min { gaps.append("\(file.path) is not compressed with gzip") }
             } else {
                 rotated.append(file)
             }
         }
-        return (rotated.sorted { ($0.modified, $1.path) < ($1.modified, $0.path) } + [current], gaps)
+        // logrotate's numbers grow with age, whatever the clock did. A date has more digits.
+        func age(_ file: File) -> Int {
+            let digits = file.path.utf8.dropFirst(path.utf8.count + 1).prefix { (0x30...0x39).contains($0) }
+            return digits.count < 4 ? Int(Substring(digits)) ?? 0 : 0
+        }
+        rotated.sort { (age($1), $0.modified, $1.path) < (age($0), $1.modified, $0.path) }
+        return (rotated + (current.map { [$0] } ?? []), gaps)
     }
 
     /// logrotate appends a point or a hyphen, and a number or a date.
@@ -89,7 +93,7 @@ package struct AuditReader {
         return File(path: path, inode: Int64(truncatingIfNeeded: status.st_ino), modified: modified)
     }
 
-    private func read(_ file: File, from offset: Int64, into scan: inout Scan) {
+    private func read(_ file: File, from offset: Int64, into scan: inout AuditScan) {
         var lines: GzipFile
         do { lines = try GzipFile(file.path, at: max(offset, 0)) } catch { return scan.page.gaps.append("\(error)") }
         var unreadable = 0, isInLongLine = false
@@ -107,45 +111,8 @@ package struct AuditReader {
                 }
             }
         }
+        guard file.path == path || file.modified >= scan.since else { return }
         if lines.hasFailed { scan.page.gaps.append("\(file.path) cannot be read to its end") }
         if unreadable > 0 { scan.page.gaps.append("\(file.path) has unreadable lines: \(unreadable)") }
-    }
-}
-
-/// A page that is being filled.
-private struct Scan {
-    var page = AuditPage()
-    var scannedBytes = 0
-    var keptBytes = 0
-    private let since: String?, until: String?
-
-    init(_ request: AuditRequest) {
-        since = request.since.map { TimestampText.write($0, alwaysInMilliseconds: true) }
-        until = request.until.map { TimestampText.write($0, alwaysInMilliseconds: true) }
-    }
-
-    /// Adds the line to the page if it is a command of the time asked for. False if it is such a line and is damaged.
-    mutating func take(_ line: UnsafeRawBufferPointer) -> Bool {
-        // Most lines may be denials, which are not parsed. A text cannot hold these marks: its quotes are escaped.
-        let isCommand = Self.has(line, "\"event\":\"administration\"") || Self.has(line, "\"event\":\"stewardship\"")
-        guard isCommand || Self.has(line, "\"event\":\"linesLost\"") else { return true }
-        guard let document = try? JSONReader.document(Array(line), file: ""), let time = document["time"]?.string
-        else { return false }
-        guard time >= since ?? "", until.map({ time < $0 }) != false else { return true }
-        keptBytes += line.count
-        if isCommand {
-            guard let command = try? AuditAct(document: document) else { return false }
-            page.acts.append(command)
-        } else {
-            page.gaps.append(AuditReader.gap(of: document["lines"]?.int ?? 0, before: time))
-        }
-        return true
-    }
-
-    private static func has(_ line: UnsafeRawBufferPointer, _ mark: StaticString) -> Bool {
-        guard let start = line.baseAddress else { return false }
-        // `GzipFile` writes a zero after the line.
-        let text = start.assumingMemoryBound(to: CChar.self)
-        return strstr(text, UnsafeRawPointer(mark.utf8Start).assumingMemoryBound(to: CChar.self)) != nil
     }
 }

@@ -51,7 +51,7 @@ extension MarksRequest {
 
 extension KeptMark {
     /// Milliseconds from a line to its mark while the cluster has a quorum, and some more.
-    private static let delay: Int64 = 15 * 60_000
+    static let delay: Int64 = 15 * 60_000
 
     /// Converts a mark of the replicated state.
     package init(_ stored: StoredMark) {
@@ -92,13 +92,20 @@ extension MarksPage.Mark {
 }
 
 extension LogVerification {
-    /// Compares sums as the state does.
+    /// Compares sums as the state does, and passes over the losses that `gaps` record.
     package static func of(
-        _ folder: LogFolder, keptFrom: LocalDay, isCopy: Bool, expiredLogs: [UInt64] = [],
+        _ folder: LogFolder, keptFrom: LocalDay, isCopy: Bool, expiredLogs: [UInt64] = [], gaps: [KnownGap],
         marks: @escaping KeptMark.Source
     ) -> LogVerification {
-        LogVerification(folder, keptFrom: keptFrom, isCopy: isCopy, expiredLogs: expiredLogs, marks: marks) {
+        let verification = LogVerification(
+            folder, keptFrom: keptFrom, isCopy: isCopy, expiredLogs: expiredLogs, marks: marks
+        ) {
             $0.sumsHash
         }
+        // A log that was missing as a whole is checked again when it is back.
+        verification.isRecorded = { file, offset in
+            gaps.contains { $0.cause == .filesDamaged && $0.excuses(log: file.log, file: file.number, from: offset) }
+        }
+        return verification
     }
 }

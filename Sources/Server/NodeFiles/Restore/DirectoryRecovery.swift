@@ -152,6 +152,7 @@ package struct DirectoryRecovery {
     ) throws(RestoreError) -> (Founding, [(code: String, records: UInt64)]) {
         let store = try openStore()
         var tail = try tail(after: store.applied.position)[...]
+        let made: (founding: Founding, datasets: [(code: String, records: UInt64)], old: SnapshotHeader)
         do throws(StoreError) {
             while !tail.isEmpty {
                 _ = try store.apply(Array(tail.prefix(Self.entriesAtOnce)))
@@ -177,8 +178,10 @@ package struct DirectoryRecovery {
                     (code: catalogue.dataset($0.dataset)?.code ?? "\($0.dataset)", records: $0.figures.records)
                 }
             }
-            return (founding, datasets)
+            made = (founding, datasets, image.header)
         } catch { throw RestoreError(error, writingTo: data) }
+        try GapFile(directory: data, node: configuration.name).noteRestoration(of: made.old)
+        return (made.founding, made.datasets)
     }
 
     private static let entriesAtOnce = 4_096

@@ -12,6 +12,8 @@ import Transport
 package final class DirectoryRestore {
     /// The backup's cluster.
     package let former: FormerCluster
+    /// The level of the backup, and so of the new cluster.
+    package var level: Level { header.level }
     private let configuration: NodeConfiguration
     private let header: SnapshotHeader
     private var reader: BackupReader
@@ -114,10 +116,13 @@ package final class DirectoryRestore {
             if blank != nil { try forgetIdentity() }
             let content = try state(of: voter.cluster, founding, progress)
             do throws(LogError) { try voter.makeLog(in: data + "/log", after: founding.position) } catch { throw .node(.log(error)) }
+            try GapFile(directory: data, node: configuration.name).noteRestoration(of: header)
             do throws(NodeError) { try voter.identity(clusterName: former.name).save(in: data) } catch { throw .node(error) }
             return Outcome(content: content, cluster: voter.cluster, founding: founding)
         } catch {
-            for name in ["identity", "identity.new", "state", "log"] { FileAccess.removeTree(data + "/" + name) }
+            for name in ["identity", "identity.new", "state", "log", GapFile.name] {
+                FileAccess.removeTree(data + "/" + name)
+            }
             try? blank?.save(in: data)
             throw error
         }

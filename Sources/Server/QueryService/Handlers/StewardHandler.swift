@@ -22,6 +22,8 @@ package struct StewardLine: Hashable, Sendable {
     package var method: String
     /// A kind and a code; empty if the request names none.
     package var target = ""
+    /// What the change has made of its object.
+    package var terms: [Document] = []
     /// The error's number; nil after a success.
     package var error: UInt16?
     /// The index of the log entry; nil if none was written.
@@ -30,6 +32,8 @@ package struct StewardLine: Hashable, Sendable {
     package var clusterID = ""
 
     package init(principal: String, method: String) { (self.principal, self.method) = (principal, method) }
+
+    package func hash(into hasher: inout Hasher) { hasher.combine([principal, endUser, method, target]) }
 }
 
 /// Passes STEWARD requests to `StewardService`, which works beside the event loops, and audits them.
@@ -65,7 +69,9 @@ struct StewardHandler: Sendable {
     ) {
         let (away, bytesMax) = (Away(item: item), item.connection.outbox.frameBytesMax)
         Task {
-            let result = await service.answer(call.method, call.body, from: caller, bytesMax: bytesMax)
+            var line: StewardLine = line
+            let result = await service.answer(
+                call.method, call.body, from: caller, bytesMax: bytesMax, terms: &line.terms)
             let audited = await writeLine(line, of: call, result)
             loop.eventLoop.execute {
                 let (connection, request) = (away.item.connection, away.item.request)

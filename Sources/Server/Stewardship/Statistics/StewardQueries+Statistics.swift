@@ -37,6 +37,7 @@ extension StewardQueries {
         }
         var list = UsageList()
         (list.month, list.usage) = (request.month, sums.sorted { $0.key < $1.key }.map { UsageSum($0.key, $0.value) })
+        list.gaps = try view.gapsInCounts(of: months)
         return list
     }
 
@@ -65,6 +66,7 @@ extension StewardQueries {
         }
         statistics.index = scope.isPublished ? nil : view.appliedIndex
         do throws(StoreError) { statistics.marks = try view.hashOfMarks(in: month.times) } catch { throw .store(error) }
+        statistics.gaps = try view.gapsInCounts(of: [month])
         return statistics
     }
 
@@ -99,6 +101,15 @@ extension StewardQueries {
 
 extension ReadView {
     fileprivate var appliedIndex: Int64 { Int64(clamping: state.position.index.rawValue) }
+
+    /// The days of these months whose reads may not all be counted; nil without any.
+    fileprivate func gapsInCounts(of months: [CalendarMonth]) throws(StewardError) -> [String]? {
+        let times: [Range<Int64>] = months.map { $0.times.lowerBound.milliseconds..<$0.times.upperBound.milliseconds }
+        do throws(StoreError) {
+            let periods: [String] = try gaps().filter { times.contains(where: $0.hidesCounts) }.map(\.period)
+            return periods.isEmpty ? nil : Set(periods).sorted()
+        } catch { throw .store(error) }
+    }
 
     fileprivate func usage(in month: CalendarMonth) throws(StewardError) -> MonthlyUsage {
         do throws(StoreError) {

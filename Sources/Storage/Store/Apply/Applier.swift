@@ -135,6 +135,7 @@ final class Applier {
             return try apply(changes, by: actor, at: entry, &transaction) { ["objects": .array($0)] }
         case let .level(level, actor): return try raise(to: level, by: actor, at: entry, &transaction)
         case let .mark(mark): return try take(mark, at: entry, &transaction)
+        case let .gaps(gaps): return try take(gaps, at: entry, &transaction)
         case let .indexStep(index):
             guard catalogue.level.knowsIndexes else { throw .unknownCommand(entry.index) }
             try step(index: index, at: entry, &transaction)

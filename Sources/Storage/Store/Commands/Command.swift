@@ -21,6 +21,9 @@ package enum Command: Equatable, Sendable {
     /// A node's hash and sums of its disclosure log. The outcome is `catalogueChanged(["taken": …])`, although the
     /// catalogue stays as it is. From `Level.logsDisclosures` on.
     case mark(DisclosureMark)
+    /// Notes or records periods for which the logs may be incomplete. The outcome is `written`. From
+    /// `Level.knowsLogGaps` on.
+    case gaps([KnownGap])
     /// Indexes the next records after the index's cursor, or clears the next entries of a dropped index. Does nothing
     /// where there is nothing to do. The outcome is `written`. From `Level.knowsIndexes` on.
     case indexStep(index: UInt32)
@@ -62,6 +65,7 @@ package enum Command: Equatable, Sendable {
     /// Behind it come the bearer, and then the kind of the command that came by the token.
     private static let tokenKind: UInt8 = 7
     static let markKind: UInt8 = 8
+    private static let gapsKind: UInt8 = 14
     static let indexStepKind: UInt8 = 9
     private static let actKind: UInt8 = 10
 
@@ -126,6 +130,9 @@ package enum Command: Equatable, Sendable {
         case let .mark(mark):
             out.write(Self.markKind)
             mark.encode(into: &out)
+        case let .gaps(gaps):
+            out.write(Self.gapsKind)
+            for gap in gaps { out.write(raw: gap.encoded()) }
         case let .indexStep(index):
             out.write(Self.indexStepKind)
             out.write(index)
@@ -158,7 +165,7 @@ package enum Command: Equatable, Sendable {
         case let .catalogue(command): Self.isUrgent(command.change) ? .urgent : .patient
         case let .catalogueChanges(changes, _): changes.allSatisfy(Self.isUrgent) ? .urgent : .patient
         case .genesis, .level, .mark: .patient
-        case .indexStep: .urgent
+        case .indexStep, .gaps: .urgent
         case let .act(act, _): act.isUrgent ? .urgent : .patient
         }
     }
@@ -199,6 +206,7 @@ package enum Command: Equatable, Sendable {
                 for _ in 0..<(try reader.readCount32(minimumSize: 5)) { changes.append(try CatalogueChange(from: &reader)) }
                 command = .catalogueChanges(changes, actor: actor)
             case Self.markKind: command = .mark(try DisclosureMark(from: &reader))
+            case Self.gapsKind: command = .gaps(try KnownGap.list(from: &reader))
             case Self.indexStepKind: command = .indexStep(index: try reader.readUInt32())
             case Self.actKind:
                 let actor = PrincipalID(try reader.readUInt32())

@@ -33,6 +33,19 @@ extension Applier {
         return .catalogueChanged(["taken": true])
     }
 
+    /// Stores gaps. One that is sent twice is stored once.
+    func take(
+        _ gaps: [KnownGap], at entry: LogEntry, _ transaction: inout WriteTransaction
+    ) throws(StoreError) -> CommandOutcome {
+        guard catalogue.level.knowsLogGaps else { throw .unknownCommand(entry.index) }
+        for gap in gaps {
+            let key: [UInt8] = UsageRows.key(.gap) { $0.write(gap.id) }
+            let old: KnownGap? = try UsageRows.value(of: key, transaction, databases).map(UsageRows.gap)
+            try set(key, to: gap.replacing(old).encoded(), in: .usage, &transaction)
+        }
+        return .written(entry.index)
+    }
+
     private func add(_ sum: DisclosureMark.Usage, _ transaction: inout WriteTransaction) throws(StoreError) {
         let date = CalendarDate(day: sum.day.rawValue).components
         let key = UsageRows.monthKey(year: date.year, month: date.month, sum.key)

@@ -53,6 +53,18 @@ extension ReadView {
         }
     }
 
+    /// The known gaps, oldest first. A departure is noted before it happens, and counts once the member is gone.
+    ///
+    /// - Parameter pending: gaps that this node has noted, and that the state may lack.
+    package func gaps(with pending: [KnownGap] = []) throws(StoreError) -> [KnownGap] {
+        var gaps: [KnownGap] = try UsageRows.rows(UsageRows.key(.gap), reader.transaction, databases)
+            .map { row throws(StoreError) in try UsageRows.gap(decoding: row.value) }
+        for gap in pending { gaps = gaps.adding(gap) }
+        let members: [UInt64] = try membership().members.map(\.incarnation.rawValue)
+        return gaps.filter { !$0.isDeparture || !members.contains($0.id) }
+            .sorted { ($0.until, $0.id) < ($1.until, $1.id) }
+    }
+
     private func mark(ofLog log: UInt64, at position: DisclosureMark.Position) throws(StoreError) -> StoredMark {
         let key = UsageRows.markKey(log: log, position)
         guard let value = try UsageRows.value(of: key, reader.transaction, databases) else {

@@ -7,13 +7,14 @@ import LMDB
 ///     1 | log u64 | file u32 | bytes u64      a `StoredMark`
 ///     2 | year i32 | month u8 | XXH3 16       owner, dataset, principal string16 | four counts u64
 ///     3 | day i32 | XXH3 16 | log u64         agreement string16 | records u64
+///     4 | id u64                              a `KnownGap`
 ///
 /// Keys have a hash of the codes, since three codes can be longer than the 511 bytes of a key. Signed numbers in keys
 /// have their first bit inverted, so that they ascend.
 enum UsageRows {
     typealias Row = (key: [UInt8], value: [UInt8])
 
-    enum Kind: UInt8 { case lastPosition, mark, month, charge }
+    enum Kind: UInt8 { case lastPosition, mark, month, charge, gap }
 
     // MARK: Keys
 
@@ -109,6 +110,10 @@ enum UsageRows {
             let log = try reader.readUInt64(), position = try reader.readPosition()
             return try StoredMark(log: log, position: position, from: &reader)
         }
+    }
+
+    static func gap(decoding value: [UInt8]) throws(StoreError) -> KnownGap {
+        try decode(value) { reader throws(DecodingError) in try KnownGap(from: &reader) }
     }
 
     private static func decode<T>(

@@ -18,6 +18,11 @@ package struct AuditTrail: Sendable {
         package var gaps: [String] = []
         /// Why it has not told all that it has.
         package var failure: String?
+        /// What it knows of the files of former members.
+        var known: [ListedGap] = []
+
+        /// Whether the time of a listed act may be wrong.
+        package var hasDoubtfulTimes: Bool { acts.contains { $0.logTime != nil } }
     }
 
     /// The members' answers, by name.
@@ -33,7 +38,8 @@ package struct AuditTrail: Sendable {
             for node in status.nodes { group.addTask { await part(of: node, administration, request, wanted) } }
             return await group.reduce(into: []) { $0.append($1) }
         }
-        return AuditTrail(parts: parts.sorted { $0.node < $1.node })
+        let former: [Part] = parts.flatMap(\.known).distinct.map { Part(node: $0.node, gaps: [$0.text]) }
+        return AuditTrail(parts: (parts + former).sorted { $0.node < $1.node })
     }
 
     private static func part(
@@ -46,12 +52,16 @@ package struct AuditTrail: Sendable {
             let client = try AdminClient(
                 endpoints: [endpoint.description], tls: administration.tls, settings: administration.settings)
             defer { client.close() }
+            var (runs, count): ([AuditPage.Run], Int64) = ([], 0)
             repeat {
                 let page = try await client.call(.nodeAudit, request)
                 part.acts += page.acts.filter(wanted)
-                part.gaps += page.gaps
+                part.known += page.known ?? []
+                part.gaps += page.gaps.filter { page.known?.map(\.text).contains($0) != true }
+                (runs, count) = (runs + (page.runs ?? []), page.count ?? count)
                 request.from = page.next
             } while request.from != nil
+            part.gaps += holes(in: runs, upTo: count, request)
         } catch {
             if case .node(let refusal) = error, refusal.code == .unsupported {
                 part.failure = "its release cannot list its acts"
@@ -60,6 +70,21 @@ package struct AuditTrail: Sendable {
             }
         }
         return part
+    }
+
+    /// Names the acts of a node that are in none of its files, and can be of the period.
+    static func holes(in runs: [AuditPage.Run], upTo count: Int64, _ request: AuditRequest) -> [String] {
+        var end = AuditPage.Run()
+        (end.first, end.last, end.from) = (count &+ 1, count, .max)
+        var (holes, last, time): ([String], Int64, Int64) = ([], 0, .min)
+        for run in (runs + [end]).sorted(by: { $0.first < $1.first }) where run.last > last {
+            if run.first - 1 > last, run.from >= request.since ?? .min, time < request.until ?? .max {
+                holes.append(
+                    "its audit files lack the acts \(last + 1) to \(run.first - 1): a file was removed, moved or cut")
+            }
+            (last, time) = (run.last, run.until)
+        }
+        return holes
     }
 
     /// All acts by their time. Each node's own order is kept, and acts with an entry in the log come in the log's

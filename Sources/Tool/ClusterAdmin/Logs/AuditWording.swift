@@ -1,6 +1,7 @@
 import Access
 import Catalogue
 import Core
+import JSON
 import KhoClient
 import Localization
 
@@ -30,7 +31,14 @@ package enum AuditWording {
         var texts = (row["changes"]?.array ?? []).compactMap(\.string).map { change($0, localization) }
         if case .int(let level)? = row["level"] { texts.append(localization.text("level \(String(level))")) }
         if case .int(let count)? = row["count"] { texts.append(localization.text("repetitions: \(String(count))")) }
-        return texts.joined(separator: "; ")
+        return (texts + terms(of: row)).joined(separator: "; ")
+    }
+
+    /// The terms of an act that has no list of differences, and those of agreements, as JSON.
+    package static func terms(of row: Document) -> [String] {
+        (row["terms"]?.array ?? []).filter { row["changes"]?.array == nil || $0["actions"] != nil }.map {
+            JSONWriter.compact($0)
+        }
     }
 
     /// `KIND CODE CHANGE [EFFECT [DETAIL]]`, or `and 20 more` after the last that the file holds.

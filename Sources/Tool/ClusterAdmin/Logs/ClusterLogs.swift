@@ -8,34 +8,7 @@ import KhoClient
 import Localization
 import NodeFiles
 import Records
-
-/// Why a search or a verification has not seen everything.
-package struct LogGap: Sendable {
-    /// A node's name, or the folder of a copy.
-    package var node: String
-    /// What is missing, in English.
-    package var reason: String
-    /// Nothing of the node's log was read, so the gap is in no other log.
-    var isSilence = false
-
-    /// A gap in the log of this node.
-    package init(node: String, reason: String, isSilence: Bool = false) {
-        self.node = node
-        self.reason = reason
-        self.isSilence = isSilence
-    }
-
-    /// The gap as a line for people.
-    package var message: Message { "\(node): \(Message.relayed(reason))" }
-}
-
-extension [LogGap] {
-    /// The members `complete` and `gaps` of a document.
-    package var members: [Document.Member] {
-        let gaps = map { ["node": .string($0.node), "reason": .string($0.reason)] as Document }
-        return [.init("complete", .bool(isEmpty)), .init("gaps", .array(gaps))]
-    }
-}
+import Store
 
 /// The disclosure logs of a cluster's members, and their marks in its state.
 package struct ClusterLogs {
@@ -71,34 +44,35 @@ package struct ClusterLogs {
 
     /// Has the nodes mark what they have logged and counted, and warns of query nodes that do not.
     ///
-    /// - Returns: those warnings.
+    /// - Returns: those warnings, and the gaps that the nodes know of.
     @discardableResult
-    package func markNow() async -> [Message] {
-        var marked: Set<String> = []
-        await withTaskGroup(of: String?.self) { group in
+    package func markNow() async -> (warnings: [Message], gaps: [KnownGap]) {
+        var answers: [String: MarkAnswer] = [:]
+        await withTaskGroup(of: (String, MarkAnswer).self) { group in
             for node in nodes {
                 group.addTask { [administration] in
-                    await Self.mark(node, administration, within: administration.settings.deadline) ? node.name : nil
+                    (node.name, await Self.mark(node, administration, within: administration.settings.deadline))
                 }
             }
-            for await case let name? in group { marked.insert(name) }
+            for await (name, answer) in group { answers[name] = answer }
         }
-        let unmarked = nodes.filter { $0.servesClients && !marked.contains($0.name) }
+        let unmarked = nodes.filter { $0.servesClients && answers[$0.name]?.isMarked != true }
         let warnings = unmarked.map { node -> Message in "the newest reads of \(node.name) may have no mark yet" }
         for warning in warnings { StandardStreams.warn(warning) }
-        return warnings
+        let known: [ListedGap] = nodes.flatMap { answers[$0.name]?.known ?? [] }
+        return (warnings, known.distinct.compactMap { KnownGap(token: $0.token) })
     }
 
-    /// Has one node mark what it has logged and counted. False if something may still lack its mark.
+    /// Has one node mark what it has logged and counted.
     package static func mark(_ node: ClusterStatus.Node, _ administration: Administration, within limit: Duration) async
-        -> Bool
+        -> MarkAnswer
     {
-        guard node.trouble == nil, let endpoint = node.endpoint else { return false }
+        guard node.trouble == nil, let endpoint = node.endpoint else { return MarkAnswer(isMarked: false) }
         switch await administration.ask(endpoint, .disclosureMark, NoBody(), within: limit) {
-        case .success(let answer): return answer.isMarked
+        case .success(let answer): return answer
         // It keeps no log.
-        case .failure(.node(let error)): return [.unsupported, .refused].contains(error.code)
-        case .failure: return false
+        case .failure(.node(let error)): return MarkAnswer(isMarked: [.unsupported, .refused].contains(error.code))
+        case .failure: return MarkAnswer(isMarked: false)
         }
     }
 
@@ -126,9 +100,15 @@ package struct ClusterLogs {
     ///
     /// - Returns: the warnings, for the report itself.
     package func prepareStatistics(of period: Range<Int64>) async throws(CommandError) -> [Message] {
-        let unmarked = await markNow()
-        let last = try await call(.disclosureMarks, .lastOfEachLog).marks
-        let absent = Self.absences(of: last, among: nodes, in: period)
+        let (unmarked, gaps) = await markNow()
+        // A storage node answered no reads.
+        let last = try await call(.disclosureMarks, .lastOfEachLog).marks.filter { mark in
+            let later: [KnownGap] = gaps.filter { $0.isDeparture && $0.node == mark.node && $0.until >= mark.time }
+            return later.isEmpty || later.contains { $0.cause != .storageNodeLeft }
+        }
+        let absent =
+            Self.absences(of: last, among: nodes, in: period)
+            + gaps.filter { $0.hidesCounts(in: period) }.map { Message.relayed($0.sentence) }
         for warning in absent { StandardStreams.warn(warning) }
         return unmarked + absent
     }
@@ -143,6 +123,7 @@ package struct ClusterLogs {
     package func hidingReads(
         _ gaps: [LogGap], wereStorage: [String]
     ) async throws(CommandError) -> (gaps: [LogGap], undecided: [String]) {
+        let gaps: [LogGap] = gaps.filter { !$0.isWarning }
         let silent = Set(gaps.filter(\.isSilence).map(\.node)).subtracting(nodes.filter(\.servesClients).map(\.name))
         guard !silent.isEmpty else { return (gaps, []) }
         let idle = try await withoutReads(among: silent, try await call(.disclosureMarks, .lastOfEachLog).marks)
@@ -197,23 +178,37 @@ package struct ClusterLogs {
             var request = request
             request.from = position
             return request
-        }
+        }.gaps
     }
 
     /// Verifies every member's log, and passes the rows on piece by piece.
-    package func verify(_ take: ([Document]) -> Void) async throws(CommandError) -> [LogGap] {
-        try await walk(.disclosureVerify, take) { LogVerifyRequest(from: $0) }
+    package func verify(_ take: ([Document]) -> Void) async throws(CommandError) -> Findings {
+        var found: Findings = try await walk(.disclosureVerify, take) { LogVerifyRequest(from: $0) }
+        for (index, gap) in found.gaps.enumerated() where gap.loss?.needsRecord == false {
+            found.gaps[index].isWarning = true
+        }
+        found.losses += found.gaps.compactMap(\.loss).filter(\.needsRecord)
+        return found
+    }
+
+    /// What a job has found beside its rows.
+    package struct Findings {
+        package var gaps: [LogGap] = []
+        /// The losses that are not recorded.
+        package var losses: [ListedGap] = []
+        /// The members that have not finished the job. Their logs only seem to be lost.
+        package var failures: [LogGap] = []
     }
 
     /// Runs a job on one member after the other, and holds one piece at a time. Throws if no member begins it.
     private func walk<Request>(
         _ call: AdminCall<Request, LogPiece>, _ take: ([Document]) -> Void, request: (JobPosition?) -> Request
-    ) async throws(CommandError) -> [LogGap] {
-        var (gaps, logs): ([LogGap], [LogPiece.Log]) = ([], [])
+    ) async throws(CommandError) -> Findings {
+        var (found, logs, known): (Findings, [LogPiece.Log], [ListedGap]) = (Findings(), [], [])
         var (hasBegun, refusal): (Bool, CommandError?) = (false, nil)
         for node in nodes {
             guard node.trouble == nil, let endpoint = node.endpoint else {
-                gaps.append(LogGap(node: node.name, reason: node.trouble ?? "no answer", isSilence: true))
+                found.failures.append(LogGap(node: node.name, reason: node.trouble ?? "no answer", isSilence: true))
                 continue
             }
             var position: JobPosition?
@@ -226,19 +221,24 @@ package struct ClusterLogs {
                     (hasBegun, position) = (true, piece.next)
                     take(piece.rows)
                     logs += piece.logs
-                    gaps += piece.gaps.map { LogGap(node: node.name, reason: $0) }
+                    known += piece.known ?? []
+                    found.losses += piece.losses ?? []
+                    found.gaps += piece.gaps.filter { !known.map(\.text).contains($0) }.map {
+                        LogGap(node: node.name, reason: $0)
+                    }
                 } while position != nil
             } catch {
                 let (failure, reason) = Self.explain(error)
                 refusal = refusal ?? failure
-                gaps.append(LogGap(node: node.name, reason: reason, isSilence: position == nil))
+                found.failures.append(LogGap(node: node.name, reason: reason, isSilence: position == nil))
             }
         }
         if !hasBegun, let refusal { throw refusal }
-        var known = Set(logs.filter(\.isHere).map(\.log))
-        for log in logs where known.insert(log.log).inserted {
-            gaps.append(LogGap(node: log.node, reason: "no node answers for the log \(log.log)", isSilence: true))
+        found.gaps = found.failures + found.gaps + known.distinct.map(LogGap.init)
+        var seen = Set(logs.filter(\.isHere).map(\.log))
+        for log in logs where seen.insert(log.log).inserted {
+            found.gaps.append(LogGap(absent: logs.filter { $0.log == log.log }))
         }
-        return gaps
+        return found
     }
 }

@@ -47,6 +47,10 @@ struct AuditCommand: AsyncParsableCommand {
                 StandardStreams.warn("acts of \(part.node) may be missing: \(Message.relayed(gap))")
             }
         }
+        for part in trail.parts where part.hasDoubtfulTimes {
+            StandardStreams.note(
+                "the clock of \(part.node) was far from the log time at some acts: see logTime in -o json")
+        }
         let silent = trail.parts.compactMap { part in part.failure.map { Message.relayed("\(part.node): \($0)") } }
         guard silent.isEmpty else {
             throw CommandError.unreachable(
@@ -69,6 +73,7 @@ extension AuditAct {
     var command: String {
         switch AdminMethod(rawValue: method) {
         case .clusterForm, .clusterGenesis: "init"
+        case .disclosureRecord: "disclosure record-loss"
         case .clusterRescan: "cluster verify"
         case .memberTransfer: "member transfer-leader"
         case .nodeDrain: "node \(verb ?? "drain")"
@@ -87,6 +92,7 @@ extension AuditTrail {
         let rows = acts.map { act -> Document in
             var changes = (act.changes ?? []) + (act.level.map { ["level \($0)"] } ?? [])
             if let count = act.count { changes.append("repetitions: \(count)") }
+            changes += AuditWording.terms(of: act.document)
             let shown: [Document.Member] = [
                 .init("by", .string(act.actor)),
                 .init("command", .string(act.command + (act.isDryRun ? " --dry-run" : ""))),

@@ -51,7 +51,10 @@ extension MemberCommand {
             }
             if let warning = status.warning(ofRemoving: try status.member(name)) { StandardStreams.warn(warning) }
             guard yes else { throw MemberChange.unconfirmed("\(name) would be removed from", "kho member remove \(name) --yes", status) }
-            output.print(try await MemberChange.takeOut(name, .memberRemove, MemberRequest(name: name), status, administration))
+            let report = try await MemberChange.takeOut(name, .memberRemove, status, administration) {
+                MemberRequest(name: name, isMarked: $0)
+            }
+            output.print(report)
         }
     }
 
@@ -82,7 +85,8 @@ extension MemberCommand {
             guard yes else {
                 throw MemberChange.unconfirmed("\(name) would be replaced by \(by) in", "kho member replace \(name) --by \(by) --yes", status)
             }
-            output.print(try await MemberChange.takeOut(name, .memberReplace, ReplaceMemberRequest(name: name, by: by), status, administration))
+            let request = ReplaceMemberRequest(name: name, by: by)
+            output.print(try await MemberChange.takeOut(name, .memberReplace, status, administration) { _ in request })
         }
     }
 
@@ -124,14 +128,15 @@ enum MemberChange {
     /// Carries out a change by which a member leaves. A leader hands over first, since an act is only in the audit
     /// file of the node that answers it.
     static func takeOut<Request>(
-        _ member: String, _ call: AdminCall<Request, MembersAnswer>, _ request: Request, _ status: ClusterStatus,
-        _ administration: Administration
+        _ member: String, _ call: AdminCall<Request, MembersAnswer>, _ status: ClusterStatus,
+        _ administration: Administration, request: (_ isMarked: Bool) -> Request
     ) async throws(CommandError) -> Report {
         // Only a member can give the cluster its marks.
         var lacksMarks = false
         if ClusterStatus.logsDisclosures(at: status.level) {
             let node = try status.member(member)
-            lacksMarks = await !ClusterLogs.mark(node, administration, within: administration.surveyLimit) && node.servesClients
+            let answer = await ClusterLogs.mark(node, administration, within: administration.surveyLimit)
+            lacksMarks = !answer.isMarked && node.servesClients
         }
         if status.canHandOver(member) {
             // If this fails, the leader can still take itself out.
@@ -139,7 +144,7 @@ enum MemberChange {
             // Finds the new leader, which the settings need not name.
             _ = try await ClusterStatus.take(administration)
         }
-        let report = try await carryOut(call, request, of: member, administration)
+        let report = try await carryOut(call, request(!lacksMarks), of: member, administration)
         StandardStreams.note("keep the audit files of \(member): kho audit no longer lists the acts that it answered")
         StandardStreams.note(
             "keep the disclosure folder of \(member) too: only kho disclosure search --files can still read it")

@@ -40,6 +40,11 @@ extension NodeCommand {
             let members = await FormerMembers.ask(former, as: configuration, timeout: options.timeout)
             try options.pass(members, members.obstacle(toRestoring: name, at: configuration.advertise.admin))
             let clock = options.clock(after: former, mayAsk: false, expectsGap: true)
+            if !restore.level.logsDisclosures {
+                StandardStreams.warn(
+                    "this backup is of level \(restore.level.description), which logs no reads of personal data")
+                StandardStreams.note("run kho cluster upgrade before you add a query node")
+            }
             let bar = WorkBar("restore", total: Int(file.bytes), unit: "bytes")
             guard !options.dryRun else {
                 try told { () throws(RestoreError) in try restore.check { bar.update(Int($0)) } }
@@ -53,6 +58,7 @@ extension NodeCommand {
             let (index, time) = (outcome.founding.position.index, outcome.founding.time)
             let more: [Document.Member] = [
                 .init("name", .string(name)), .init("data", .string(configuration.data)),
+                .init("level", .int(Int64(restore.level.rawValue))),
                 .init("newClusterID", .string(outcome.cluster.description)),
                 .init("newIndex", .int(Int64(index.rawValue))),
                 .init("newTime", .string(TimestampText.write(time.milliseconds))),

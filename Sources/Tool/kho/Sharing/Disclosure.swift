@@ -8,12 +8,13 @@ import KhoClient
 import Localization
 import NodeFiles
 import Records
+import Store
 
 /// `kho disclosure`
 struct DisclosureCommand: ParsableCommand {
     static let configuration = CommandConfiguration(
         commandName: "disclosure", abstract: "Find out who was shown what.",
-        subcommands: [Search.self, Usage.self, Marks.self, Verify.self])
+        subcommands: [Search.self, Usage.self, Marks.self, Verify.self, RecordLoss.self])
 
     /// How to reach the nodes. `--key` is a record's here, so the certificate's key has another flag than elsewhere.
     struct Nodes: ParsableArguments {
@@ -130,7 +131,13 @@ struct DisclosureCommand: ParsableCommand {
 
         /// Throws if the search has not seen everything.
         static func check(_ gaps: [LogGap]) throws(CommandError) {
+            let gaps: [LogGap] = gaps.afterWarning()
             guard !gaps.isEmpty else { return }
+            guard !gaps.allSatisfy(\.isFinal) else {
+                throw CommandError.checkFailed(
+                    "the list may be incomplete", details: gaps.map(\.message),
+                    remedy: "pass this on with the answer, or choose other days with --since and --until")
+            }
             throw CommandError.checkFailed(
                 "the list may be incomplete", details: gaps.map(\.message),
                 remedy: "repeat the command when all nodes answer, or search a copy of the log with --files")
@@ -185,19 +192,27 @@ struct DisclosureCommand: ParsableCommand {
             let since = try DisclosureCommand.day(since, of: "--since")
             let copy = try files.map(DisclosureCommand.folder)
             let logs = try await nodes.logs()
-            await logs.markNow()
+            let known: [KnownGap] = await logs.markNow().gaps
             var rows: [Document] = []
-            let gaps: [LogGap]
+            var (gaps, isRecordable): ([LogGap], Bool) = ([], false)
             if let copy {
-                gaps = try await verification(of: copy, logs).run(at: copy.path) { rows += $0 }
+                gaps = try await verification(of: copy, logs, known: known).run(at: copy.path) { rows += $0 }
             } else {
-                gaps = try await logs.verify { rows += $0 }
+                let found: ClusterLogs.Findings = try await logs.verify { rows += $0 }
+                (gaps, isRecordable) = (found.gaps, found.failures.isEmpty && !found.losses.isEmpty)
             }
             if let since { rows = rows.map { Self.excused($0, before: since) } }
             output.print(Self.report(rows, gaps))
             for row in rows { Self.warnOfCopy(row) }
+            gaps = gaps.afterWarning()
             let faults = rows.filter { $0["ok"] != true }
             guard !faults.isEmpty || !gaps.isEmpty else { return }
+            let record: Message = "if no copy has what is missing, record that once with kho disclosure record-loss"
+            if isRecordable, faults.isEmpty {
+                throw CommandError.checkFailed(
+                    "not every log was checked", details: gaps.map(\.message), remedy: record)
+            }
+            if isRecordable { StandardStreams.note(record) }
             let details = faults.map(Self.fault) + gaps.map(\.message)
             let days = faults.compactMap { $0["missingBefore"]?.string }
             if days.count == faults.count, let day = days.max() {
@@ -218,7 +233,9 @@ struct DisclosureCommand: ParsableCommand {
                 remedy: "keep the files as they are, and check a copy with kho disclosure verify --files FOLDER")
         }
 
-        private func verification(of copy: LogFolder, _ logs: ClusterLogs) async throws -> LogVerification {
+        private func verification(of copy: LogFolder, _ logs: ClusterLogs, known: [KnownGap]) async throws
+            -> LogVerification
+        {
             let page = try await logs.marks(MarksRequest())
             let marks = page.marks.compactMap { KeptMark($0) }
             guard marks.count == page.marks.count else { throw CommandError(KhoError.brokenAnswer("marks")) }
@@ -228,7 +245,7 @@ struct DisclosureCommand: ParsableCommand {
                 StandardStreams.warn("the copy has no file of the log \(Hex.encode(log)) of \(node)")
             }
             let keptFrom = LocalDay(rawValue: Int32(clamping: page.keptFrom))
-            return .of(copy, keptFrom: keptFrom, isCopy: true) { log, position in
+            return .of(copy, keptFrom: keptFrom, isCopy: true, gaps: known) { log, position in
                 Array(byLog[log, default: []].drop { $0.mark.position <= position })
             }
         }

@@ -52,7 +52,8 @@ extension DisclosureCommand.Search {
         }
         let period = (request.since.flatMap(CalendarDate.init(text:)), request.until.flatMap(CalendarDate.init(text:)))
         let document = shown.document(
-            period: period, unsearched: copy == nil ? Set(gaps.map(\.node)).sorted() : [], isOfCopy: copy != nil,
+            period: period, unsearched: copy == nil ? Set(gaps.filter { !$0.isFinal }.map(\.node)).sorted() : [],
+            losses: gaps.filter(\.isFinal).map(\.reason), isOfCopy: copy != nil,
             at: WallClock.now())
         try output.write(document, data: shown.report(gaps: gaps))
         for (code, count) in shown.unlisted.sorted(by: { $0.key < $1.key }) {
@@ -60,7 +61,7 @@ extension DisclosureCommand.Search {
             StandardStreams.tell("  kho disclosure search --person \(shell: person.text) --dataset \(code)")
         }
         if shown.entries.isEmpty, shown.unlisted.isEmpty, gaps.isEmpty { PersonNumber.warnOfNoMatch() }
-        for node in undecided {
+        for node in undecided where !gaps.contains(where: { $0.isFinal && $0.node == node }) {
             StandardStreams.note("if \(node) was a storage node, it showed no records: add --was-storage \(node)")
         }
         try Self.check(gaps)

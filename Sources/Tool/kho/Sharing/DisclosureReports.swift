@@ -50,11 +50,13 @@ extension DisclosureCommand {
             access.reach.endpoints = ReachOptions.split(endpoints)
             guard try !access.isConsumer() else {
                 let request = MonthRequest(month: self.period)
-                let sums = try await StewardPort(access).call(.usage, request.document, as: UsageList.self).usage
-                guard period.includesToday else { return (sums, []) }
+                let list = try await StewardPort(access).call(.usage, request.document, as: UsageList.self)
+                let gaps: [Message] = (list.gaps ?? []).map(Message.relayed)
+                for gap in gaps { StandardStreams.warn(gap) }
+                guard period.includesToday else { return (list.usage, gaps) }
                 let note: Message = "reads of the last ten minutes may not be counted yet"
                 StandardStreams.note(note)
-                return (sums, [note])
+                return (list.usage, gaps + [note])
             }
             let logs = try await nodes.logs()
             let warnings = try await logs.prepareStatistics(of: period.start..<period.end)

@@ -103,7 +103,9 @@ extension ReportCommand {
                 warnings = try await ClusterLogs(administration).prepareStatistics(of: period.start..<period.end)
             }
             let request = MonthRequest(month: month, agency: selection.agency)
-            let statistics = try await port.call(.sharing, request.document, as: SharingStatistics.self)
+            var statistics = try await port.call(.sharing, request.document, as: SharingStatistics.self)
+            // The warnings have the same gaps, with their causes.
+            statistics.gaps = nil
             let body = (statistics.document.members ?? []) + [.init("warnings", warnings.map(\.description).document)]
             let members = [
                 "agency", "name", "datasets", "agreements", "requests", "records", "downloads", "proposals", "approved",

@@ -1,0 +1,68 @@
+import AdminWire
+import Console
+import Core
+import Localization
+
+/// Why a search or a verification has not seen everything.
+package struct LogGap: Sendable {
+    /// A node's name, or the folder of a copy.
+    package var node: String
+    /// What is missing, in English.
+    package var reason: String
+    /// Nothing of the node's log was read, so the gap is in no other log.
+    var isSilence: Bool = false
+    /// It fails no command: it hides no read, or a verification meets a recorded loss.
+    package var isWarning: Bool = false
+    /// The loss as the cluster describes it; nil for a node or a file that may be readable next time.
+    package var loss: ListedGap?
+
+    /// A gap in the log of this node.
+    package init(node: String, reason: String, isSilence: Bool = false) {
+        (self.node, self.reason, self.isSilence) = (node, reason, isSilence)
+    }
+
+    /// A gap that the cluster knows of.
+    init(_ known: ListedGap) { (node, reason, loss) = (known.node, known.text, known) }
+
+    /// A log that no node answers for, from what each node says of it.
+    init(absent views: [LogPiece.Log]) {
+        isWarning = views.contains(where: \.isOfFormerStorage)
+        (node, isSilence) = (views[0].node, true)
+        reason =
+            isWarning
+            ? "the log \(views[0].log) has left with this storage node; it had administrators' searches and no reads"
+            : "no node answers for the log \(views[0].log)"
+        loss = views.compactMap(\.loss).distinct.first
+    }
+
+    /// Whether `reason` names days and a cause, and no later search can close the gap.
+    package var isFinal: Bool { loss != nil && !isSilence }
+
+    /// The gap as a line for people.
+    package var message: Message {
+        let line: Message = "\(node): \(Message.relayed(reason))"
+        guard let record = loss?.record else { return line }
+        return "\(line) (recorded: \(record))"
+    }
+
+    fileprivate var document: Document {
+        let members: [Document.Member] = [.init("node", .string(node)), .init("reason", .string(reason))]
+        return .object(members + (loss?.record.map { [.init("recorded", .string($0))] } ?? []))
+    }
+}
+
+extension [LogGap] {
+    /// The members `complete` and `gaps` of a document, and `warnings` if there are any.
+    package var members: [Document.Member] {
+        let gaps: [Document] = filter { !$0.isWarning }.map(\.document)
+        let warnings: [Document] = filter(\.isWarning).map(\.document)
+        return [.init("complete", .bool(gaps.isEmpty)), .init("gaps", .array(gaps))]
+            + (warnings.isEmpty ? [] : [.init("warnings", .array(warnings))])
+    }
+
+    /// Prints the warnings, and returns the other gaps.
+    package func afterWarning() -> [LogGap] {
+        for gap in self where gap.isWarning { StandardStreams.warn(gap.message) }
+        return filter { !$0.isWarning }
+    }
+}
