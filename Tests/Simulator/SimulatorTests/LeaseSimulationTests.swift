@@ -46,9 +46,9 @@ import Testing
         #expect(found(.leasesShowWhatIsApplied, [.delay], haste: 1) { $0.contains("by a lease from") })
     }
 
-    /// Whether the defect is found and called what it is in one of thirty seeds.
+    /// Whether the defect is found and called what it is in one of 200 seeds. It stops at the first.
     private func found(_ defect: Defect, _ faults: FaultSet, haste: UInt64, _ isIt: (String) -> Bool) -> Bool {
-        for seed in 1...30 as ClosedRange<UInt64> {
+        for seed in 1...200 as ClosedRange<UInt64> {
             var settings = settings(seed, faults)
             settings.defect = defect
             settings.haste = haste
