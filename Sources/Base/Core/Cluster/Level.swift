@@ -40,7 +40,6 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     package static let three = Level(rawValue: 3)
 
     /// From release 0.5.0 on:
-    /// - Voters compare their clocks, and no single one moves the log's time (`comparesClocks`).
     /// - Every value of the state has a checksum (`checksEverything`).
     /// - Members report their free space to the leader (`reportsSpace`).
     /// - The state knows where a disclosure log may be incomplete, and which losses were recorded (`knowsLogGaps`).
@@ -113,7 +112,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// Whether the catalogue holds rules, stewards, listed datasets, references, stamps and pauses.
     package var knowsStewardship: Bool { self >= .three }
 
-    /// Whether every member reads the messages in which voters tell their clocks.
+    /// Whether a build that knows this level tells its clock. It does so whatever the cluster's level is.
     package var comparesClocks: Bool { self >= .four }
 
     /// Whether every value of the state has a checksum.
