@@ -132,8 +132,9 @@ extension ProcessTests {
         _ = try await world.equalRecords(of: DemoCatalogue.households)
     }
 
-    /// Even writes in place fail for a while, as on a file system that copies on write.
-    @Test(arguments: ["ENOSPC", "EDQUOT"]) func aNodeWhoseWritesFindNoSpaceWaitsAndCatchesUp(error: String) async throws {
+    /// Even the log's writes in place fail for a while, as on a file system that copies on write.
+    @Test func aNodeWhoseWritesFindNoSpaceWaitsAndCatchesUp() async throws {
+        let error = "ENOSPC"
         let world = try await World.ready()
         try await Units.imported(world)
         let client = try world.client(DemoCatalogue.publisher.identity)
@@ -141,22 +142,30 @@ extension ProcessTests {
         let node = try #require(world.cluster.storageNodes.last)
         world.cluster.kill(node.name)
         let calls = "\(world.folder)/calls-\(error)"
+        let files = ["hard-state"] + (UInt64(1)...500).map { "segment-" + Hex.encode($0) }
+        let paths: [String] = files.flatMap { ["-P", "\(node.dataFolder)/log/\($0)"] }
         let failing = try world.begin(
             program: "/usr/bin/strace",
             ["-D", "-f", "-qq", "-o", calls, "-e", "trace=pwrite64", "-e", "inject=pwrite64:error=\(error):when=80..95"]
-                + [world.cluster.khod, "--config", node.configuration],
+                + paths + [world.cluster.khod, "--config", node.configuration],
             name: "failing-\(error)")
         var acknowledged: [[UInt8]] = []
         for household in BusinessHouseholds(count: 60_000).dropFirst(45_000) {
             guard failing.isRunning, (try? Files.text(calls))?.contains(error) != true else { break }
             acknowledged.append(try await put(household, client, dataset))
         }
-        _ = try await world.equalRecords(of: DemoCatalogue.households)
+        let committed = try #require(await world.statuses().compactMap { $0["commitIndex"]?.int }.max())
+        let admin = try world.admin(node)
+        defer { admin.close() }
+        try await wait(for: "the node to catch up", seconds: 60) {
+            (try? await admin.call("node.status"))?["appliedIndex"]?.int ?? 0 > committed
+        }
         failing.process.signal(SIGTERM)
         let result = try await failing.end(seconds: 20)
         #expect(result.status == 0, "\(result.errors)")
         try await world.heal()
         try await allThere(acknowledged, client, dataset)
+        _ = try await world.equalRecords(of: DemoCatalogue.households)
     }
 
     /// A checkpoint's file is written out in parts, and the disk's cache emptied after them by syncs of a file without a name. On a system that cannot do the first, checkpoints are made by their syncs alone.

@@ -144,7 +144,7 @@ enum Mounting {
         }.joined()
     }
 
-    private func admin(_ node: LocalCluster.Node, seconds: Int = 2) throws -> AdminClient {
+    func admin(_ node: LocalCluster.Node, seconds: Int = 2) throws -> AdminClient {
         try AdminClient(endpoints: [node.adminAddress], tls: tls("admin"), settings: KhoSettings(deadline: .seconds(seconds), connectTimeout: .seconds(1)))
     }
 

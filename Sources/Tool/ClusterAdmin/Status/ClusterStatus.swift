@@ -41,6 +41,8 @@ package struct ClusterStatus: Sendable {
                 return reason.hasPrefix(admin) ? String(reason.dropFirst(admin.count)) : reason
             } ?? "unreachable"
             case .timedOut: return "no answer"
+            // A status needs no quorum, so the detail has the cause, such as a full disk.
+            case let .node(refusal) where refusal.code == .unavailable && !refusal.detail.isEmpty: return refusal.detail
             default: return CommandError(error).headline.description
             }
         }
