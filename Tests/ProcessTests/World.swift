@@ -89,6 +89,7 @@ enum Mounting {
     /// The folder of the test binary, where `kho` and `khod` are too.
     static var programs: String {
         get throws {
+            if let folder = getenv("KHO_TESTED_BIN") { return String(cString: folder) }
             var buffer = [CChar](repeating: 0, count: Int(PATH_MAX))
             let count = readlink("/proc/self/exe", &buffer, buffer.count)
             let own = String(decoding: buffer.prefix(max(0, count)).map { UInt8(bitPattern: $0) }, as: UTF8.self)

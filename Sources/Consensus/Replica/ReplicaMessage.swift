@@ -10,6 +10,12 @@ enum ReplicaMessage: Equatable, Sendable {
     case forward(id: UInt64, payloads: [[UInt8]])
     /// Where each of them stands in the leader's log, and so where the sender will see it applied.
     case placed(id: UInt64, [Placement])
+    /// The sender's space, for a voter. This kind and the next two go only to builds that know `Level.reportsSpace`.
+    case spaceReport(SpaceReport)
+    /// The leader asks for a report as soon as the receiver has applied this index.
+    case spaceQuestion(LogIndex)
+    /// The leader has refused a command for which the receiver lacks so many bytes.
+    case spaceRefusal(bytes: Int)
     /// A snapshot begins. `transfer`: the sender's number for it.
     case snapshotBegin(transfer: UInt64, header: [UInt8])
     case snapshotChunk(transfer: UInt64, chunk: [UInt8])
@@ -46,6 +52,7 @@ enum ReplicaMessage: Equatable, Sendable {
         case let .forward(_, payloads): payloads.reduce(16) { $0 + 4 + $1.count }
         case let .placed(_, placements): 16 + 17 * placements.count
         case let .snapshotBegin(_, bytes), let .snapshotChunk(_, bytes): 16 + bytes.count
+        case .spaceReport: 80
         default: 64
         }
     }
@@ -70,6 +77,15 @@ enum ReplicaMessage: Equatable, Sendable {
                 if placements.count > 1 { out.write(placement.kind) }
                 placement.encode(into: &out)
             }
+        case let .spaceReport(report):
+            out.write(UInt8(24))
+            report.encode(into: &out)
+        case let .spaceQuestion(index):
+            out.write(UInt8(25))
+            out.write(index.rawValue)
+        case let .spaceRefusal(bytes):
+            out.write(UInt8(26))
+            out.write(byteCount: bytes)
         case let .snapshotBegin(transfer, header):
             out.write(UInt8(5))
             out.write(transfer)
@@ -153,6 +169,9 @@ enum ReplicaMessage: Equatable, Sendable {
                 let (askedAt, wall) = (try reader.readInt64(), try reader.readInt64())
                 guard wall.magnitude < 1 << 53 else { throw .invalid(at: 9, "no such time") }
                 return .clockAnswer(askedAt: askedAt, wall: wall)
+            case 24: return .spaceReport(try SpaceReport(from: &reader))
+            case 25: return .spaceQuestion(LogIndex(try reader.readUInt64()))
+            case 26: return .spaceRefusal(bytes: try reader.readByteCount())
             default: throw .invalid(at: 0, "unknown kind of message between replicas")
             }
         }

@@ -33,7 +33,7 @@ package enum ProposalRefusal: UInt8, Error, Equatable, Sendable {
     case busy = 2
     case membershipPending = 3
     case membershipInvalid = 4
-    /// The leader's disk or its state's map is nearly full: only what has no patience (`Command.Need`) is taken.
+    /// A member's disk or its state's map is nearly full: only what has no patience (`Command.Need`) is taken.
     case diskFull = 5
     /// It has more than `Limits.entryPayloadBytes`.
     case tooLarge = 6
@@ -123,6 +123,10 @@ package struct ReplicaOptions: Sendable {
     package var checkpointMilliseconds = 10_000
     /// Bytes of entries that are kept in the log, for followers that are a little behind, though a checkpoint has them.
     package var retainedLogBytes = 32 << 20
+    /// With less free disk space the member is low on space.
+    package var lowDiskBytes: Int = 0
+    /// The part of that which ordinary writes in flight must not take either: what a disclosure log needs.
+    package var keptDiskBytes: Int = 0
     /// Bytes of a snapshot that are sent to a node in a second, beyond a window's at once: a transfer must leave disk and network to those who wait.
     package var snapshotBytesPerSecond = 64 << 20
     /// Bytes of entries that are committed and not applied here, above which no more are taken.
@@ -181,7 +185,7 @@ package struct ReplicaStatus: Sendable {
     package var syncs: TimeHistogram
     /// Whether too many of the log's syncs in the last 30 s were slow (`RecentSyncs`).
     package var isDiskSlow: Bool
-    /// Whether the disk is nearly full.
+    /// Whether writes are refused for lack of space on this member.
     package var isLowOnSpace: Bool
     /// Why a write waits for space; nil if none does.
     package var shortage: SpaceShortage?

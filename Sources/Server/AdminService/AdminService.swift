@@ -197,7 +197,7 @@ extension AdminService.Failure {
         case .transferFailed: self.init(.unavailable, "the leadership was not transferred in time", retryAfterMilliseconds: 1_000)
         case .stateDamaged:
             self.init(.unavailable, "the leader's data is damaged and must first be rebuilt from another member; until then no member can be removed", retryAfterMilliseconds: 1_000)
-        case .diskFull: self.init(.lowSpace, "the leader's disk or its state's map ([storage] map_size) is nearly full: free disk space there, or raise map_size on every node")
+        case .diskFull: self.init(.lowSpace, "a member's disk or [storage] map_size is nearly full; kho cluster health names the member. A change that only takes rights away is accepted")
         case .tooLarge: self.init(.tooLarge)
         case .notLeader: self.init(.unavailable, "this node is not the leader, or knows no leader", retryAfterMilliseconds: 200)
         }

@@ -73,8 +73,11 @@ extension ReadableTransaction where Self: ~Copyable {
     /// Bytes of all its pages.
     package borrowing func bytes(_ database: Database) throws(LMDBError) -> Int {
         let stat = try figures(database)
-        return Int(stat.ms_branch_pages + stat.ms_leaf_pages + stat.ms_overflow_pages) * Int(stat.ms_psize)
+        return TreeShape(stat).pages * Int(stat.ms_psize)
     }
+
+    /// The depth and the pages of its tree.
+    package borrowing func shape(_ database: Database) throws(LMDBError) -> TreeShape { TreeShape(try figures(database)) }
 
     private borrowing func figures(_ database: Database) throws(LMDBError) -> MDB_stat {
         var stat = MDB_stat()

@@ -20,6 +20,9 @@ package final class StateStore: Sendable {
         package var readsPages: Bool
         /// Bytes that each start and checkpoint allocate after the data file's end, for the time when the disk is full.
         package var headroomBytes: Int = 0
+        /// Address space beyond `mapBytes`, which data does not count on. It takes the pages that one large transaction
+        /// copies in a full state, and values that find no contiguous free pages.
+        private var overflowBytes: Int = 0
 
         package init(mapBytes: Int = 64 << 30, readers: Int = 512, knownLevel: Level = .newest, readsPages: Bool = true) {
             self.readsPages = readsPages
@@ -28,18 +31,26 @@ package final class StateStore: Sendable {
             self.knownLevel = knownLevel
         }
 
-        var environment: Environment.Options { Environment.Options(mapBytes: mapBytes, databases: 8, readers: readers, readsPages: readsPages) }
+        /// The same with the overflow that a node has: as much as the map, and at most 16 GiB.
+        package var withOverflow: Options {
+            var options: Options = self
+            options.overflowBytes = min(mapBytes, 16 << 30)
+            return options
+        }
+
+        var environment: Environment.Options { Environment.Options(mapBytes: mapBytes + overflowBytes, databases: 8, readers: readers, readsPages: readsPages) }
     }
 
     package let directory: String
     package let cluster: ClusterID
     let options: Options
-    private let files: DurableFiles
+    let files: DurableFiles
     /// Holds the directory for as long as the store lives.
     private let lock: FileLock
     /// What is open. A snapshot's installation replaces it; who still reads the one before keeps that open.
     private let current: Mutex<Open>
     private let written = Atomic(0)
+    let images = OpenImages()
     private let counted = Mutex<Counted?>(nil)
     private let digested = Mutex<[StatisticsAtIndex]>([])
     /// How far the state had come that the summary on the disk speaks of; 0 if none was written by this process.
@@ -117,12 +128,12 @@ package final class StateStore: Sendable {
     package var usedBytes: Int { (try? current.withLock { $0.generation }.environment.usedBytes()) ?? 0 }
 
     /// Bytes by which the data file can still grow: those that its map and its disk have left. 0 if that cannot be known.
-    package var room: Int { max(0, min(options.mapBytes - usedBytes, freeDiskBytes)) }
+    package var room: Int { max(0, min(options.environment.mapBytes - usedBytes, freeDiskBytes)) }
 
     /// Free bytes of the state's disk; 0 if that cannot be known.
     package var freeDiskBytes: Int { (try? files.disk.openFolder(directory).freeBytes()) ?? 0 }
 
-    /// How full the map is (`Fullness`). `roomy` if it cannot be known. Asked for each proposal: as long as the file has not come near the map's end it costs a lock
+    /// How full the map is (`Fullness`). `roomy` if it cannot be known. Asked for each batch: as long as the file has not come near the map's end it costs a lock
     /// and a look at a page; after that the pages that can be used again count too. (The disk's own room is the log's to watch, which lies beside the state.)
     package var fullness: Fullness {
         let reserve = Fullness.reserve(ofMap: options.mapBytes)
@@ -158,12 +169,12 @@ package final class StateStore: Sendable {
         let free: Int
     }
 
-    private static func oldestSnapshot(_ generation: Generation) -> UInt64 {
+    static func oldestSnapshot(_ generation: Generation) -> UInt64 {
         (try? generation.environment.oldestReader()) ?? generation.pinnedTransaction
     }
 
     /// Bytes of pages that can be used again as long as nothing before this transaction is looked at.
-    private func freeBytes(before transaction: UInt64) -> Int? {
+    func freeBytes(before transaction: UInt64) -> Int? {
         try? withReader { open, reader throws(StoreError) in
             let pages = try lmdbBorrowing(reader.transaction) { reading throws(LMDBError) in try reading.freePages(before: transaction) }
             return pages * open.generation.environment.pageBytes
@@ -295,7 +306,7 @@ package final class StateStore: Sendable {
         }
     }
 
-    private func withReader<T>(_ body: (Open, Reader) throws(StoreError) -> T) throws(StoreError) -> T {
+    func withReader<T>(_ body: (Open, Reader) throws(StoreError) -> T) throws(StoreError) -> T {
         let open = open
         let reader = try open.readers.take()
         defer { withExtendedLifetime(open.generation) { open.readers.give(reader) } }
@@ -309,7 +320,9 @@ package final class StateStore: Sendable {
 
     /// A consistent image of what is applied now, to be streamed to another node.
     package func exportSnapshot() throws(StoreError) -> SnapshotSource {
-        try SnapshotSource(current.withLock { $0.generation }, cluster: cluster, of: self)
+        let source = try SnapshotSource(current.withLock { $0.generation }, cluster: cluster, of: self)
+        images.add(source, writtenBytes: writtenBytes)
+        return source
     }
 
     /// Whether this is an image of the state in force, and not of one that a snapshot's took the place of.

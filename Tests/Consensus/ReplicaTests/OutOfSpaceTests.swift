@@ -38,6 +38,7 @@ import Testing
     private func withCluster(voters: Int, _ body: (ReplicaCluster, SmallDisk) throws -> Void) throws {
         let cluster = try ReplicaCluster(voters: voters)
         cluster.segmentBytes = 1 << 20
+        cluster.machine = { StrayingMachine($1, measuresSpace: false) }
         do {
             let disk = try #require(SmallDisk(at: "\(cluster.folder)/\(one)/state"))
             defer { withExtendedLifetime(disk) { cluster.stopAll() } }

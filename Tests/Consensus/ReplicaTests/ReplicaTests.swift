@@ -44,6 +44,36 @@ import Testing
         #expect(cluster.failures.texts.isEmpty, "\(cluster.failures.texts)")
     }
 
+    @Test func theSmallestMapDecidesWhileItsMemberAnswers() throws {
+        let cluster = try ReplicaCluster(voters: 1)
+        try cluster.startAll()
+        let leader: NodeID = try cluster.leader()
+        try cluster.makeWorld(at: leader)
+        cluster.mapBytes = 16 << 20
+        try cluster.add(n4, incarnation: 4, at: leader)
+        try cluster.start(n4, membership: Membership.empty)
+        try cluster.apply(try cluster.put("first", at: leader), at: n4)
+        // Twice the map, all in flight at once.
+        let answers = Mailbox<ProposalResult>()
+        let puts: [[UInt8]] = try (0..<160).map { try cluster.put("k\($0)", bytes: 200_000, at: leader).encoded() }
+        var results: [ProposalResult] = []
+        for round in 1...100 where !results.contains(.refused(.diskFull)) {
+            for put in puts.dropFirst(Int(try cluster.records(leader)) - 1) {
+                cluster.replicas[leader]?.propose(put) { answers.post($0) }
+            }
+            try cluster.wait("answers of round \(round)") { try cluster.status(leader).waiting == 0 }
+            results = answers.take(atMostNanoseconds: 0) ?? []
+        }
+        try #require(results.contains(.refused(.diskFull)))
+        try cluster.expectEqualStates()
+        #expect(try cluster.records(n4) > 60)
+        #expect(try cluster.status(n4).isLowOnSpace)
+        #expect(try !cluster.status(leader).isLowOnSpace)
+        cluster.stop(n4)
+        try cluster.apply(try cluster.put("after", at: leader), at: leader)
+        #expect(cluster.failures.texts.isEmpty, "\(cluster.failures.texts)")
+    }
+
     /// Whoever comes to delete needs a session first, and who must lose a right must lose it now; a new right can wait, as other writes do.
     @Test(arguments: [Fullness.nearlyFull, .full]) func whatIsTakenWithoutRoom(fullness: Fullness) throws {
         let cluster = try ReplicaCluster()
@@ -61,9 +91,8 @@ import Testing
         func agreement(_ verb: CatalogueChange.Verb) -> Command {
             .catalogue(.init(actor: PrincipalID(2), change: CatalogueChange(verb: verb, kind: .agreement, document: ["code": "none"])))
         }
-        // A full one takes nothing before a checkpoint has let go what was written.
-        for machine in machines { _ = try machine.checkpoint(haste: { .none }) }
         for machine in machines { machine.say(fullness) }
+        try cluster.wait("the leader to see it") { try cluster.status(leader).isLowOnSpace }
         for command in [put, agreement(.apply), agreement(.approve)] { #expect(try cluster.propose(command, at: leader) == .refused(.diskFull)) }
         let open = Command.openSession(try #require(writer))
         if fullness == .full {

@@ -92,6 +92,20 @@ import Testing
         #expect(isApplied(waiting))
     }
 
+    @Test(arguments: [true, false]) func aBuildWaitsForALongReader(isOfLeader: Bool) throws {
+        let (cluster, leader) = try cluster()
+        var image: SnapshotSource? = try cluster.stores[isOfLeader ? leader : query]?.exportSnapshot()
+        for _ in 0..<(isOfLeader ? 0 : StepPace.aheadMax) {
+            try #require(isApplied(try begin(at: leader, of: cluster)))
+        }
+        let waiting = try begin(at: leader, of: cluster)
+        for number in 0..<20 { try cluster.apply(try cluster.put("k\(number)", at: leader), at: query) }
+        #expect(end(try begin(at: leader, of: cluster)) == .refused(.busy), "the step before still waits")
+        withExtendedLifetime(image) {}
+        image = nil
+        #expect(isApplied(waiting))
+    }
+
     @Test func aMemberThatIsDownHoldsNothingUpAndIsAskedAgainWhenItIsBack() throws {
         let (cluster, leader) = try cluster()
         let waiting = try stall(cluster, leader)

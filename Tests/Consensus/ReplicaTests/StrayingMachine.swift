@@ -10,6 +10,7 @@ import Synchronization
 /// checkpoints take as long as they may.
 final class StrayingMachine: StateMachine {
     private let store: StateStore
+    private let measuresSpace: Bool
     private let strays = Atomic(false)
     private let said = Mutex<Fullness?>(nil)
     private let most = Atomic(0)
@@ -24,7 +25,8 @@ final class StrayingMachine: StateMachine {
     /// Entries that were applied, whether readers see what they changed or not.
     var entriesStaged: Int { staged.load(ordering: .relaxed) }
 
-    init(_ store: StateStore) { self.store = store }
+    /// - Parameter measuresSpace: false where a disk is to fill before the leader hears of it.
+    init(_ store: StateStore, measuresSpace: Bool = true) { (self.store, self.measuresSpace) = (store, measuresSpace) }
 
     /// The next write is taken for nothing.
     func stray() { strays.store(true, ordering: .relaxed) }
@@ -64,6 +66,15 @@ final class StrayingMachine: StateMachine {
     var checkpointed: LogPosition { store.checkpointed }
     var usedBytes: Int { store.usedBytes }
     var fullness: Fullness { said.withLock { $0 } ?? store.fullness }
+    var freeDiskBytes: Int { store.freeDiskBytes }
+    var space: StateSpace? {
+        guard measuresSpace else { return nil }
+        guard let said = said.withLock({ $0 }), var space = store.space else { return store.space }
+        space.freeBytes = 0
+        space.fileBytes = space.limitBytes - space.reserveBytes * (said == .full ? 3 : 7) / 8
+        return space
+    }
+    var costs: CostModel? { store.costs }
     var writtenBytes: Int { store.writtenBytes + inflated.load(ordering: .relaxed) }
     var damage: String? { store.damage }
     func markDamaged(_ what: String) throws(StoreError) { try store.markDamaged(what) }

@@ -59,6 +59,27 @@ import Testing
         }
     }
 
+    /// As in a replay: no leader paces the entries, and the checkpoint lane does not get its turn.
+    @Test func copiedPagesAreFreedBeforeTheyFillTheMap() throws {
+        let cluster = try ReplicaCluster(voters: 1)
+        let store = try StateStore(
+            directory: cluster.folder + "/lane", cluster: ClusterID(high: 1, low: 2), options: .init(mapBytes: 2 << 20))
+        let write: Command = try writes(to: store, indexes: 0)[0]
+        var options = ReplicaOptions(node: NodeID(1))
+        options.applyEntriesMax = 1
+        let runner = Runner(), all: [LogEntry] = entries(Array(repeating: write, count: 100), after: store)
+        let context = LaneDesk().context(store, host: runner.host, options: options)
+        let lane = ApplyLane(context, checkpoints: CheckpointLane(context))
+        lane.start()
+        _ = runner.lane.withLock { $0 }?.begin()
+        lane.post(.apply(all))
+        runner.run()
+        #expect(store.applied.position.index == all.last?.index)
+        lane.stop()
+        runner.run()
+        withExtendedLifetime(cluster) {}
+    }
+
     /// A write weighs 512, 1,024 or 2,048 of the 4,200 that fill a transaction. Readers see the full transactions.
     @Test(arguments: [(0, 5, 0), (1, 4, 0), (1, 5, 4), (3, 3, 2), (3, 5, 4)] as [(Int, Int, UInt64)])
     func theBoundOfATransactionCountsIndexEntries(indexes: Int, count: Int, shown: UInt64) throws {

@@ -74,7 +74,7 @@ struct ConfigurationKey {
         Self(
             "storage.map_size", .value(#""64 GiB""#),
             """
-            The address space of the state: the most that records, indexes and stored changes can grow to. Most \
+            The limit of the state: the most that records, indexes and stored changes can grow to. Most \
             writes are refused within a reserve at its end, which is an eighth of it and at most 1 GiB.
             """),
         Self("storage.segment_size", .value(#""64 MiB""#), "The size of one file of the log."),
@@ -88,7 +88,7 @@ struct ConfigurationKey {
             "storage.low_space", .value(#""512 MiB""#),
             """
             The free disk space below which most writes are refused; deletions go on. The disclosure log needs twice \
-            as much.
+            as much, and a query node with that log on the same disk is low on space below three times as much.
             """),
         Self(
             "storage.checkpoint_bytes", .value(#""64 MiB""#),

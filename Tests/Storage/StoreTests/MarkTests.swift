@@ -95,8 +95,9 @@ import Testing
         #expect(try world.store.applied.policyIndex == policy && world.rescanned() == datasets)
     }
 
-    @Test func aMarkWaitsWhileSpaceIsLow() {
-        #expect(Command.need(Command.mark(Fixture.mark(1)).encoded()) == .patient)
+    /// Daily limits count what other nodes have marked.
+    @Test func aMarkIsTakenWhileSpaceIsLow() {
+        #expect(Command.need(Command.mark(Fixture.mark(1)).encoded()) == .urgent)
     }
 
     // MARK: The database among the others

@@ -41,7 +41,6 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// From release 0.5.0 on:
     /// - Every value of the state has a checksum (`checksEverything`).
-    /// - Members report their free space to the leader (`reportsSpace`).
     /// - The state knows where a disclosure log may be incomplete, and which losses were recorded (`knowsLogGaps`).
     /// - A position of WATCH names the history that it is from (`knowsHistories`).
     /// - A replaced index stays in force until its successor is built (`keepsReplacedIndexes`).
@@ -118,7 +117,7 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// Whether every value of the state has a checksum.
     package var checksEverything: Bool { self >= .four }
 
-    /// Whether every member reads the messages in which members tell their free space.
+    /// Whether a build that knows this level reports its space. It does so whatever the cluster's level is.
     package var reportsSpace: Bool { self >= .four }
 
     /// Whether the state holds the times for which a disclosure log may be incomplete.

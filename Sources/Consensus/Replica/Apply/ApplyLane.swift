@@ -48,6 +48,7 @@ final class ApplyLane: LaneWork {
     private let unseen: LaneOwned<Unseen>
     private let backlog = LaneOwned(ApplyBacklog())
     private var isStalled: Bool { backlog.value.retryAt != nil }
+    private let space: LaneOwned<SpaceKeeper>
     private let imports = LaneOwned(Imports())
     /// When somebody wanted to see what is committed last, in nanoseconds.
     private let lookedFor = Atomic<UInt64>(0)
@@ -90,6 +91,7 @@ final class ApplyLane: LaneWork {
         waiters = LaneOwned(Self.waiters(context.options))
         isDamaged = LaneOwned(machine.damage != nil)
         unseen = LaneOwned(Unseen(after: machine.applied))
+        space = LaneOwned(SpaceKeeper(context, checkpoints: checkpoints))
         index = Atomic(machine.applied.position.index.rawValue)
     }
 
@@ -100,7 +102,12 @@ final class ApplyLane: LaneWork {
     var waitingCount: Int { waiting.load(ordering: .relaxed) }
 
     /// Whether writing that can wait should, since it would make the state's file grow; for any thread.
-    var outrunsCheckpoints: Bool { checkpoints.isBehind }
+    var wouldGrowFile: Bool { checkpoints.isBehind || machine.isHeldByReader }
+
+    /// Measures the state's space for the loop, once readers see this index.
+    func measureSpace(at index: LogIndex) {
+        post(.whenApplied(index) { [context] isApplied in if isApplied { SpaceKeeper.measure(context) } })
+    }
 
     /// Somebody waits to see all that is committed now, whether it is applied already or not. From any thread.
     func noteInterest() { lookedFor.store(host.now().nanoseconds, ordering: .relaxed) }
@@ -126,6 +133,7 @@ final class ApplyLane: LaneWork {
 
     func begin() -> LanePause {
         if !options.isWaitedFor { host.stand(.back) }
+        space.value.measureIfDue()
         return pause
     }
 
@@ -136,6 +144,7 @@ final class ApplyLane: LaneWork {
             context.fail(.store(error))
             return .ended
         }
+        space.value.measureIfDue()
         waiters.value.expire(host.now())
         waiting.store(waiters.value.count, ordering: .relaxed)
         return pause
@@ -306,6 +315,11 @@ final class ApplyLane: LaneWork {
                 try commit()
                 load = TransactionLoad().adding(entry)
             }
+            if !isDamaged.value, !space.value.fits(entry, isFirst: unseen.value.isEmpty) {
+                try commit()
+                if !isDamaged.value { try judging { () throws(StoreError) in try space.value.makeRoom(for: entry) } }
+                load = TransactionLoad().adding(entry)
+            }
             guard !isDamaged.value else { return }
             unseen.value.due = unseen.value.isEmpty ? due : min(unseen.value.due, due)
             unseen.value.unappliedOperations += load.operations - unseen.value.load.operations
@@ -361,6 +375,7 @@ final class ApplyLane: LaneWork {
         index.store(last.rawValue, ordering: .releasing)
         backlog.value.remove(through: last)
         checkpoints.applied(bytes: max(bytes, machine.writtenBytes - written))
+        space.value.measureIfDue()
         waiters.value.passed(last)
         context.report(.applied(last))
     }

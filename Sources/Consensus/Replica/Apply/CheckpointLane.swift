@@ -12,6 +12,8 @@ final class CheckpointLane: LaneWork {
     private let dirty = Atomic(0)
     /// Held while a checkpoint is taken, so that a snapshot's installation does not take the files away.
     private let taking = Mutex(())
+    /// Whether a checkpoint has failed, on either thread that takes them. None follows: a repeated sync may lie.
+    private let hasFailed = Mutex(false)
     /// How many wait until none is taken, or for its last one: then it does not give way to others on the disk.
     private let waiting = Atomic(0)
 
@@ -40,6 +42,14 @@ final class CheckpointLane: LaneWork {
     /// Far more was written than makes a checkpoint due, and the one before is still being taken. Until it ends, the
     /// state's file grows by every page that is written.
     var isBehind: Bool { dirty.load(ordering: .relaxed) / 4 >= bytesMax }
+
+    /// Takes one on the caller's thread, in haste, after the one that is being taken.
+    func takeNow() {
+        waiting.add(1, ordering: .relaxed)
+        defer { waiting.subtract(1, ordering: .relaxed) }
+        dirty.add(1, ordering: .relaxed)
+        _ = takeCheckpoint()
+    }
 
     /// Waits for one that is being taken, which makes haste from now on.
     func whileNoneIsTaken(_ body: () throws(StoreError) -> Void) throws(StoreError) {
@@ -76,6 +86,13 @@ final class CheckpointLane: LaneWork {
 
     /// False if the store failed.
     private func takeCheckpoint() -> Bool {
+        hasFailed.withLock { hasFailed in
+            if !hasFailed { hasFailed = !writeCheckpoint() }
+            return !hasFailed
+        }
+    }
+
+    private func writeCheckpoint() -> Bool {
         let bytes: Int = dirty.exchange(0, ordering: .relaxed)
         var shortage: SpaceShortage?
         defer { context.note(shortage, of: \.checkpoint) }

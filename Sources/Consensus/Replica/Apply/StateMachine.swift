@@ -15,6 +15,15 @@ package protocol StateMachine: Sendable {
     var freeDiskBytes: Int { get }
     /// Whether there is room for more. Asked often: cheap as long as there is.
     var fullness: Fullness { get }
+    /// Its space, and what commands cost in it; nil if that is not known. By the lane that applies.
+    var space: StateSpace? { get }
+    var costs: CostModel? { get }
+    /// The free pages that the next transaction can use.
+    var releasedBytes: Int { get }
+    /// Whether writing that can wait should, for a long reader.
+    var isHeldByReader: Bool { get }
+    /// Lets the next checkpoint free all pages that were replaced so far. By the lane that applies.
+    func commitNothing() throws(StoreError)
     /// Bytes that applying has written since the machine was opened, as far as known: what checkpoints have to make durable.
     var writtenBytes: Int { get }
     /// Entries of indexes that the staged writes have changed. By the lane that applies.
@@ -100,6 +109,13 @@ final class StoreSnapshot: IncomingSnapshot {
 }
 
 extension StateMachine {
+    // A machine that does not measure its space.
+    package var space: StateSpace? { nil }
+    package var costs: CostModel? { nil }
+    package var releasedBytes: Int { 0 }
+    package var isHeldByReader: Bool { false }
+    package func commitNothing() throws(StoreError) {}
+
     /// Of a machine without indexes.
     package var stagedIndexEntries: Int { 0 }
     /// Of a machine without a disk.

@@ -1,6 +1,5 @@
 import Core
 import Raft
-import Store
 
 /// How large the log may grow: what a node does not take, since it could only keep it, and what it lets go.
 extension ReplicaLoop {
@@ -14,18 +13,6 @@ extension ReplicaLoop {
         // A damaged state applies nothing before it is rebuilt: the leader cuts its own log, and sends a snapshot. It can only if it knows as much as this node's
         // state showed to be committed; before that, it may need this node's word to commit it, so neither bound holds.
         return commit >= applyLane.appliedIndex && (isFull || core.logWeight > Compaction.keptForFollowers(options.retainedLogBytes))
-    }
-
-    /// Whether the command is refused because the log's disk or the state's map is nearly full: then only what makes room, and what takes a right away, is taken, and some sessions are
-    /// opened for it. Where next to nothing is left, no session, and the rest not before a checkpoint has let go what was removed before.
-    func isRefusedForSpace(_ payload: [UInt8]) -> Bool {
-        let fullness = machine.fullness
-        if fullness == .roomy, !logLane.currentMetrics.isLowOnSpace { return false }
-        switch Command.need(payload) {
-        case .urgent: return fullness == .full && machine.checkpointed != machine.applied.position
-        case let .session(principal): return fullness == .full || !scarceSessions.take(principal, since: machine.checkpointed)
-        case .patient: return true
-        }
     }
 
     /// A checkpoint is durable: what of the log may go, goes.

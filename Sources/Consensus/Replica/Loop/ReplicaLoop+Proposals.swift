@@ -80,11 +80,19 @@ extension ReplicaLoop {
     func queue(_ payloads: [[UInt8]], from origin: Group.Origin) {
         let group = Group(of: payloads.count, from: origin)
         for (number, payload) in payloads.enumerated() {
-            if shortages.refuses(payload) || isRefusedForSpace(payload) {
-                place(number, of: group, .failure(.diskFull))
-            } else {
-                proposals.append(Proposal(id: register(.member(group, number)), payload: payload))
+            let proposal = Proposal(id: register(.member(group, number)), payload: payload)
+            if shortages.refuses(space.need(of: payload)) {
+                carryOut((proposal, .diskFull))
+            } else if let decision = space.offer(proposal) {
+                carryOut(decision)
             }
+        }
+    }
+
+    private func carryOut(_ decision: SpaceGate.Decision) {
+        guard let refusal = decision.refusal else { return proposals.append(decision.proposal) }
+        if case let .member(group, number)? = askers.removeValue(forKey: decision.proposal.id) {
+            place(number, of: group, .failure(refusal))
         }
     }
 
@@ -99,11 +107,20 @@ extension ReplicaLoop {
     /// - Parameter always: all that waits, before a change of who leads or votes that was asked for after it.
     func flushProposals(always: Bool = false) {
         guard installing == nil else { return }
-        guard proposals.due != nil else { return }
+        for decision in space.release() { carryOut(decision) }
+        if proposals.due != nil { proposeBatch(always: always) }
+        if proposals.due == nil, space.ask(at: core.status.lastIndex) {
+            applyLane.measureSpace(at: core.status.lastIndex)
+        }
+    }
+
+    private func proposeBatch(always: Bool) {
         let status = core.status
         let batch = proposals.take(
             at: host.now(), isSettled: status.commitIndex == status.lastIndex, always: always || status.role != .leader)
-        if !batch.isEmpty { step(.propose(batch)) }
+        guard !batch.isEmpty else { return }
+        step(.propose(batch))
+        space.place(through: core.status.lastIndex)
     }
 
     func expect(_ placements: [Placement], _ completion: @escaping ProposalCompletion) {

@@ -33,7 +33,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
     var proposals: ProposalBatches
     var askers: [ProposalID: Asker] = [:]
     var forwarded: [UInt64: Forwarded] = [:]
-    var scarceSessions = ScarceSessions()
+    let space: SpaceGate
     var steps = Steps()
 
     // Reads.
@@ -70,6 +70,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         clocks = ClockPoll(context)
         repair = Repair(pauseMilliseconds: options.repairMilliseconds)
         proposals = ProposalBatches(pauseMicroseconds: options.batchPauseMicroseconds, siblings: options.batchSiblings)
+        space = SpaceGate(context, logLane: logLane)
         // Numbers of another life of this node must not be taken for numbers of this one.
         nextNumber = host.draw() >> 1
         var configuration = RaftConfiguration(
@@ -142,6 +143,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         step(.tick(wallMilliseconds: clocks.finding.time))
         let now = host.now()
         giveUpForwarded { $0.deadline < now }
+        space.tick(now)
         keepFresh(now)
         mend(now)
         tendSteps(now)
@@ -184,6 +186,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .message(message, node): take(message, from: node)
         case let .persisted(number): step(.persisted(number))
         case let .applied(index): step(.applied(index))
+        case let .spaceMeasured(state, costs): space.take(state, costs)
         case let .checkpointed(position): compact(behind: position.index)
         case let .metDamage(what): applyLane.reportDamage(what)
         case let .compacted(index): step(.compacted(through: index))
@@ -207,6 +210,9 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
         case let .raft(raft): if !isTooMuch(raft) { step(.message(raft)) }
         case let .forward(id, payloads): queue(payloads, from: .remote(node, id: id))
         case let .placed(id, placements): hear(placements, of: id)
+        case let .spaceReport(report): space.hear(report, from: node)
+        case let .spaceQuestion(index): applyLane.measureSpace(at: index)
+        case let .spaceRefusal(bytes): space.hearRefusal(missingBytes: bytes)
         case let .snapshotAck(transfer, next): sender(of: transfer, to: node)?.hear(.ack(next: next))
         case let .snapshotDone(transfer, installed): sender(of: transfer, to: node)?.hear(.done(installed: installed))
         case let .snapshotWanted(index): sendWantedSnapshot(to: node, atLeast: index)
@@ -229,7 +235,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
             applied: machine.applied, checkpointed: machine.checkpointed, logBytes: disk.bytes,
             dataBytes: machine.usedBytes, syncMicroseconds99: disk.syncMicroseconds99, syncs: disk.times,
             isDiskSlow: disk.recent.areSlow(at: host.now()),
-            isLowOnSpace: disk.isLowOnSpace || machine.fullness != .roomy,
+            isLowOnSpace: space.isLow,
             shortage: shortages.gravest,
             stalenessMilliseconds: barriers.stalenessMilliseconds,
             isClockAlarmed: clocks.isAlarmed || clockAlarm.isOn(at: host.now()),
@@ -280,6 +286,7 @@ final class ReplicaLoop: LaneWork, @unchecked Sendable {
             barriers.reroute(hasOtherMembers: true)
             context.transport.membershipChanged(membership, at: core.membershipIndex)
         case let .statusChanged(status):
+            space.follow(status, after: context.standing.status)
             context.standing.status = status
             barriers.reroute(hasOtherMembers: false)
             // The answers arrive before the votes, and so before a new leader's first entry.

@@ -17,11 +17,7 @@ struct Shortages: Equatable, Sendable {
     var gravest: SpaceShortage? { log ?? state ?? snapshot ?? checkpoint }
 
     /// Whether a leader refuses a forwarded command. While its log has space, it still takes what cannot wait.
-    func refuses(_ command: [UInt8]) -> Bool {
-        guard log == nil, state != nil else { return log != nil }
-        if case .patient = Command.need(command) { return true }
-        return false
-    }
+    func refuses(_ need: @autoclosure () -> Command.Need) -> Bool { log != nil || (state != nil && need() == .patient) }
 }
 
 extension Limits {

@@ -12,7 +12,7 @@ struct Steps {
 }
 
 /// The leader asks every member after each step that it has applied, and a member answers when it has applied it too.
-/// Both hold back while their checkpoints are behind: a step writes megabytes, faster than a disk takes them.
+/// Both hold back while their checkpoints are behind or a long reader keeps pages: a step writes megabytes.
 extension ReplicaLoop {
     /// After this time a request or its answer counts as lost.
     private static let askAgainMilliseconds: UInt64 = 500
@@ -52,7 +52,7 @@ extension ReplicaLoop {
     private func proposeNextStep() {
         guard let (payload, completion) = steps.next else { return }
         let leads = core.status.role == .leader
-        if leads, applyLane.outrunsCheckpoints || !steps.pace.laggards(among: core.followers).isEmpty { return }
+        if leads, applyLane.wouldGrowFile || !steps.pace.laggards(among: core.followers).isEmpty { return }
         steps.next = nil
         guard leads else { return completion(.refused(.notLeader)) }
         propose([payload]) { [context] results in
@@ -80,7 +80,7 @@ extension ReplicaLoop {
     }
 
     private func reportSteps(_ now: MonotonicTime) {
-        guard !steps.reports.isEmpty, !applyLane.outrunsCheckpoints else { return }
+        guard !steps.reports.isEmpty, !applyLane.wouldGrowFile else { return }
         let pause = context.stepPauseMilliseconds.load(ordering: .relaxed)
         let slack = UInt64(options.tickMilliseconds)
         if let index = steps.reports.due(at: now, pauseMilliseconds: pause, slackMilliseconds: slack) {

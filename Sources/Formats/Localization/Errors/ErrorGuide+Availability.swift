@@ -81,7 +81,7 @@ extension ErrorGuide {
         Entry(
             5006, "the cluster is short of room: it takes deletions alone",
             causes: [
-                "The disk of the leader is nearly full.",
+                "The disk of a member is nearly full.",
                 "The state comes near `[storage] map_size` of the configuration.",
             ],
             remedies: [

@@ -68,7 +68,7 @@ final class IndexBuilder: Sendable {
             replica.status { continuation.resume(returning: $0) }
         }
         let index = try? store.withReadView { view throws(StoreError) in
-            try view.nextIndexWork(isLowOnSpace: status.isLowOnSpace || store.fullness != .roomy)
+            try view.nextIndexWork(isLowOnSpace: status.isLowOnSpace)
         }
         guard let index else { return false }
         let step = Command.indexStep(index: index).encoded()

@@ -1,4 +1,5 @@
 import Core
+import Glibc
 import NodeFiles
 import Replica
 import Store
@@ -17,6 +18,12 @@ extension ReplicaOptions {
     /// while its state is damaged and cannot be applied to.
     static let queryRetainedLogBytes = 1 << 20
 
+    /// Whether two folders are on one file system. One that does not exist yet is taken to be.
+    private static func shareDisk(_ one: String, _ other: String) -> Bool {
+        var (first, second): (stat, stat) = (stat(), stat())
+        return stat(one, &first) != 0 || stat(other, &second) != 0 || first.st_dev == second.st_dev
+    }
+
     init(_ configuration: NodeConfiguration, place: NodeIdentity.Place, incarnation: Incarnation, reserve: SpaceReserve? = nil) {
         self.init(node: place.node)
         let bounds = configuration.bounds
@@ -30,6 +37,11 @@ extension ReplicaOptions {
         snapshotBytesPerSecond = bounds.snapshotBytesPerSecond
         // No checkpoint frees pages for a transaction that has begun, and what it writes must find room in the map's reserve: an operation in four pages.
         applyOperationsMax = max(1, min(applyOperationsMax, Fullness.reserve(ofMap: bounds.mapBytes) >> 14))
+        // Writes stop before they take the space without which personal data is not shown.
+        if configuration.role == .query, Self.shareDisk(configuration.data, configuration.disclosures.folder) {
+            keptDiskBytes = configuration.disclosureFreeBytesMin
+        }
+        lowDiskBytes = keptDiskBytes + bounds.lowSpaceBytes
         firstMembership = place.firstMembership
         switch configuration.role {
         case .query:

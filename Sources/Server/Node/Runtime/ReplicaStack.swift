@@ -64,7 +64,7 @@ final class ReplicaStack: AdministeredStack {
             var options = StateStore.Options(mapBytes: bounds.mapBytes, knownLevel: configuration.knownLevel, readsPages: bounds.readsPages)
             options.headroomBytes = Self.stateHeadroomBytes
             store = try StateStore(
-                directory: configuration.data + "/state", cluster: place.cluster, options: options,
+                directory: configuration.data + "/state", cluster: place.cluster, options: options.withOverflow,
                 canBeRebuilt: { membership in
                     (membership == .empty ? place.firstMembership : membership).members.contains { $0.id != place.node }
                 })

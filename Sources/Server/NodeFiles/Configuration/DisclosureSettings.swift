@@ -27,8 +27,8 @@ extension NodeConfiguration {
         }
     }
 
-    /// The free space that the log needs: twice `[storage] low_space`, so that on a shared disk the log stops before
-    /// writes do.
+    /// The free space that the log needs: twice `[storage] low_space`, so that on a shared disk it leaves the
+    /// reserve to deletions and revocations.
     package var disclosureFreeBytesMin: Int { 2 * min(bounds.lowSpaceBytes, .max / 2) }
 
     /// What is wrong with `[disclosures]` on this machine and for this user. Changes nothing.

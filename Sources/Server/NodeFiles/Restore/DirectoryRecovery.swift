@@ -76,7 +76,8 @@ package struct DirectoryRecovery {
 
     private func openStore() throws(RestoreError) -> StateStore {
         let options = StateStore.Options(
-            mapBytes: configuration.bounds.mapBytes, knownLevel: configuration.knownLevel)
+            mapBytes: configuration.bounds.mapBytes, knownLevel: configuration.knownLevel
+        ).withOverflow
         let store: StateStore
         do throws(StoreError) {
             store = try StateStore(directory: data + "/state", cluster: old.cluster, options: options)

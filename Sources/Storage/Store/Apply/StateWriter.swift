@@ -42,6 +42,9 @@ final class StateWriter: @unchecked Sendable {
         }
     }
 
+    /// The catalogue that readers see.
+    var committedCatalogue: Catalogue { committed.catalogue }
+
     /// See `StateStore.stagedIndexEntries`.
     var stagedIndexEntries: Int { transaction == nil ? 0 : applier.stagedEntries }
 

@@ -146,26 +146,27 @@ package enum Command: Equatable, Sendable {
 
     /// What a command is where room is short.
     package enum Need: Equatable, Sendable {
-        /// It makes room, being a write of deletions alone, or takes a right away: to be taken as long as anything is.
-        /// A list of indexes and their steps may make room too; `ReadView.nextIndexWork` holds a build back.
+        /// It changes the catalogue and adds nothing, as when it takes a right away: it is always admitted.
+        case withdrawal
+        /// It may make room or restrict, as deletions, lists of indexes and marks do: it is admitted from the reserve.
         case urgent
         /// It opens a session, without which nobody deletes, and which anybody may open.
         case session(PrincipalID)
         case patient
     }
 
-    /// Of a command's bytes; what cannot be read can wait.
+    /// By a command's bytes alone, so never `withdrawal`; what cannot be read can wait.
     package static func need(_ bytes: [UInt8]) -> Need { (try? Command(decoding: bytes))?.need ?? .patient }
 
-    private var need: Need {
+    var need: Need {
         switch self {
         case let .byToken(_, command): command.need
         case let .write(write): write.operations.allSatisfy { $0.kind == .delete } ? .urgent : .patient
         case let .openSession(principal): .session(principal)
         case let .catalogue(command): Self.isUrgent(command.change) ? .urgent : .patient
         case let .catalogueChanges(changes, _): changes.allSatisfy(Self.isUrgent) ? .urgent : .patient
-        case .genesis, .level, .mark: .patient
-        case .indexStep, .gaps: .urgent
+        case .genesis, .level: .patient
+        case .indexStep, .mark, .gaps: .urgent
         case let .act(act, _): act.isUrgent ? .urgent : .patient
         }
     }

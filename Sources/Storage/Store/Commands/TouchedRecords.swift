@@ -72,11 +72,7 @@ package final class TouchedRecords: @unchecked Sendable {
             raise(slots[first], to: index.rawValue)
             raise(slots[second], to: index.rawValue)
             raise(slots[Self.slot(of: dataset)], to: index.rawValue)
-            _ = try WriteCondition(from: &reader)
-            for _ in 0..<(try reader.readCount16(minimumSize: 7)) {
-                // Number and kind, and then the length.
-                _ = try reader.readSpan(Int(max(0, Int32(truncatingIfNeeded: try reader.readUInt56()))))
-            }
+            try reader.skipConditionAndFields()
         }
         _ = try reader.readDescribedAt()
     }

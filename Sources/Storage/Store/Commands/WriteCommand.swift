@@ -18,6 +18,17 @@ struct WriteHeader: Equatable {
 }
 
 extension ByteReader {
+    /// Passes over what follows an operation's key.
+    @inline(__always)
+    mutating func skipConditionAndFields() throws(DecodingError) {
+        _ = try WriteCondition(from: &self)
+        for _ in 0..<(try readCount16(minimumSize: 7)) {
+            // Number and kind, and then the length.
+            let length = Int32(truncatingIfNeeded: try readUInt56())
+            _ = try readSpan(Int(max(0, length)))
+        }
+    }
+
     /// What may follow the operations of a write: `WriteCommand.describedAt`, which is left out where it is 0.
     mutating func readDescribedAt() throws(DecodingError) -> LogIndex {
         guard !isAtEnd else { return LogIndex(0) }

@@ -12,8 +12,7 @@ extension ReadView {
     /// The index that the next `Command.indexStep` is for: a dropped one that still has entries, else the oldest that
     /// is not built. Nil if there is nothing to do.
     ///
-    /// - Parameter isLowOnSpace: the disk is, or the map is not `Fullness.roomy`. Building waits then. This is the only
-    ///   place that holds it back, since a step's bytes do not say whether it builds or clears.
+    /// - Parameter isLowOnSpace: leaves out builds, whose steps would be refused.
     package func nextIndexWork(isLowOnSpace: Bool) throws(StoreError) -> UInt32? {
         let all = try IndexStatus.readAll(reader.transaction, databases)
         if let dropped = all.first(where: { $0.status.phase == .dropped }) { return dropped.index }

@@ -51,7 +51,7 @@ package struct Formation {
             guard agencies.isEmpty else { return false }
             // The client would repeat the refused call until its deadline, with an audit line on that disk each time.
             let statuses = await voting.askAll(voting.endpoints, .nodeStatus).compactMap { try? $0.get() }
-            if let full = statuses.first(where: { $0.isLeader && $0.alarms.contains("LOW_SPACE") }) {
+            if let full = statuses.first(where: { $0.alarms.contains("LOW_SPACE") }) {
                 throw CommandError(
                     ErrorCode.lowSpace.rawValue, "the disk of \(full.identity.name) is nearly full",
                     remedy: "free space there, or lower [storage] low_space and restart khod; then repeat the command", status: .tryAgain)

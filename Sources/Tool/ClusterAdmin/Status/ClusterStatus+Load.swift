@@ -18,13 +18,11 @@ extension ClusterStatus {
         return (share(space.stateBytes, of: space.stateLimitBytes), share(used, of: space.diskBytes))
     }
 
+    /// The names of the members for whose sake writes are refused.
+    package var lowOnSpace: [String] { nodes.filter { $0.answer?.alarms.contains("LOW_SPACE") == true }.map(\.name) }
+
     /// A warning long before writes are refused, and a failure while they are.
     var space: Check {
-        if let leader, leader.answer?.alarms.contains("LOW_SPACE") == true {
-            return Check(
-                name: "space", holds: false,
-                finding: "writes are refused: the leader \(leader.name) is low on space (kho help KHO-5006)")
-        }
         let findings = nodes.flatMap { node in
             let (state, disk) = shares(of: node)
             func text(_ share: Double?, _ what: String) -> [String] {
@@ -32,6 +30,14 @@ extension ClusterStatus {
                 return percent < Self.fullPercent ? [] : ["\(node.name) has filled \(percent) % of \(what)"]
             }
             return text(state, "[storage] map_size") + text(disk, "its disk")
+        }
+        let refusals: [String] = lowOnSpace.map { name in
+            name == leader?.name
+                ? "writes are refused: the leader \(name) is low on space (kho help KHO-5006)"
+                : "writes are refused: \(name) is low on space (kho help KHO-5006)"
+        }
+        guard refusals.isEmpty else {
+            return Check(name: "space", holds: false, finding: (refusals + findings).joined(separator: "; "))
         }
         return Check(
             name: "space", holds: true, warns: !findings.isEmpty,

@@ -60,10 +60,14 @@ struct IndexCommand: ParsableCommand {
                     "index \(index.number) is replaced, and stays in force until its successor is built")
             }
             for finding in indexes.flatMap(\.findings) { StandardStreams.warn(.relayed(finding)) }
-            guard indexes.contains(where: { $0.state == .building }), let leader = status.leader,
-                leader.answer?.alarms.contains("LOW_SPACE") == true
-            else { return }
-            StandardStreams.warn("building waits: the leader \(leader.name) is low on space (kho help KHO-5006)")
+            guard indexes.contains(where: { $0.state == .building }) else { return }
+            for name in status.lowOnSpace {
+                if name == status.leader?.name {
+                    StandardStreams.warn("building waits: the leader \(name) is low on space (kho help KHO-5006)")
+                } else {
+                    StandardStreams.warn("building waits: \(name) is low on space (kho help KHO-5006)")
+                }
+            }
         }
 
         /// - Parameter served: what all query nodes say.

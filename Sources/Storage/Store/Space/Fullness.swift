@@ -1,11 +1,10 @@
-/// How full a state's map is: what its file can still grow, and its pages that nobody needs, beside a reserve. A map that is full stops every replica that has as
-/// large a one, at the same entry and at each start, so the reserve is kept by whoever proposes.
+/// How full a state's map is right now, by what its file can still grow and the pages that it can use again. Pages that
+/// wait for a checkpoint count as used; `StateSpace`, by which commands are admitted, counts them as free.
 package enum Fullness: Int, Comparable, Sendable {
     /// There is more than the reserve.
     case roomy
-    /// Only what makes room should be taken. A removal writes pages too before it makes room, as do entries that are on their way.
     case nearlyFull
-    /// A quarter of the reserve is left: nothing should be taken until a checkpoint has let pages go.
+    /// Less than a quarter of the reserve is left.
     case full
 
     /// Bytes: an eighth of the map, 1 GiB at the most.
