@@ -28,13 +28,6 @@ final class ApplyLane: LaneWork {
     /// processor meanwhile and the entries are still in its caches (docs/internals/performance.md).
     private static let portionOperations = 512
 
-    /// Bytes of an entry that has many records, as an import's, and how long after the last one the lane still stands back.
-    private static let largeEntryBytes = 16 << 10, standingBackNanoseconds: UInt64 = 1_000_000_000
-
-    /// After so many bytes of such entries the memory that they needed, some 200 MB of an import, is given back, and so long after the last one. One second is too early: an import that follows
-    /// within ten then runs at 0.78 of its speed, since a page that a virtual machine's host must give anew costs 14 to 20 µs at its first touch, and 2 µs where the guest still has it.
-    private static let memoryBytes = 64 << 20, memoryNanoseconds: UInt64 = 10_000_000_000
-
     private let lane: Lane<Item>
     private let context: ReplicaContext
     private let checkpoints: CheckpointLane
@@ -49,19 +42,9 @@ final class ApplyLane: LaneWork {
     private let backlog = LaneOwned(ApplyBacklog())
     private var isStalled: Bool { backlog.value.retryAt != nil }
     private let space: LaneOwned<SpaceKeeper>
-    private let imports = LaneOwned(Imports())
+    private let imports = LaneOwned(ImportLoad())
     /// When somebody wanted to see what is committed last, in nanoseconds.
     private let lookedFor = Atomic<UInt64>(0)
-
-    /// What came of imports.
-    private struct Imports {
-        /// When the last entry came.
-        var last = MonotonicTime(nanoseconds: 0)
-        /// Whether the lane stands back for them, though others wait for it.
-        var isBack = false
-        /// Bytes since memory was given back.
-        var bytes = 0
-    }
 
     /// Committed entries that readers do not see yet: what will be one transaction.
     private struct Unseen {
@@ -138,7 +121,7 @@ final class ApplyLane: LaneWork {
     }
 
     func take(_ items: [Item]) -> LanePause {
-        endImports()
+        imports.value.endIfOver(context)
         do throws(StoreError) { try carryOut(items) } catch {
             end()
             context.fail(.store(error))
@@ -184,7 +167,7 @@ final class ApplyLane: LaneWork {
                 case .expect where isStalled: refuse(item)
                 case let .whenApplied(index, _) where isStalled && index > appliedIndex: refuse(item)
                 case let .apply(entries):
-                    noteImport(entries)
+                    imports.value.note(entries, context)
                     if !isDamaged.value { backlog.value.append(entries) }
                     try writing { () throws(StoreError) in try hold(entries) }
                 case let .expect(placements, deadline, completion): waiters.value.expect(placements, deadline, completion)
@@ -247,36 +230,6 @@ final class ApplyLane: LaneWork {
     private func clearBacklog() {
         backlog.value = ApplyBacklog()
         context.note(nil, of: \.state)
-    }
-
-    /// Those who read are not to wait for an import, nor for the steps that build an index.
-    private func noteImport(_ entries: [LogEntry]) {
-        let bytes = entries.reduce(0) { $0 + ($1.payload.count >= Self.largeEntryBytes ? $1.payload.count : 0) }
-        guard bytes > 0 || options.isWaitedFor && entries.contains(where: Self.isIndexStep) else { return }
-        imports.value.last = host.now()
-        imports.value.bytes += bytes
-        guard options.isWaitedFor, !imports.value.isBack else { return }
-        imports.value.isBack = true
-        host.stand(.backForNow)
-    }
-
-    private static func isIndexStep(_ entry: LogEntry) -> Bool {
-        // No write is so short, so none is decoded here.
-        guard entry.kind == .command, entry.payload.count < 16, case .indexStep? = try? Command(decoding: entry.payload) else { return false }
-        return true
-    }
-
-    /// Nor is who writes little to wait for a processor that others have, once none comes any more.
-    private func endImports() {
-        let pause = host.now().nanoseconds(since: imports.value.last)
-        if imports.value.isBack, pause >= Self.standingBackNanoseconds {
-            imports.value.isBack = false
-            host.stand(.amongAll)
-        }
-        if imports.value.bytes >= Self.memoryBytes, pause >= Self.memoryNanoseconds {
-            imports.value.bytes = 0
-            host.giveMemoryBack()
-        }
     }
 
     /// What one transaction takes. Fewer operations where the state's map is nearly full: each changes a page or more, and the map's reserve must hold them all.

@@ -1,0 +1,53 @@
+import Core
+import Store
+
+/// Lowers the apply lane's priority during imports and index builds, and returns their memory afterwards. Owned by
+/// that lane.
+struct ImportLoad {
+    /// The size from which an entry counts as an import's, and how long the priority stays low after the last one.
+    private static let largeEntryBytes: Int = 16 << 10, standingBackNanoseconds: UInt64 = 1_000_000_000
+
+    /// After so many bytes of such entries, and so long after the last, their memory (some 200 MB) is returned. One
+    /// second is too early: an import that follows within ten then runs at 0.78 of its speed, since the first touch of
+    /// a page costs 14 to 20 µs if a virtual machine's host must provide it, and 2 µs if the guest still has it.
+    private static let memoryBytes: Int = 64 << 20, memoryNanoseconds: UInt64 = 10_000_000_000
+
+    /// When the last entry came.
+    private var last = MonotonicTime(nanoseconds: 0)
+    /// Whether the priority is low, though clients wait for the lane.
+    private var isBack: Bool = false
+    /// Bytes since memory was returned.
+    private var bytes: Int = 0
+
+    /// Notes entries that are about to be applied: readers must not wait for an import or a build.
+    mutating func note(_ entries: [LogEntry], _ context: ReplicaContext) {
+        let isWaitedFor: Bool = context.options.isWaitedFor
+        let large: Int = entries.reduce(0) { $0 + ($1.payload.count >= Self.largeEntryBytes ? $1.payload.count : 0) }
+        guard large > 0 || isWaitedFor && entries.contains(where: Self.isIndexStep) else { return }
+        last = context.host.now()
+        bytes += large
+        guard isWaitedFor, !isBack else { return }
+        isBack = true
+        context.host.stand(.backForNow)
+    }
+
+    /// Restores the priority, and returns the memory, once no such entry has come for long enough.
+    mutating func endIfOver(_ context: ReplicaContext) {
+        let pause: UInt64 = context.host.now().nanoseconds(since: last)
+        if isBack, pause >= Self.standingBackNanoseconds {
+            isBack = false
+            context.host.stand(.amongAll)
+        }
+        if bytes >= Self.memoryBytes, pause >= Self.memoryNanoseconds {
+            bytes = 0
+            context.host.giveMemoryBack()
+        }
+    }
+
+    private static func isIndexStep(_ entry: LogEntry) -> Bool {
+        // No write is so short, so none is decoded here.
+        guard entry.kind == .command, entry.payload.count < 16, case .indexStep? = try? Command(decoding: entry.payload)
+        else { return false }
+        return true
+    }
+}
