@@ -57,7 +57,7 @@ extension ProcessTests {
         try await health(says: "the log begins with kho cluster upgrade")
         try await wait(for: "the upgrade", seconds: 30, saying: { "" }) {
             let upgrade = try cluster.run(["cluster", "upgrade", "--yes"])
-            return upgrade.status == 0 && upgrade.errors.contains("level 3 begins the disclosure log")
+            return upgrade.status == 0 && upgrade.errors.contains("level \(Level.newest) begins the disclosure log")
         }
 
         // The line of an answer outlives a kill, and gets its mark from the file.

@@ -85,6 +85,9 @@ extension ProcessTests {
         try await small.succeed(Self.verify)
         try await small.expect(Self.answer, 2, "no node answers for the log")
         try await small.expect(["audit"], 0, "acts of n2 may be missing")
+        try await wait(for: "the end of the alarm for the missing files", seconds: 40, saying: { "" }) {
+            try !cluster.command(["node", "status", query.adminAddress]).contains("DISCLOSURES")
+        }
     }
 
     @Test func aNodeThatIsLostBeforeItsFirstMarkIsAGapAtLevel3AndAfterTheUpgrade() async throws {

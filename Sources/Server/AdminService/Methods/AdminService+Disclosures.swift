@@ -16,7 +16,7 @@ extension AdminService {
         let query: LogQuery
         do throws(WireError) { query = try LogQuery(request) } catch { throw Failure(error) }
         return try await disclosureJob.begin(for: caller.description) { () async throws(Failure) in
-            let began = WallClock.now()
+            let began = stack.disclosures.now
             try await record(query.line(by: caller.principal), stack)
             let found = try await inventory(of: query.days, stack)
             let search = LogSearch(
@@ -144,7 +144,7 @@ extension AdminService {
 
     /// Files that were marked on earlier days may have been removed.
     private var keptFrom: LocalDay {
-        let today = Int(LocalDay(at: WallClock.now()).rawValue)
+        let today = Int(LocalDay(at: (try? stack())?.disclosures.now ?? WallClock.now()).rawValue)
         return LocalDay(rawValue: Int32(clamping: today - runtime.configuration.disclosures.keepDays))
     }
 

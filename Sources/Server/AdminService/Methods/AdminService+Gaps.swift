@@ -23,7 +23,7 @@ extension AdminService {
         guard !gaps.isEmpty, gaps.count == request.losses.count else {
             throw Failure(.invalidRequest, path: "losses", "expected losses that a verification has found")
         }
-        let record = KnownGap.Record(time: WallClock.now(), principal: caller.principal, reason: reason)
+        let record = KnownGap.Record(time: stack.disclosures.now, principal: caller.principal, reason: reason)
         for index in gaps.indices { gaps[index].record = record }
         terms = gaps.map { ["loss": .string($0.sentence), "reason": .string(reason)] }
         return try await propose(.gaps(gaps), stack).answer()

@@ -24,10 +24,10 @@ final class DisclosureUpkeep: Sendable {
     private static let pause = Duration.seconds(30)
 
     init(
-        _ log: DisclosureLog, clock: DisclosureClock, store: StateStore, replica: Replica,
+        _ log: DisclosureLog, timekeeper: DisclosureTimekeeper, store: StateStore, replica: Replica,
         configuration: NodeConfiguration, logger: Logger
     ) {
-        timekeeper = DisclosureTimekeeper(clock: clock, store: store, replica: replica)
+        self.timekeeper = timekeeper
         (self.log, self.store, self.replica, self.configuration, self.logger) = (
             log, store, replica, configuration, logger
         )
@@ -144,13 +144,18 @@ final class DisclosureUpkeep: Sendable {
     private func checkFiles() async {
         repeat {
             guard store.level.logsDisclosures, store.damage == nil,
-                let newest = try? store.withReadView({ view throws(StoreError) in try view.lastMarks() })
+                let newest = try? store.withReadView({ view throws(StoreError) in try view.lastMarks() }),
+                let gaps = try? store.withReadView({ view throws(StoreError) in try view.gaps() })
             else { continue }
             let logs: [UInt64] = newest.filter { $0.mark.node == configuration.name }.map(\.mark.log)
             let today: LocalDay = LocalDay(at: log.now)
+            let recordedAt: Int64 = gaps.filter { $0.node == configuration.name }.compactMap(\.record?.time).max() ?? 0
             let done = await Blocking.run { [self] in
                 Result { () throws(DiskError) in
-                    try log.checkFiles(ofLogs: logs, on: today, marks: marks) { _, _ in false }
+                    try log.checkFiles(ofLogs: logs, on: today, marks: marks) { file, foundAt in
+                        if let foundAt, foundAt <= recordedAt { return true }
+                        return gaps.contains { $0.excuses(log: file.log, file: file.number) }
+                    }
                 }
             }
             if case .failure(let error) = done {

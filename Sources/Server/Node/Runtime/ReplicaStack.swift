@@ -124,8 +124,10 @@ final class ReplicaStack: AdministeredStack {
         gaps = GapLedger(configuration, identity: identity, store: store, replica: replica) { clock.now }
         disclosures = Self.openDisclosures(
             configuration, store: store, clock: clock, end: gaps.end, audit: audit, logger: logger)
+        let timekeeper = DisclosureTimekeeper(clock: clock, store: store, replica: replica, loop: loops.peers.next())
         disclosureUpkeep = DisclosureUpkeep(
-            disclosures, clock: clock, store: store, replica: replica, configuration: configuration, logger: logger)
+            disclosures, timekeeper: timekeeper, store: store, replica: replica, configuration: configuration,
+            logger: logger)
         if configuration.role == .query {
             var settings = QuerySettings(
                 node: identity.name, version: Version.current, clusterName: identity.clusterName, clusterID: place.cluster)
