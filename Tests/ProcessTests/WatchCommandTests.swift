@@ -202,6 +202,34 @@ extension ProcessTests {
         #expect(later.errors.contains("KHO-2004: you no longer see dataset \(followed.code)"), "\(later.errors)")
     }
 
+    @Test func khoWatchOutlastsThePauseOfOneFieldAndSaysThatItHasSkippedChanges() async throws {
+        let world = try await World.ready(), followed = try await Followed(world)
+        try await world.apply(
+            "agreement",
+            [
+                "code": .string(followed.code + "-2"), "dataset": .string(followed.code), "purpose": "p",
+                "consumer": .string(DemoCatalogue.tax.path), "actions": ["scan", "watch"], "fields": ["district"],
+            ])
+        let options = ["--follow", "--from-now", "--fields", "name,district"]
+        let follower = try world.begin(followed.watch + options, as: Followed.reader, name: "one-field")
+        defer { follower.process.destroy() }
+        func hear(_ text: String, on stream: String) async throws {
+            let path = "\(world.folder)/one-field."
+            try await wait(for: text, seconds: 90, saying: { (try? Files.text(path + "err")) ?? "" }) {
+                try Files.text(path + stream).contains(text)
+            }
+        }
+        try await hear(Followed.text(Followed.begins, Followed.whole), on: "out")
+        let pause = ["agreement", "pause", followed.code]
+        _ = try await world.succeed(pause + ["--urgent", "--until", "2099-12-31", "--reason", "r"])
+        try await hear("kho watch keeps trying", on: "err")
+        _ = try await world.succeed(pause + ["--cancel"])
+        try await hear(#"{"begins":true,"skipped":true}"#, on: "out")
+        try await hear("\(followed.position) were skipped", on: "err")
+        try await followed.put("1", "An")
+        try await hear(Followed.row("1", "An"), on: "out")
+    }
+
     @Test func khoWatchChecksTheClusterBeforeEachNewCopy() async throws {
         let world = try await World.ready(), followed = try await Followed(world)
         let (out, err) = (followed.position + ".out", followed.position + ".err")

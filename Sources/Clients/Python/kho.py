@@ -245,6 +245,8 @@ class Changes:
     position: bytes = field(repr=False)
     #: How far the node had applied the cluster's log.
     index: int
+    #: With `from_now`: the position was no longer good, so any changes since then are never told.
+    skipped: bool = False
 
 
 @dataclass(frozen=True, slots=True)
@@ -1796,7 +1798,10 @@ class _Reading:
                 if not self.has_changed():
                     raise
             else:
-                if self.holds_for(info):
+                # A pause, a term or a lost history changes the fields without another policy index.
+                begins = isinstance(answer, Changes) and answer.begins
+                is_current = not self.has_changed() if begins else self.holds_for(info)
+                if is_current:
                     return answer
 
     def holds_for(self, info: _Info) -> bool:
@@ -2127,7 +2132,7 @@ class Caller:
                 if record is not None:
                     record.disclosure = info.disclosure
                 told.append(Change(key, record))
-            return Changes(begins, told, whole, after, info[0]), info
+            return Changes(begins, told, whole, after, info[0], bool(begins and from_now and since)), info
 
         answer: Changes = _decoded(_Reading(self, dataset, None, attempt).ask, ask)
         return answer

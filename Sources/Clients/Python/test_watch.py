@@ -26,11 +26,11 @@ class Watching(Scripted):
         super().setUp()
         self.dataset = self.client.dataset("d")
 
-    def told(self):
+    def told(self, begins=False):
         table = struct.pack(">HBxiHBxi", 1, 7, 1, 2, 7, 1)
         record = struct.pack(">BBHIQqII", 1, 0, 2, 1, 5, 0, 0, 2) + table + b"ab"
         rows = text("k") + struct.pack(">BI", 1, len(record)) + record + text("gone") + b"\0"
-        return kho._CHANGES, self.info() + struct.pack(">?I", False, 2) + rows + b"\1" + text("next")
+        return kho._CHANGES, self.info() + struct.pack(">?I", begins, 2) + rows + b"\1" + text("next")
 
     def answer(self, opcode, stream, body, name):
         self.opcodes.append(opcode)
@@ -118,6 +118,20 @@ class Watch(Watching):
         self.assertEqual(told.rows[0].record, {"title": "a", "name": "b"})
         self.assertEqual((len(self.waits), self.opcodes.count(kho._BIND)), (4, 2))
         self.assertLess(self.waits[3], self.waits[0])
+
+    def test_a_new_copy_is_named_by_a_new_description_under_the_same_policy(self):
+        self.fields = ["name"]
+        self.script = [lambda: self.fields.append("owner") or self.told(True), lambda: self.told(True)]
+        self.assertEqual(self.dataset.changes(b"p").rows[0].record, {"name": "a", "owner": "b"})
+
+    def test_changes_are_skipped_where_a_position_from_now_begins_anew(self):
+        def skipped(position, from_now, begins):
+            self.script = [lambda: self.told(begins)]
+            return self.dataset.changes(position, from_now=from_now).skipped
+
+        self.assertTrue(skipped(b"p", True, True))
+        for other in ((None, True, True), (b"p", False, True), (b"p", True, False)):
+            self.assertFalse(skipped(*other), other)
 
     def test_what_cannot_be_followed_is_not_sent(self):
         self.features = 0

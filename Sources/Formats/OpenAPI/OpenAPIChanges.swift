@@ -34,6 +34,7 @@ extension OpenAPIDocument {
             "type": "object", "required": ["begins", "whole", "since", "changes"],
             "properties": [
                 "begins": described("boolean", "A new copy begins: what was told before does not count."),
+                "skipped": described("boolean", "With from=now: any changes since the last answer are never told."),
                 "whole": described("boolean", "With these changes the copy is what the caller may see."),
                 "since": described("string", "The parameter `since` of the next request."),
                 "changes": [

@@ -113,9 +113,9 @@ package struct Follower {
                     fields: options.fields == nil ? nil : before.fields.map(\.id), context: options.context))
         } catch {
             let failure = explained(error, before.dataset)
-            // A dataset that was deleted and made again has another number.
-            guard failure.number == ErrorCode.denied.rawValue, let now = try? await described(client),
-                now.dataset.id != before.dataset.id
+            // A dataset or a field that was made again has another number, and its old one may be another's.
+            guard ![.unreachable, .tryAgain].contains(failure.status), let now = try? await described(client),
+                !now.hasNames(of: before)
             else { throw failure }
             view = now
             return
@@ -159,8 +159,17 @@ package struct Follower {
     }
 
     private mutating func take(_ answer: Changes, _ view: View) throws(CommandError) {
+        // The file decides, since its position is not sent where the fields have other numbers now.
+        let skipped: Bool = answer.begins && options.fromNow && file.subject != nil
+        if skipped {
+            StandardStreams.warn(
+                "any changes of dataset \(view.dataset.code) since the position in \(file.path) were skipped")
+            let cause: Message = "your rights or the fields have changed, the position is too old, or data was restored"
+            let remedy: Message = "to see the records as they are now: kho scan \(shell: view.dataset.code)"
+            for detail in [cause, remedy] { StandardStreams.tell("  \(detail)") }
+        }
         let bytes: [UInt8]
-        do throws(RecordError) { bytes = try lines.lines(of: answer, fields: view.fields) } catch {
+        do throws(RecordError) { bytes = try lines.lines(of: answer, fields: view.fields, skipped: skipped) } catch {
             throw RecordWriterError.record(error).commandError
         }
         interruption.hold()

@@ -1,6 +1,7 @@
 import Core
 import Harness
 import JSON
+import Records
 import TestSupport
 import Testing
 
@@ -95,6 +96,30 @@ import Testing
         let log = register.served.bus.log
         try await until("the log has all five") { try Files.text(log).ranges(of: "consumer/tax/shops").count == 5 }
         #expect(try !Files.text(log).contains(position.prefix(20)) && !Files.text(log).contains("2400000001"))
+    }
+
+    @Test func aCallerFromNowIsToldOfSkippedChanges() async throws {
+        let register = try Register("skipped")
+        let first = try await register.changes("from=now")
+        #expect(first["skipped"] == nil)
+        for verb in ["suspend", "approve"] { try register.served.cluster.command(["agreement", verb, "skipped"]) }
+        let second = try await register.changes("from=now&" + first.since)
+        #expect(second["skipped"] == true)
+        #expect(try await register.changes(first.since)["skipped"] == nil)
+        #expect(try await register.changes("from=now&" + second.since)["skipped"] == nil)
+    }
+
+    @Test func aNewCopyHasTheFieldsThatTimeAloneHasGranted() async throws {
+        let register = try Register("timed")
+        try await register.put("1", note: "N")
+        try register.served.apply(
+            """
+            {kind: agreement, code: timed-2, dataset: timed, consumer: tax/timed, fields: [note], purpose: Thuế, \
+            actions: [scan], from: "\(TimestampText.write(WallClock.now() + 2_000))"}
+            """)
+        var answer = try await register.changes()
+        if !answer.text.contains("note") { answer = try await register.changes("wait=25&" + answer.since) }
+        #expect(answer["changes"]?.array?.first?["fields"]?["note"] == "N")
     }
 
     @Test func aPositionOfAnotherCallerOrPrefixOrTamperedWithIsRefusedAsAreWrongParameters() async throws {

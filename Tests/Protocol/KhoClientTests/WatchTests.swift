@@ -8,9 +8,9 @@ import Testing
 
 private typealias Script = @Sendable (ScriptedNode.Seen, NodeConnection) -> Void
 
-private func told(policy: UInt64 = 3) -> Changes {
+private func told(policy: UInt64 = 3, begins: Bool = false) -> Changes {
     Changes(
-        info: ReplyInfo(appliedIndex: LogIndex(10), policyIndex: LogIndex(policy)), begins: false,
+        info: ReplyInfo(appliedIndex: LogIndex(10), policyIndex: LogIndex(policy)), begins: begins,
         rows: [.init(key: key("k"), record: record("k")), .init(key: key("gone"), record: nil)], isWhole: true,
         position: key("next"))
 }
@@ -114,13 +114,26 @@ extension ClientTests {
             await node.stop()
         }
 
-        @Test func rowsAreNamedByADescriptionThatFitsTheirAnswer() async throws {
+        @Test func changesAreSkippedWhereAPositionFromNowBeginsAnew() async throws {
+            let begins: Script = { $1.send(told(begins: true), $0.stream) }
+            let node = try await ScriptedNode.start(watched(begins, begins, begins))
+            let client = try client(node)
+            #expect(try await !client.changes(of: dataset, since: nil, fromNow: true).skipped)
+            #expect(try await !client.changes(of: dataset, since: key("p")).skipped)
+            #expect(try await client.changes(of: dataset, since: key("p"), fromNow: true).skipped)
+            #expect(try await !client.changes(of: dataset, since: key("p"), fromNow: true).skipped)
+            client.close()
+            await node.stop()
+        }
+
+        /// The answer that begins a new copy has the policy index of the old description.
+        @Test(arguments: [false, true]) func rowsAreNamedByADescriptionThatFitsTheirAnswer(begins: Bool) async throws {
             let policy = Shared<UInt64>(3)
             var behaviour = ScriptedNode.Behaviour()
             behaviour.script = { seen, connection in
                 guard seen.opcode == .describe else {
                     policy.change { $0 = 4 }
-                    return connection.send(told(policy: 4), seen.stream)
+                    return connection.send(told(policy: begins ? 3 : 4, begins: begins), seen.stream)
                 }
                 let field = FieldDefinition(id: FieldID(1), name: policy.value == 3 ? "old" : "new", kind: .string)
                 let found = DatasetDescription(
@@ -135,7 +148,7 @@ extension ClientTests {
             #expect(answer.rows.map { $0.record?.description ?? $0.key } == ["k: [new: x]", "gone"])
             #expect(try node.seen(.watch).map { try $0.message(Watch.self).position } == [key("p"), key("p")])
             let described = try node.seen(.describe).map { try $0.message(Describe.self).preamble.consistency }
-            #expect(described == [.linearizable, .linearizable])
+            #expect(described == Array(repeating: .linearizable, count: begins ? 3 : 2))
             client.close()
             await node.stop()
         }

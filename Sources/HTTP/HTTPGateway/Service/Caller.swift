@@ -126,7 +126,7 @@ package final class Caller: Sendable {
     /// nothing has changed.
     func newer(than view: DatasetView, _ code: String) async throws(Problem) -> DatasetView? {
         let newer = try await freshView(code)
-        return newer.policy == view.policy && newer.description.id == view.description.id ? nil : newer
+        return newer.policy == view.policy && newer.description.isLike(view.description) ? nil : newer
     }
 }
 

@@ -18,13 +18,18 @@ extension WebService {
             do throws(KhoError) {
                 answer = try await watch(view.description.id, query, options, until: waitEnd, by: caller.client)
             } catch { throw caller.problem(error, view).ofChanges }
-            let isShown = try await caller.isShown(by: view, answer.info.policyIndex)
-            return (isShown ? view.policy : answer.info.policyIndex, (answer: answer, fields: fields))
+            var isShown: Bool = try await caller.isShown(by: view, answer.info.policyIndex)
+            // A pause, a term or a lost history changes the fields without another policy index.
+            if answer.begins, answer.info.policyIndex == view.policy {
+                isShown = try await caller.freshView(code).description.isLike(view.description)
+            }
+            return (isShown ? view.policy : view.policy.next, (answer: answer, fields: fields))
         }
         let (answer, text) = (found.answer, RecordText(view, fields: found.fields))
         return try WebResponse.json { json throws(Problem) in
             json.begin()
             json.member("begins", answer.begins)
+            if answer.begins, query.fromNow, !query.position.isEmpty { json.member("skipped", true) }
             json.member("whole", answer.isWhole)
             json.member("since", Base64.encodeURL(answer.position))
             json.name("changes")

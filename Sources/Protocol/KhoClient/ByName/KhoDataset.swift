@@ -93,14 +93,15 @@ public struct KhoDataset: Sendable {
     ///
     /// - Parameter end: nil gives each description a deadline of its own.
     func read<Found: Sendable>(
-        by end: MonotonicTime?, _ ask: (DatasetDescription) async throws(KhoError) -> KhoReply<Found>
+        by end: MonotonicTime?, describesAgainIf isDoubtful: (Found) -> Bool = { _ in false },
+        _ ask: (DatasetDescription) async throws(KhoError) -> KhoReply<Found>
     ) async throws(KhoError) -> Found {
         var known = try await client.keptDescription(code, consistency, by: end ?? client.deadline(deadline))
         while true {
             let outcome: Result<Found, KhoError>
             do throws(KhoError) {
                 let reply = try await ask(known)
-                if reply.info.policyIndex == known.describedAt { return reply.value }
+                if reply.info.policyIndex == known.describedAt, !isDoubtful(reply.value) { return reply.value }
                 outcome = .success(reply.value)
             } catch {
                 guard error.mayComeFromOldNames else { throw error }

@@ -14,6 +14,8 @@ public struct KhoChanges<Key: Sendable, Found: Sendable>: Sendable {
 
     /// A new copy begins with this answer: what was told before does not count.
     public let begins: Bool
+    /// With `fromNow`: the position was no longer good, so any changes since then are never told.
+    public let skipped: Bool
     /// The changes, to be applied in their order. A key may come more than once.
     public let rows: [Row]
     /// With these rows the copy is what the caller may see at the applied index of `info`.
@@ -24,7 +26,9 @@ public struct KhoChanges<Key: Sendable, Found: Sendable>: Sendable {
     public let info: ReplyInfo
 
     /// Throws if a record does not fit its checksum.
-    fileprivate init(_ answer: Changes, key: ([UInt8]) -> Key, record: (Record) -> Found) throws(KhoError) {
+    fileprivate init(
+        _ answer: Changes, to call: WatchCall, key: ([UInt8]) -> Key, record: (Record) -> Found
+    ) throws(KhoError) {
         var rows: [Row] = []
         for row in answer.rows {
             var found: Found?
@@ -32,6 +36,7 @@ public struct KhoChanges<Key: Sendable, Found: Sendable>: Sendable {
             rows.append(Row(key: key(row.key), record: found))
         }
         self.rows = rows
+        skipped = answer.begins && call.fromNow && !call.position.isEmpty
         (begins, isWhole, position, info) = (answer.begins, answer.isWhole, answer.position, answer.info)
     }
 }
@@ -55,11 +60,13 @@ extension KhoDataset {
         // A stale description could be older than the answer.
         var fresh = self
         fresh.consistency = .linearizable
-        return try await fresh.read(by: call.end) { known throws(KhoError) in
+        // A pause, a term or a lost history changes the fields without another policy index.
+        let begins: (KhoChanges<String, KhoRecord>) -> Bool = { $0.begins }
+        return try await fresh.read(by: call.end, describesAgainIf: begins) { known throws(KhoError) in
             let columns = try known.definitions(of: fields)
             let answer = try await client.watch(known.id, call, readOptions(fields == nil ? nil : columns, nil))
             let named = try KhoChanges<String, KhoRecord>(
-                answer, key: { String(decoding: $0, as: UTF8.self) },
+                answer, to: call, key: { String(decoding: $0, as: UTF8.self) },
                 record: { KhoRecord($0, columns, disclosure: answer.info.disclosure) })
             return KhoReply(value: named, info: answer.info)
         }
@@ -73,7 +80,7 @@ extension KhoClient {
         fromNow: Bool = false, rows: Int? = nil, _ options: ReadOptions = ReadOptions()
     ) async throws(KhoError) -> KhoChanges<[UInt8], Record> {
         let call = try WatchCall(position ?? [], wait, prefix, fromNow, rows, deadline: deadline(options.deadline))
-        return try KhoChanges(try await watch(dataset, call, options), key: { $0 }, record: { $0 })
+        return try KhoChanges(try await watch(dataset, call, options), to: call, key: { $0 }, record: { $0 })
     }
 
     /// `changes` without values. Nobody has compared the records' checksums yet.
@@ -107,9 +114,9 @@ extension KhoClient {
 
 /// The checked arguments of one call, and the times that all its attempts share.
 private struct WatchCall: Sendable {
-    private let position: [UInt8]
+    let position: [UInt8]
     private let prefix: [UInt8]
-    private let fromNow: Bool
+    let fromNow: Bool
     private let rows: UInt16
     private let waitEnd: MonotonicTime
     /// The deadline, moved by the wait.

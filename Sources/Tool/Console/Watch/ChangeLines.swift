@@ -16,8 +16,13 @@ package struct ChangeLines: Sendable {
     package init() {}
 
     /// The lines of one answer, each with its line feed. Throws if a record does not fit its checksum and its key.
-    package mutating func lines(of answer: Changes, fields: [FieldDefinition]) throws(RecordError) -> [UInt8] {
-        var out: [UInt8] = answer.begins ? Array((#"{"begins":true}"# + "\n").utf8) : []
+    ///
+    /// - Parameter skipped: the answer begins anew, and passes over the changes since the last one.
+    package mutating func lines(
+        of answer: Changes, fields: [FieldDefinition], skipped: Bool = false
+    ) throws(RecordError) -> [UInt8] {
+        let begins: String = skipped ? #"{"begins":true,"skipped":true}"# : #"{"begins":true}"#
+        var out: [UInt8] = answer.begins ? Array((begins + "\n").utf8) : []
         for row in answer.rows {
             var text = JSONText(.terminal, capacity: 64 + 2 * (row.record?.count ?? 0))
             text.begin()

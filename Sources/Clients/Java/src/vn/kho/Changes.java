@@ -11,8 +11,9 @@ import java.util.Optional;
  * @param isWhole with these rows the copy is what the caller may see at {@code index}
  * @param position for the next call; store it in one transaction with the rows
  * @param index how far the node had applied the cluster's log
+ * @param skipped with {@link Watch#fromNow}: the position was no longer good, so any changes since then are never told
  */
-public record Changes(boolean begins, List<Row> rows, boolean isWhole, byte[] position, long index) {
+public record Changes(boolean begins, List<Row> rows, boolean isWhole, byte[] position, long index, boolean skipped) {
     /**
      * A record that has changed for the caller.
      *
@@ -23,5 +24,10 @@ public record Changes(boolean begins, List<Row> rows, boolean isWhole, byte[] po
 
     public Changes {
         rows = List.copyOf(rows);
+    }
+
+    /** One that has skipped nothing. */
+    public Changes(boolean begins, List<Row> rows, boolean isWhole, byte[] position, long index) {
+        this(begins, rows, isWhole, position, index, false);
     }
 }

@@ -8,6 +8,9 @@ final class Reading {
     /** An answer, and the policy index as of which it was made. */
     record Reply<A>(A value, long policy) {}
 
+    /** The policy index of a reply after which the dataset is always described again. */
+    static final long UNKNOWN_POLICY = -1;
+
     /** Asks for something of a dataset that looks so. */
     interface Asking<A> {
         Reply<A> ask(Dataset seen) throws Malformed;

@@ -45,8 +45,11 @@ final class Watching {
                     row.record() == null ? null : new KhoRecord(row.key(), row.record(), seen, numbers, info.disclosure());
             rows.add(new Changes.Row(new String(row.key(), StandardCharsets.UTF_8), Optional.ofNullable(record)));
         }
-        Changes changes = new Changes(answer.begins(), rows, answer.isWhole(), answer.position(), info.appliedIndex());
-        return new Reading.Reply<>(changes, info.policyIndex());
+        boolean skipped = answer.begins() && watch.isFromNow && position.length > 0;
+        Changes changes =
+                new Changes(answer.begins(), rows, answer.isWhole(), answer.position(), info.appliedIndex(), skipped);
+        // A pause, a term or a lost history changes the fields without another policy index.
+        return new Reading.Reply<>(changes, answer.begins() ? Reading.UNKNOWN_POLICY : info.policyIndex());
     }
 
     private int millisLeft() {

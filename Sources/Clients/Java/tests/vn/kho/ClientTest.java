@@ -684,8 +684,12 @@ public final class ClientTest {
 
     /** Answers a WATCH with a record and a key alone. */
     private static boolean tell(ScriptedNode.Peer peer, int stream) throws IOException {
+        return tell(peer, stream, false);
+    }
+
+    private static boolean tell(ScriptedNode.Peer peer, int stream, boolean begins) throws IOException {
         byte[] record = ScriptedNode.record(Bytes.utf8("k"), "a", "b");
-        peer.send(Opcode.CHANGES, stream, peer.info().bool(false).u32(2).string16("k").bool(true).u32(record.length)
+        peer.send(Opcode.CHANGES, stream, peer.info().bool(begins).u32(2).string16("k").bool(true).u32(record.length)
                 .raw(record).string16("gone").bool(false).bool(true).string16("next"));
         return true;
     }
@@ -772,6 +776,24 @@ public final class ClientTest {
         Changes changes = follow(client(node).as("abc").maxAge(LONG)).get();
         check(changes.rows().get(0).record().orElseThrow().text("name").equals("b"), "by the new names");
         check(frames.size() == 4 && node.count("BIND") == 2 && waitOf(frames.get(3)) < 25_000, "" + node.received);
+    }
+
+    @Case
+    void aNewCopyIsNamedByANewDescriptionAndSaysIfItSkipsChanges() throws Exception {
+        ScriptedNode node = node("node");
+        ScriptedNode.Script begins = (peer, frame) -> {
+            node.fields = List.of("title", "name");
+            return tell(peer, frame.stream, true);
+        };
+        watched(node, begins, begins, begins, begins);
+        Caller kho = client(node);
+        Changes copy = kho.changes("d", Bytes.utf8("p"), LONG);
+        check(copy.rows().get(0).record().orElseThrow().text("name").equals("b"), "by the new names");
+        check(!copy.skipped(), "a copy gets every record");
+        Watch fromNow = Watch.all().fromNow();
+        check(!kho.changes("d", null, LONG, fromNow).skipped(), "the first answer");
+        check(kho.changes("d", Bytes.utf8("p"), LONG, fromNow).skipped(), "a position that is no longer good");
+        check(!kho.changes("d", Bytes.utf8("p"), LONG, fromNow).skipped(), "a good position");
     }
 
     @Case
