@@ -388,7 +388,7 @@ let testTargets: [Target] = [
     tests(
         "Tests/Storage/StoreTests",
         uses: [
-            "Store", "LMDB", "Access", "Catalogue", "Records", "Cryptography", "Core", "Harness", "kho-crash",
+            "Reads", "Store", "LMDB", "Access", "Catalogue", "Records", "Cryptography", "Core", "Harness", "kho-crash",
             "CrashRig", "TestSeed",
         ]),
     tests("Tests/Storage/LMDBTests", uses: ["LMDB", "Core", "CLMDB"]),

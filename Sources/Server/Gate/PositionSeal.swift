@@ -6,28 +6,37 @@ import Store
 import Wire
 
 /// Seals the positions of WATCH. A position holds a key and a log index that its bearer may not see, and is good for
-/// one principal, dataset, prefix and choice of fields. It is a `SaltedSeal` of:
+/// one principal, dataset, prefix and choice of fields. It is a `SaltedSeal` of a `PositionText`.
 ///
-///     cluster id, 16 bytes | rights u64 | hash of the fields u64 | index u64 | part u16 | change u16 | time i64 |
-///     records u8 | key bytes16 | zeros
-///
-/// `records`: 0 the copy has been through them, 1 it goes on at the key, 2 after the key.
+/// The seal is bound to the principal's number, which is another after the principal was registered again. So the
+/// seal's hint has that number, and the text a hash of the principal's name.
 package struct PositionSeal {
     private let key: [UInt8]
     private let cluster: ClusterID
-    private let bound: [UInt8]
+    private let principal: PrincipalID
+    private let name: UInt16
+    /// The dataset's code and the prefix.
+    private let subject: [UInt8]
     private let fields: UInt64
 
     private static let salted = SaltedSeal(label: "kho position", bytes: Limits.positionBytes)
+    /// A position of release 0.4.0 has no hint. So many numbers below and above the caller's are tried for it, which
+    /// costs less than a step of a scan.
+    private static let triedNumbers: Int = 256
 
-    /// - Parameter dataset: its code, so that a copy of one that was deleted and made again begins anew.
-    package init(key: [UInt8], cluster: ClusterID, principal: PrincipalID, dataset: String, _ message: Watch) {
-        (self.key, self.cluster) = (key, cluster)
+    /// - Parameters:
+    ///   - name: the principal's.
+    ///   - dataset: its code, so that a copy of one that was deleted and made again begins anew.
+    package init(
+        key: [UInt8], cluster: ClusterID, principal: PrincipalID, name: String, dataset: String, _ message: Watch
+    ) {
+        (self.key, self.cluster, self.principal) = (key, cluster, principal)
+        self.name = UInt16(truncatingIfNeeded: CRC32C.of(Array(name.utf8)))
         var out = ByteWriter()
         out.write(principal.rawValue)
         out.write16(dataset)
         out.write16(message.prefix)
-        bound = out.bytes
+        subject = Array(out.bytes.dropFirst(4))
         // All fields and none are not the same.
         out.write(message.preamble.fields != nil)
         for field in message.preamble.fields?.fields ?? [] { out.write(field.rawValue) }
@@ -36,24 +45,9 @@ package struct PositionSeal {
     }
 
     func seal(_ position: FeedPosition) -> [UInt8] {
-        var out = ByteWriter(capacity: Self.salted.plainBytes)
-        out.write(cluster.high)
-        out.write(cluster.low)
-        out.write(position.rights)
-        out.write(fields)
-        out.write(position.cursor.index.rawValue)
-        out.write(position.cursor.part)
-        out.write(position.cursor.change)
-        out.write(position.cursor.time.milliseconds)
-        let (records, next): (UInt8, [UInt8]) =
-            switch position.records {
-            case nil: (0, [])
-            case let .at(key): (1, key)
-            case let .after(key): (2, key)
-            }
-        out.write(records)
-        out.write16(next)
-        return Self.salted.seal(out.bytes, key: key, associated: bound)
+        let text = PositionText(position: position, fields: fields, name: name)
+        return Self.salted.seal(
+            text.encoded(in: cluster), key: key, associated: bound(to: principal.rawValue), hint: principal.rawValue)
     }
 
     /// What came with a request.
@@ -69,22 +63,31 @@ package struct PositionSeal {
     /// - Parameter rightsNow: `AccessPlan.rights`.
     package func open(_ sealed: [UInt8], rightsNow: @autoclosure () -> UInt64) -> Opened {
         if sealed.isEmpty { return .nothing }
-        guard let plain = Self.salted.open(sealed, key: key, associated: bound) else { return .invalid }
-        let opened: Opened? = try? plain.reading { reader throws(DecodingError) in
-            // Another id is that of the cluster that this one was restored or recovered from.
-            guard ClusterID(high: try reader.readUInt64(), low: try reader.readUInt64()) == cluster else {
-                return .nothing
-            }
-            let rights = try reader.readUInt64()
-            // Clients ask by names, and a name has another number after its field was deleted and made again.
-            guard try reader.readUInt64() == fields else { return rights == rightsNow() ? .invalid : .nothing }
-            let cursor = ChangeCursor(
-                index: LogIndex(try reader.readUInt64()), part: try reader.readUInt16(),
-                change: try reader.readUInt16(), time: LogTime(milliseconds: try reader.readInt64()))
-            let (records, key) = (try reader.readUInt8(), try reader.copiedBytes16())
-            let start: ReadView.Start? = records == 0 ? nil : records == 1 ? .at(key) : .after(key)
-            return .position(FeedPosition(rights: rights, cursor: cursor, records: start))
+        guard let plain = Self.salted.open(sealed, key: key, associated: bound(to: principal.rawValue)) else {
+            return isOfFormerNumber(sealed) ? .nothing : .invalid
         }
-        return opened ?? .invalid
+        // The cluster that this one was restored or recovered from has the same key.
+        guard let text = PositionText(plain, in: cluster) else { return .nothing }
+        // Clients ask by names, and a name has another number after its field was deleted and made again.
+        guard text.fields == fields else { return text.position.rights == rightsNow() ? .invalid : .nothing }
+        return .position(text.position)
+    }
+
+    /// Whether the position is authentic, and may have been given to the caller under another number.
+    private func isOfFormerNumber(_ sealed: [UInt8]) -> Bool {
+        guard principal != .anonymous, let hint = Self.salted.hint(of: sealed) else { return false }
+        let near: [UInt32] = (-Self.triedNumbers...Self.triedNumbers).compactMap {
+            UInt32(exactly: Int(principal.rawValue) + $0)
+        }
+        let candidates = ([hint] + near).lazy.map { bound(to: $0) }
+        guard let plain = Self.salted.open(sealed, key: key, associatedWithOneOf: candidates) else { return false }
+        return PositionText(plain, in: cluster)?.name ?? name == name
+    }
+
+    private func bound(to principal: UInt32) -> [UInt8] {
+        var out = ByteWriter(capacity: 4 + subject.count)
+        out.write(principal)
+        out.write(raw: subject)
+        return out.bytes
     }
 }

@@ -11,6 +11,11 @@ package struct FeedPosition: Equatable, Sendable {
     package var cursor: ChangeCursor
     /// Where a new copy goes on through the records; nil when it has been through all.
     package var records: ReadView.Start?
+    /// The newest snapshot that the copy has rows of, which may be far after the cursor. Release 0.4.0 gives none.
+    package var history: HistoryFingerprint?
+
+    /// The index that a node must have applied to judge the position.
+    package var newestIndex: LogIndex { max(cursor.index, history?.index ?? cursor.index) }
 
     package init(rights: UInt64, cursor: ChangeCursor, records: ReadView.Start?) {
         (self.rights, self.cursor, self.records) = (rights, cursor, records)
@@ -54,7 +59,10 @@ package struct Feed: Sendable {
         through plan: AccessPlan, _ view: borrowing ReadView
     ) throws(StoreError) -> Bool {
         let (rights, end) = (plan.rights, ChangeCursor(endOf: view.state))
-        if let position, position.rights == rights, position.cursor <= end,
+        let history = try HistoryFingerprint(of: view, for: plan.dataset)
+        defer { position?.history = history }
+        if let position, position.rights == rights, try view.hasPassed(position.cursor),
+            try position.history?.isAncestor(of: view, for: plan.dataset) != false,
             try view.canContinue(after: position.cursor, through: plan)
         {
             return false

@@ -1,13 +1,11 @@
 import Catalogue
 import Core
-import Reads
 import Records
 import Store
 import TestSupport
 import Testing
 import Wire
 
-@testable import Gate
 @testable import QueryService
 
 /// What WATCH tells, and when a copy begins anew.
@@ -133,18 +131,16 @@ import Wire
         await world.stop()
     }
 
-    @Test func aPositionHoldsTheLongestKeyAndIsNoneInARestoredCluster() {
-        func seal(_ cluster: UInt64) -> PositionSeal {
-            PositionSeal(
-                key: [UInt8](repeating: 9, count: 32), cluster: ClusterID(high: 1, low: cluster),
-                principal: PrincipalID(5), dataset: "houses", Watch(preamble: RequestPreamble(handle: 1)))
-        }
-        let position = FeedPosition(
-            rights: 7, cursor: ChangeCursor(index: LogIndex(8), part: 1, change: 2, time: LogTime(milliseconds: 3)),
-            records: .after([UInt8](repeating: 65, count: Limits.recordKeyBytes)))
-        let sealed = seal(1).seal(position)
-        #expect(sealed.count == Limits.positionBytes && seal(1).open(sealed, rightsNow: 7) == .position(position))
-        #expect(seal(2).open(sealed, rightsNow: 7) == .nothing)
+    @Test func aPrincipalThatWasRegisteredAgainBeginsAnew() async throws {
+        let world = try await World.watched(houses: 1)
+        let position = try await Follower.whole(world, as: "own").request.position
+        try await world.change(.principal, ["code": "sys", "agency": "own"], .delete)
+        try await world.change(.principal, ["code": "sys", "agency": "own"])
+        try await world.change(.principal, ["code": "sys", "agency": "own"], .activate)
+        let again = try await Follower(world, as: "own")
+        again.request.position = position
+        #expect(try await again.catchUp() == ["begins", "h000000"])
+        await world.stop()
     }
 
     @Test func anAnswerEndsByBytesAndARecordThatFitsNoFrameIsAnError() async throws {

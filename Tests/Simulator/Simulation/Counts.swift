@@ -27,6 +27,8 @@ extension World {
         package var looks = 0, shown = 0, withheld = 0
         /// Of consumers: copies that were whole, changed records and keys alone that were told, and positions that ended although the rights were the same again.
         package var wholeCopies = 0, changedRecords = 0, removedKeys = 0, gaps = 0
+        /// How often a position from a lost history was tried at a node that had passed its index.
+        package var lostPositions = 0
         /// Groups of several commands; those of which a leader took only some, and those that a change of leader cut in two.
         package var groups = 0, splitGroups = 0, cutGroups = 0
         /// Stewards' acts that changed something, of all verbs those behind a token; and acts of callers without the right.
@@ -52,6 +54,7 @@ extension World {
             ("untouchedReads", \.untouchedReads), ("leaseRefusals", \.leaseRefusals), ("looks", \.looks), ("shown", \.shown), ("withheld", \.withheld),
             ("drains", \.drains), ("truncations", \.truncations), ("jointChanges", \.jointChanges), ("removedLeaders", \.removedLeaders), ("fences", \.fences),
             ("wholeCopies", \.wholeCopies), ("changedRecords", \.changedRecords), ("removedKeys", \.removedKeys), ("gaps", \.gaps),
+            ("lostPositions", \.lostPositions),
             ("groups", \.groups), ("splitGroups", \.splitGroups), ("cutGroups", \.cutGroups),
             ("proposals", \.proposals), ("narrowings", \.narrowings), ("suspensions", \.suspensions), ("stewardPauses", \.stewardPauses),
             ("tokenActs", \.tokenActs), ("deniedActs", \.deniedActs), ("marks", \.marks), ("staleMarks", \.staleMarks),
@@ -60,7 +63,7 @@ extension World {
         /// Only real stores are looked at.
         private static let ofStores = ["looks", "shown", "withheld"]
         /// Few worlds have consumers, unless all are asked to.
-        private static let ofConsumers = ["wholeCopies", "changedRecords", "removedKeys", "gaps"]
+        private static let ofConsumers = ["wholeCopies", "changedRecords", "removedKeys", "gaps", "lostPositions"]
         /// No world has groups, unless all are asked to.
         private static let ofGroups = ["groups", "splitGroups", "cutGroups"]
         /// No world has stewards, unless all are asked to.

@@ -15,7 +15,7 @@ import Testing
 
     @Test func aWholeCopyEqualsAScanWhileRightsChangeAndNodesFail() {
         let wanted: [KeyPath<World.Counts, Int>] = [
-            \.wholeCopies, \.changedRecords, \.removedKeys, \.gaps, \.crashes, \.snapshots,
+            \.wholeCopies, \.changedRecords, \.removedKeys, \.gaps, \.lostPositions, \.crashes, \.snapshots,
         ]
         var counts = World.Counts()
         let first = TestSeed.value >> 16

@@ -8,8 +8,8 @@ import Records
 /// A dataset with changes, and a consumer that follows it.
 extension Fixture {
     /// The small world, and `firms` with changes. The agreement `g` shows `b/sys` name and capital in its district, 219.
-    static func withChanges() throws -> Fixture {
-        let world = try Fixture.world()
+    static func withChanges(at level: Level = .three) throws -> Fixture {
+        let world = try Fixture.world(at: level)
         let fields = [field("name", "public"), field("district"), field("owner"), field("capital"), field("note")]
         try world.edit(
             .dataset,

@@ -22,13 +22,13 @@ struct WatchHandler {
         guard let dataset = view.catalogue.dataset(plan.dataset), dataset.keepsChanges else { throw .error(.noChanges) }
         let seal = PositionSeal(
             key: view.catalogue.tokenKey, cluster: exchange.settings.clusterID, principal: exchange.principal,
-            dataset: dataset.code, message)
+            name: plan.usageKey.principal, dataset: dataset.code, message)
         var feed: Feed = try takeFeed(seal, plan)
         defer { watch.feed = feed }
         watch.prepare(&feed, for: plan)
         // A lease covers the dataset's records, not the index that another node has come to.
-        if exchange.request.ground == .lease, let cursor = feed.position?.cursor,
-            cursor.index > view.state.position.index
+        if exchange.request.ground == .lease, let position = feed.position,
+            position.newestIndex > view.state.position.index
         {
             exchange.request.wantsBarrier = true
             return exchange.retryAfterBarrier()

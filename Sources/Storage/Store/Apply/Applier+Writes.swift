@@ -90,7 +90,7 @@ extension Applier {
             return .duplicate(write, at: write.operations.firstIndex { $0.key == move.key } ?? 0, field: move.field, in: bytes)
         }
         try storeEntries(keys: bytes, &transaction)
-        if pending.index == entry.index { try storeChanges(at: entry.time, &transaction) }
+        if pending.index == entry.index { try storeChanges(of: entry, &transaction) }
         return nil
     }
 

@@ -4,9 +4,10 @@ import LMDB
 /// The head of a row of the database `changes`, which holds changes of one entry and one dataset.
 ///
 ///     key     index u64 | part u16
-///     value   CRC-32C u32 | time i64 | dataset u32 | `StoredChange`…
+///     value   CRC-32C u32 | time i64 | dataset u32 | link u32, from level 4 on | `StoredChange`…
 ///
-/// The checksum is of the key and the value, its own four bytes taken as zeros.
+/// The checksum is of the key and the value, its own four bytes taken as zeros. The dataset's highest bit says that
+/// there is a link, by which the checksum depends on the history before the row (`HistoryFingerprint`).
 struct ChangeRow {
     /// A row's key. An entry has no more rows than operations, so no part is `.max`.
     struct Position: Comparable {
@@ -35,7 +36,8 @@ struct ChangeRow {
         static func < (a: Position, b: Position) -> Bool { (a.index, a.part) < (b.index, b.part) }
     }
 
-    static let headBytes = 16
+    static let headBytes = 16, linkBytes = 4
+    private static let linkFlag: UInt32 = 1 << 31
     /// Bytes of a value with more than one change: eight such rows fill a page.
     static let bytesMax = 480
     static let damage = StoreError.corrupt(path: "changes", what: "a row is not the one that was written")
@@ -43,6 +45,9 @@ struct ChangeRow {
     let position: Position
     let time: LogTime
     let dataset: DatasetID
+    let checksum: UInt32
+    /// Where the changes begin in the value.
+    let changesOffset: Int
 
     /// Throws damage unless the row fits its checksum.
     @inline(__always)
@@ -52,18 +57,23 @@ struct ChangeRow {
         else { throw Self.damage }
         position = Position(index: key.number(at: 0), part: key.number(at: 8))
         time = LogTime(milliseconds: value.number(at: 4))
-        dataset = DatasetID(rawValue: value.number(at: 12))
+        let flagged: UInt32 = value.number(at: 12)
+        dataset = DatasetID(rawValue: flagged & ~Self.linkFlag)
+        checksum = value.number(at: 0)
+        changesOffset = Self.headBytes + (flagged & Self.linkFlag == 0 ? 0 : Self.linkBytes)
     }
 
     /// Makes the value of a row in `out`.
     static func write(
-        _ changes: RawSpan, key: RawSpan, _ time: LogTime, _ dataset: DatasetID, over out: inout ByteWriter
+        _ changes: RawSpan, key: RawSpan, _ time: LogTime, _ dataset: DatasetID, link: UInt32?,
+        over out: inout ByteWriter
     ) {
         out.bytes.removeAll(keepingCapacity: true)
         out.write(inMemory: (UInt64(0), UInt64(0)))
+        if let link { out.write(link) }
         out.write(raw: changes)
         out.overwrite(time.milliseconds, at: 4)
-        out.overwrite(dataset.rawValue, at: 12)
+        out.overwrite(dataset.rawValue | (link == nil ? 0 : linkFlag), at: 12)
         let checksum = CRC32C.of(out.bytes.span.bytes, after: key, around: 0)
         out.overwrite(checksum, at: 0)
     }
@@ -79,7 +89,7 @@ struct ChangeRow {
         from first: Position, _ transaction: borrowing ReadTransaction, _ database: Database,
         _ body: (ChangeRow, _ value: RawSpan) throws(StoreError) -> Bool
     ) throws(StoreError) -> Bool {
-        var before = try position(before: first, transaction, database)
+        var before = try last(before: first, transaction, database)?.position
         let start = (before ?? Position(index: 0, part: 0)).bytes
         var least = first
         func take(_ key: RawSpan, _ value: RawSpan) throws(StoreError) -> Bool {
@@ -113,15 +123,18 @@ struct ChangeRow {
         return true
     }
 
-    private static func position(
+    /// The last row before a position.
+    static func last(
         before position: Position, _ transaction: borrowing ReadTransaction, _ database: Database
-    ) throws(StoreError) -> Position? {
+    ) throws(StoreError) -> ChangeRow? {
         let key = position.bytes
         do {
             let cursor = try transaction.cursor(database)
             let hasLater = try cursor.seek(key.span.bytes)
             guard try hasLater ? cursor.previous() : cursor.last() else { return nil }
-            return try ChangeRow(key: cursor.key, value: cursor.value).position
+            let row = try ChangeRow(key: cursor.key, value: cursor.value)
+            guard row.position < position else { throw damage }
+            return row
         } catch let error as LMDBError { throw .environment(error) } catch { throw damage }
     }
 }

@@ -61,20 +61,22 @@ struct PendingChanges {
     ///
     /// - Returns: the number of rows.
     mutating func store(
-        at time: LogTime, in database: Database, _ statistics: inout DatasetStatistics,
+        at time: LogTime, link: UInt32?, in database: Database, _ statistics: inout DatasetStatistics,
         _ transaction: inout WriteTransaction
     ) throws(LMDBError) -> Int {
+        let headBytes: Int = ChangeRow.headBytes + (link == nil ? 0 : ChangeRow.linkBytes)
         var (start, part) = (0, UInt16(0))
         for position in ends.indices {
             let (dataset, end) = ends[position]
             if position + 1 < ends.count, ends[position + 1].dataset == dataset,
-                ChangeRow.headBytes + ends[position + 1].end - start <= ChangeRow.bytesMax
+                headBytes + ends[position + 1].end - start <= ChangeRow.bytesMax
             {
                 continue
             }
             ChangeRow.Position(index: index.rawValue, part: part).write(over: &key)
             let (key, bytes) = (key.bytes, bytes)
-            ChangeRow.write(bytes.span.bytes.extracting(start..<end), key: key.span.bytes, time, dataset, over: &value)
+            ChangeRow.write(
+                bytes.span.bytes.extracting(start..<end), key: key.span.bytes, time, dataset, link: link, over: &value)
             let value = value.bytes
             try transaction.put(database, key, value, appending: true)
             statistics.add(key: key.span.bytes, value: value.span.bytes)

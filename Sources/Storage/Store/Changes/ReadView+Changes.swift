@@ -33,7 +33,7 @@ extension ReadView {
             }
             var changes = ByteReader(value)
             var count: UInt16 = 0
-            do throws(DecodingError) { _ = try changes.readSpan(ChangeRow.headBytes) } catch { throw ChangeRow.damage }
+            do throws(DecodingError) { _ = try changes.readSpan(row.changesOffset) } catch { throw ChangeRow.damage }
             while !changes.isAtEnd {
                 let number = count
                 let change: StoredChange
@@ -76,6 +76,18 @@ extension ReadView {
             guard try Since.read(object, reader.transaction, databases) <= cursor.index else { return false }
         }
         return true
+    }
+
+    /// Whether the cursor's index and time fit this history. `HistoryFingerprint` tells more, where there is one.
+    package func hasPassed(_ cursor: ChangeCursor) throws(StoreError) -> Bool {
+        guard cursor.index <= state.position.index, cursor.time <= state.time else { return false }
+        guard let row = try lastChangeRow(through: cursor.index) else { return true }
+        return row.time <= cursor.time
+    }
+
+    /// The last stored row of the entries up to this index.
+    func lastChangeRow(through index: LogIndex) throws(StoreError) -> ChangeRow? {
+        try ChangeRow.last(before: .init(index: index.rawValue, part: .max), reader.transaction, databases[.changes])
     }
 
     /// The datasets that have changes of later entries, ascending. Nil if that takes more than `rowsMax` rows to find

@@ -37,6 +37,8 @@ struct Consumer {
     /// The applied index of its last answer. A linearizable answer is never from an older state.
     var floor = LogIndex(0)
     var answer: Answer?
+    /// The position that it was last given in a `LostHistory`. No node may ever go on from it.
+    var lostPosition: FeedPosition?
 
     /// The partner twice, once with a random request, and the owner.
     static func all(_ dice: inout Dice) -> [Consumer] {
@@ -45,6 +47,11 @@ struct Consumer {
             fields: dice.permille(500) ? FieldMask([dice.pick([Policy.name, Policy.count])]) : nil,
             fromNow: dice.permille(300))
         return [Consumer(principal: ModelState.partner), narrow, Consumer(principal: ModelState.owner)]
+    }
+
+    /// Its request from a position.
+    func feed(at position: FeedPosition?) -> Feed {
+        Feed(position: position, prefix: prefix, fields: fields, fromNow: fromNow)
     }
 
     /// Keeps the rows and the new position in one transaction.

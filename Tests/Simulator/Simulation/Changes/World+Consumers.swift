@@ -50,8 +50,8 @@ extension World {
         guard let store = node.machine?.machine as? StateStore, store.damage == nil, node.isUp,
             node.life == begun?.life ?? node.life, applied(node) >= consumer.floor
         else { return .waits }
-        let feed = Feed(
-            position: consumer.position, prefix: consumer.prefix, fields: consumer.fields, fromNow: consumer.fromNow)
+        if consumerDice.permille(10) { visitLostHistory(of: store, by: &consumer) }
+        let feed = consumer.feed(at: consumer.position)
         var answer =
             begun ?? .init(place: node.place, life: node.life, rowsMax: consumerDice.pick([1, 2, 5, 100]), feed: feed)
         do throws(StoreError) {
@@ -61,6 +61,17 @@ extension World {
             }
         } catch { fail("the store of \(node.id) cannot be read by consumer \(number): \(error)") }
         return .waits
+    }
+
+    private func visitLostHistory(of store: StateStore, by consumer: inout Consumer) {
+        // Snapshots for other nodes may hold all of the store's readers.
+        guard let base, consumer.position != nil, let source = try? store.exportSnapshot() else { return }
+        defer { Self.remove(base + "/lost") }
+        do throws(StoreError) {
+            let history = try LostHistory(source, in: base + "/lost")
+            guard try history.diverge(&consumerDice) else { return }
+            consumer.lostPosition = try history.position(of: consumer, &consumerDice)
+        } catch { fail("a copy of a store does not run by itself: \(error)") }
     }
 
     private func step(
@@ -76,6 +87,13 @@ extension World {
             && view.catalogue.dataset(ModelState.dataset)?.keepsChanges == true
         if isAllowed != oracle.mayWatch(at: now) { fail("\(place) is \(isAllowed ? "answered" : "refused") wrongly") }
         guard let plan, isAllowed else { return .refused }
+        if let lost = consumer.lostPosition {
+            var feed = consumer.feed(at: lost)
+            if try !feed.beginAnewIfBroken(through: plan, view) {
+                fail("\(place) continues from \(lost.cursor.index) of a history that the cluster does not have")
+            }
+            if lost.newestIndex <= now { counts.lostPositions += 1 }
+        }
         try judgePosition(of: &answer, oracle, plan, view, place)
         guard let position = answer.feed.position else { return .waits }
 
