@@ -41,10 +41,13 @@ package struct CertificateAuthority {
             throw .usage("a cluster name may contain only lower-case letters a–z, digits, '-', '_' and '.', at most \(Limits.nameBytes) characters")
         }
         let notAfter = wholeSecond(now + Int64(days) * millisecondsPerDay)
-        let template = CertificateTemplate(
+        return try issued(template(cluster: cluster, now: now, notAfter: notAfter), by: nil)
+    }
+
+    private static func template(cluster: String, now: Int64, notAfter: Int64) -> CertificateTemplate {
+        CertificateTemplate(
             .authority, organization: "Kho", commonName: commonName("\(cluster) authority", else: "authority"),
             names: [.uri("kho://\(cluster)")], notBefore: now - toleratedClockDifference, notAfter: notAfter)
-        return try issued(template, by: nil)
     }
 
     /// An authority from its files. While a cluster goes over to another one, the file of the certificate holds both: this is the one that the key belongs to. Throws if
@@ -104,6 +107,11 @@ package struct CertificateAuthority {
 
     /// Its own certificate as PEM, without the others of its file.
     package var certificateText: String { certificate.pem }
+
+    /// The certificate that `make` would have given it at this time, with the same key and end; nil if it cannot sign.
+    package func certificateText(validAt now: Int64) -> String? {
+        Self.template(cluster: cluster, now: now, notAfter: certificate.notAfter).certificate(for: key)?.pem
+    }
 
     /// As nodes list it.
     package var listed: NodeDescription.Authority { CertificateInfo(certificate).listed }

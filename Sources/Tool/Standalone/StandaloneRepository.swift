@@ -21,6 +21,8 @@ package struct StandaloneRepository {
     package func run(isBackground: Bool) async throws {
         let (folder, lock) = try open()
         let stage = try folder.stage() ?? .done, layout = try StartLayout(folder)
+        let copies = CopyCheck(layout)
+        try copies.expectNoOriginal()
         try layout.expect(host: host, port: port)
         if stage != .cluster, FileAccess.isMissing(layout.storage.data + "/identity") { throw layout.lostData }
         try Ports.expectFree(layout.addresses) { address in
@@ -29,6 +31,7 @@ package struct StandaloneRepository {
         }
         try StartCertificates(folder.certificates).renew()
         EventLoops.use(1)
+        try await copies.expectNoRunningOriginal()
         try await StartRun(layout, stage: stage, lock: lock, isBackground: isBackground).run()
     }
 

@@ -6,16 +6,16 @@ import Glibc
 import Localization
 import Records
 
-/// The certificates of a folder of `kho start`: made by its first start, and renewed by each later one.
+/// The certificates of a folder of `kho start`: made by its first start, and renewed whenever they are due.
 struct StartCertificates {
     /// The agency of the first administrator and of `kho-http`.
     static let operators = "operations"
     /// The certificate that browsers see. It has no name of Kho, so no node accepts it.
     static let https = "https"
 
-    private static let cluster = "local"
+    static let cluster = "local"
     private static let days = 365, authorityDays = 3_650
-    private static let dayMilliseconds: Int64 = 86_400_000
+    static let dayMilliseconds: Int64 = 86_400_000
     /// Days before its expiry from which a certificate is renewed, as by `kho cert renew`.
     private static let dueDays: Int64 = 60
     /// The certificates without which the processes cannot start.
@@ -63,11 +63,12 @@ struct StartCertificates {
                 remedy: "\(next), then repeat the command")
         }
         if end < soon { StandardStreams.warn("the authority expires at \(time); begin its change with \(next)") }
+        try backdateAuthority(to: now)
         let due = try folder.all().filter { name, info in
             (info.name != nil || name == Self.https) && (info.notAfter < min(soon, end) || info.notBefore > now)
         }
         guard !due.isEmpty else { return }
-        do throws(CommandError) { try renew(due) } catch {
+        do throws(CommandError) { try renew(due, now: now) } catch {
             guard !due.contains(where: { Self.needed.contains($0.name) && $0.info.notAfter <= now }) else {
                 throw error
             }
@@ -75,16 +76,42 @@ struct StartCertificates {
         }
     }
 
-    private func renew(_ due: [(name: String, info: CertificateInfo)]) throws(CommandError) {
+    /// Lets an authority from a clock that was ahead begin now. It keeps its key, so nobody needs new files.
+    private func backdateAuthority(to now: Int64) throws(CommandError) {
+        let all: [CertificateInfo] = try folder.authorities()
+        guard all.contains(where: { $0.notBefore > now }) else { return }
+        let authority: CertificateAuthority? = try? folder.authority()
+        var texts: [String] = []
+        for info in all {
+            guard info.notBefore > now else {
+                texts.append(info.certificate.pem)
+                continue
+            }
+            guard let authority, authority.signed(info), let text = authority.certificateText(validAt: now) else {
+                let time: String = TimestampText.write(info.notBefore)
+                throw .certificate(
+                    "an authority in \(folder.certificate("ca")) begins only at \(time), and ca.key is not its key",
+                    remedy: "set this machine's clock, put that key back, or remove that authority from the file")
+            }
+            texts.append(text)
+        }
+        try folder.write(onlyAuthority: texts.joined())
+        let time: String = TimestampText.write(now)
+        StandardStreams.warn("the authority was not valid yet, and begins earlier now; check that the time is \(time)")
+    }
+
+    /// No certificate gets an earlier end than it had, since this clock may be behind.
+    private func renew(_ due: [(name: String, info: CertificateInfo)], now: Int64) throws(CommandError) {
         let authority = try folder.newestAuthority(), earlier = folder.readable()
         var renewed: [(name: String, issued: IssuedCertificate)] = []
         for (file, info) in due {
+            let days: Int = max(Self.days, Int((info.notAfter - now) / Self.dayMilliseconds))
             guard let name = info.name else {
-                renewed.append((file, try serverCertificate(like: info, authority)))
+                renewed.append((file, try serverCertificate(like: info, authority, days: days, now: now)))
                 continue
             }
             guard name.cluster == authority.cluster else { continue }
-            renewed.append((file, try authority.issue(name, hosts: info.hosts, days: Self.days, after: earlier)))
+            renewed.append((file, try authority.issue(name, hosts: info.hosts, days: days, after: earlier, now: now)))
         }
         guard !renewed.isEmpty else { return }
         try folder.write(renewed: renewed)
@@ -93,14 +120,14 @@ struct StartCertificates {
 
     /// A certificate for the hosts of another, without its name.
     private func serverCertificate(
-        like other: CertificateInfo, _ authority: CertificateAuthority
+        like other: CertificateInfo, _ authority: CertificateAuthority, days: Int = days, now: Int64 = WallClock.now()
     ) throws(CommandError) -> IssuedCertificate {
-        let now = WallClock.now() / 1_000 * 1_000, key = KeyPair()
+        let now = now / 1_000 * 1_000, key = KeyPair()
         let template = CertificateTemplate(
             .serverAndClient, organization: "Kho", commonName: "kho-http",
             names: other.certificate.names.filter { if case .uri = $0 { false } else { true } },
             notBefore: now - CertificateAuthority.toleratedClockDifference,
-            notAfter: min(now + Int64(Self.days) * Self.dayMilliseconds, authority.listed.end))
+            notAfter: min(now + Int64(days) * Self.dayMilliseconds, authority.listed.end))
         guard let issuer = Certificate(pem: authority.certificateText),
             let issuerKey = CertificateFolder.readKey(folder.key("ca")),
             let certificate = template.certificate(for: key, issuer: (issuer, issuerKey))

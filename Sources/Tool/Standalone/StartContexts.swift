@@ -29,6 +29,14 @@ struct StartContexts {
         }
     }
 
+    /// The folders whose certificates the user's contexts name.
+    static var namedFolders: [String] {
+        let contexts: [ContextFile.Context] = (try? ContextFile.load(Settings.requiredContextFile()))?.contexts ?? []
+        return contexts.compactMap(\.reach.certificate).flatMap { path in
+            roles.map { "/certificates/\($0).crt" }.filter(path.hasSuffix).map { String(path.dropLast($0.count)) }
+        }
+    }
+
     var admin: String { "admin" + suffix }
     var owner: String { "owner" + suffix }
 
@@ -77,7 +85,7 @@ struct StartContexts {
         return usable.first { suffix in Self.roles.contains { file[$0 + suffix] != nil } } ?? usable.first ?? ""
     }
 
-    /// Whether the context names this folder's certificate, here or where this cluster's folder was before.
+    /// Whether the context names this folder's certificate, here or where this cluster's folder is no more.
     private func isOwn(_ context: ContextFile.Context, role: String, in file: ContextFile) -> Bool {
         guard let path = context.reach.certificate else { return false }
         if let real = SymbolicLinks.resolved(path),
@@ -85,7 +93,7 @@ struct StartContexts {
         {
             return true
         }
-        return path.hasSuffix("/certificates/\(role).crt")
+        return path.hasSuffix("/certificates/\(role).crt") && FileAccess.isMissing(path)
             && ClusterMemory(of: context, in: file).known?.id == clusterID
     }
 

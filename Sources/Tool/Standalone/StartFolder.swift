@@ -34,6 +34,13 @@ package struct StartFolder: Sendable {
     func file(_ name: String) -> String { "\(path)/\(name)" }
     var certificates: CertificateFolder { CertificateFolder(file("certificates")) }
 
+    /// Whether both are one directory, which may be mounted at two paths.
+    func isSame(as other: StartFolder) -> Bool {
+        var (own, others) = (stat(), stat())
+        return stat(path, &own) == 0 && stat(other.path, &others) == 0
+            && (own.st_dev, own.st_ino) == (others.st_dev, others.st_ino)
+    }
+
     /// `kho start` or `kho stop` for this folder, to paste in any directory.
     func command(_ verb: String) -> Message { .verbatim(Message("kho \(verb) \(shell: path)").description) }
 

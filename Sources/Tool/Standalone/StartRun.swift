@@ -18,6 +18,8 @@ final class StartRun {
     private let stage: StartFolder.Stage
     private let isBackground: Bool
     private var isDetached = false
+    /// When the certificates were last checked, in milliseconds since 1970.
+    private var checkedAt: Int64 = WallClock.now()
     private var folder: StartFolder { layout.folder }
 
     init(_ layout: StartLayout, stage: StartFolder.Stage, lock: StartLock, isBackground: Bool) {
@@ -31,11 +33,12 @@ final class StartRun {
         defer { supervisor.stop() }
         do {
             let clusterID = try await start()
+            CopyCheck(layout).settle()
             try announce(try StartContexts(saving: layout, clusterID: clusterID))
             let isLate = try await tellOfLogTime()
             try detach(.success)
             if isLate { try await awaitLogTime() }
-            while true { try await supervisor.pause(.seconds(3_600)) }
+            while true { try await pause(.seconds(1)) }
         } catch StopRequests.received {
             // That is how it is meant to end.
         }
@@ -90,8 +93,19 @@ final class StartRun {
                     if Background.isCallerGone { throw StopRequests.received }
                     if time > (wait.needsOthers ? Self.patienceForOthers : Self.patience) { try giveUp(wait) }
                 }
-                try await supervisor.pause(.milliseconds(isLong ? 300 : 10))
+                try await pause(.milliseconds(isLong ? 300 : 10))
             }
+        }
+    }
+
+    /// Waits. Renews the certificates each day, and when the clock has jumped; the processes reload them.
+    private func pause(_ time: Duration) async throws {
+        try await supervisor.pause(time)
+        let now: Int64 = WallClock.now()
+        guard now < checkedAt || now > checkedAt + StartCertificates.dayMilliseconds else { return }
+        checkedAt = now
+        do throws(CommandError) { try StartCertificates(folder.certificates).renew() } catch {
+            StandardStreams.warn("certificates that expire soon were not renewed: \(error.headline)")
         }
     }
 
@@ -167,7 +181,7 @@ final class StartRun {
 
     private func awaitLogTime() async throws {
         while try await lag() ?? .max > 2 * Limits.logTimeIdleMilliseconds {
-            try await supervisor.pause(.milliseconds(Limits.logTimeIdleMilliseconds))
+            try await pause(.milliseconds(Limits.logTimeIdleMilliseconds))
         }
         StandardStreams.note("the log's time has caught up")
     }

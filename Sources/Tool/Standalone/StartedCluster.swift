@@ -18,13 +18,13 @@ struct StartedCluster: Sendable {
     private let layout: StartLayout
     private let administration: Administration
 
-    init(_ layout: StartLayout) {
+    init(_ layout: StartLayout, deadline: Duration = .seconds(20)) {
         self.layout = layout
         let files = layout.folder.certificates
         let tls = KhoTLS(
             certificate: files.certificate("admin"), key: files.key("admin"), authority: files.certificate("ca"))
         administration = Administration(
-            endpoints: layout.admin, tls: tls, settings: KhoSettings(deadline: .seconds(20)))
+            endpoints: layout.admin, tls: tls, settings: KhoSettings(deadline: deadline))
     }
 
     private var storage: Administration { administration.only(Array(layout.admin.prefix(1))) }
@@ -37,6 +37,9 @@ struct StartedCluster: Sendable {
         }
         return (nodes[0], nodes[1])
     }
+
+    /// The node that answers at this address, if any.
+    func node(at address: Endpoint) async -> NodeDescription? { try? await ask(address, .nodeIdentify) }
 
     /// Forms the cluster as `kho init` does, and registers the first agency and `kho-http`. It can be repeated.
     func form(_ voter: IdentifiedNode, _ learner: IdentifiedNode) async throws(CommandError) {
