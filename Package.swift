@@ -173,7 +173,7 @@ let product: [Target] = [
     module("Sources/Protocol/AdminWire", uses: ["Wire", "Core"], settings: strict),
     module("Sources/Protocol/KhoClient", uses: ["Wire", "Transport", "Records", "Core", nio, tls]),
     module("Sources/Protocol/Wire", uses: ["Records", "Core"], settings: strict),
-    module("Sources/Protocol/TLSServer", uses: ["CTLSServer", "Transport", "Core", nio]),
+    module("Sources/Protocol/TLSServer", uses: ["CTLSServer", "ServerSockets", "Transport", "Core", nio]),
     cModule("Sources/Protocol/CTLSServer", uses: [tls]),
     module("Sources/Protocol/ServerSockets", uses: ["Core", "CKhoPlatform", "CEpoll", nio, tls]),
     module("Sources/Protocol/Transport", uses: ["Core", nio, tls]),

@@ -18,7 +18,7 @@ final class PeerShared: Sendable {
     let wallClock: @Sendable () -> Int64
     private let tls: RenewableIdentity
     private let client: RenewableContext
-    private let server: RenewableContext
+    private let server: Renewable<TLSAcceptor>
     private let lastNotice = Mutex<[PeerRefusal: MonotonicTime]>([:])
 
     init(
@@ -35,7 +35,7 @@ final class PeerShared: Sendable {
             try identity.clientContext(protocols: [PeerHello.applicationProtocol], farewellMilliseconds: limits.silenceMilliseconds)
         }
         server = try tls.context { identity throws(TransportError) in
-            try identity.serverContext(protocols: [PeerHello.applicationProtocol])
+            try identity.acceptor(protocols: [PeerHello.applicationProtocol])
         }
         self.wallClock = wallClock
     }
@@ -46,11 +46,13 @@ final class PeerShared: Sendable {
         var configuration = NIOSSLHandler.Configuration()
         configuration.maximumPreservedOutboundBufferCapacity = 1 << 20
         let pipeline = channel.pipeline.syncOperations
-        let (context, trust) = (isServer ? server : client).begin()
-        (handler.tls, handler.trust) = (context, trust)
         if isServer {
+            let (acceptor, trust) = server.begin(), context = try acceptor.context()
+            handler.trust = trust
             try pipeline.addHandler(NIOSSLServerHandler(context: context, customVerificationCallback: nil, configuration: configuration))
         } else {
+            let (context, trust) = client.begin()
+            (handler.tls, handler.trust) = (context, trust)
             try pipeline.addHandler(
                 NIOSSLClientHandler(context: context, serverHostname: nil, customVerificationCallback: nil, configuration: configuration))
         }

@@ -2,6 +2,7 @@ import CTLSServer
 import Core
 import Glibc
 import NIOCore
+import ServerSockets
 
 /// What a `TLSSocket` tells its user, on its event loop.
 package protocol TLSSocketDelegate: AnyObject {
@@ -154,6 +155,9 @@ package final class TLSSocket: ChannelInboundHandler {
 
     /// Bytes that the system has not taken yet.
     package var backlogBytes: Int { hasBacklog ? queuedBytes ?? 0 : 0 }
+
+    /// Bytes that the client has acknowledged; 0 without a backlog. Costs a system call.
+    package var acknowledgedBytes: UInt64 { ReaderProgress(of: channel).acknowledgedBytes }
 
     /// The bytes queued in the channel; nil once the channel is closed.
     private var queuedBytes: Int? { try? channel.syncOptions?.getOption(.bufferedWritableBytes) }

@@ -50,12 +50,16 @@ package struct PeerTrust: Sendable {
 
     /// Checks once a second, and cuts the connection without TLS's farewell when the trust has ended. For connections
     /// that have nothing to say then. Call it on the channel's event loop.
-    package func watch(_ channel: any Channel) {
+    ///
+    /// - Parameter endsWithCertificate: whether the expiry of the other side's own certificate cuts it too.
+    package func watch(_ channel: any Channel, endsWithCertificate: Bool = false) {
         guard !authorities.isEmpty else { return }
         let trust = NIOLoopBoundBox(self, eventLoop: channel.eventLoop)
         let task = channel.eventLoop.scheduleRepeatedTask(initialDelay: .seconds(1), delay: .seconds(1)) { _ in
             let pipeline = channel.pipeline.syncOperations
-            guard !trust.value.holds(pipeline, now: WallClock.now()) else { return }
+            let now: Int64 = WallClock.now()
+            let end: Int? = endsWithCertificate ? (try? pipeline.nioSSL_peerCertificate())?.notValidAfter : nil
+            guard now / 1_000 >= end ?? .max || !trust.value.holds(pipeline, now: now) else { return }
             (try? pipeline.context(handlerType: NIOSSLHandler.self))?.close(promise: nil)
         }
         channel.closeFuture.whenComplete { _ in task.cancel() }

@@ -129,6 +129,13 @@ package struct TLSIdentity: Sendable {
         try context(server: true, protocols: protocols)
     }
 
+    /// The same for a port, which must check the certificates of every connection.
+    package func acceptor(protocols: [String]) throws(TransportError) -> TLSAcceptor {
+        var settings: TLSConfiguration = configuration(server: true, protocols: protocols)
+        settings.shutdownTimeout = .milliseconds(500)
+        do { return try TLSAcceptor(settings) } catch { throw refusal("\(error)") }
+    }
+
     /// A context for making connections: TLS 1.3, the other side's certificate must be of the authority. Which host it was issued for
     /// is looked at with `verifiesHost` only; who uses the context checks the certificate's `CertificateName` in any case.
     ///

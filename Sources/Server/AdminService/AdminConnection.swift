@@ -62,6 +62,10 @@ final class AdminConnection: ChannelInboundHandler {
         guard caller != nil else { return }
         secondsLeft = secondsLeft.map { $0 - 1 }
         if secondsLeft == 0 { return fatal(state.failed(.tooSlow), context) }
+        checkCertificate(context)
+    }
+
+    private func checkCertificate(_ context: ChannelHandlerContext) {
         if clocks.wall() / 1_000 >= certificateEndsAt {
             fatal(WireError(.unauthenticated, detail: "the certificate has expired"), context)
         } else if !trust.holds(context.pipeline.syncOperations, now: clocks.wall()) {
@@ -99,6 +103,7 @@ final class AdminConnection: ChannelInboundHandler {
     func errorCaught(context: ChannelHandlerContext, error: any Error) { context.close(promise: nil) }
 
     func channelRead(context: ChannelHandlerContext, data: NIOAny) {
+        if state.phase != .closed { checkCertificate(context) }
         unwrapInboundIn(data).withUnsafeReadableBytes { inbound.append(contentsOf: $0) }
         var bytes: [UInt8] = []
         swap(&bytes, &inbound)

@@ -42,9 +42,9 @@ package final class AdminServer: Sendable {
     /// Listens on `address`, given as `host:port`, for certificates of the named cluster.
     package func start(address: String, identity: RenewableIdentity, clusterName: String) async throws(NodeError) {
         guard let listen = Endpoint(address) else { throw .listen(service: "administration", address: address, reason: "not host:port") }
-        let tls: RenewableContext
+        let tls: Renewable<TLSAcceptor>
         do throws(TransportError) {
-            tls = try identity.context { identity throws(TransportError) in try identity.serverContext(protocols: [QueryProtocol.name]) }
+            tls = try identity.context { identity throws(TransportError) in try identity.acceptor(protocols: [QueryProtocol.name]) }
         } catch { throw .transport(error) }
         do {
             let channel = try await ServerBootstrap(group: group)
@@ -54,8 +54,8 @@ package final class AdminServer: Sendable {
                 .childChannelOption(.writeBufferWaterMark, value: .init(low: Limits.outgoingBytesPerConnection / 4, high: Limits.outgoingBytesPerConnection))
                 .childChannelInitializer { [service, clocks, connections] channel in
                     channel.eventLoop.makeCompletedFuture {
-                        let (context, trust) = tls.begin()
-                        try IdleMemory.add(to: channel, tls: context)
+                        let (acceptor, trust) = tls.begin()
+                        try IdleMemory.add(to: channel, tls: try acceptor.context())
                         let connection = AdminConnection(service: service, clusterName: clusterName, clocks: clocks, trust: trust)
                         try channel.pipeline.syncOperations.addHandler(connection)
                         connections.add(channel)

@@ -45,6 +45,16 @@ import Transport
         #expect(tls.context.current !== first)
     }
 
+    @Test(arguments: ["-tls1_2", "-tls1_3"], [true, false])
+    func onlyAPortThatAsksForNoCertificateResumesSessions(version: String, isOpen: Bool) async throws {
+        let open = try ListenTLS(.init(certificate: files.path("own.pem"), key: files.path("own.key"), authority: nil))
+        let port = HTTPPort(
+            tls: (isOpen ? open : tls).context, timeouts: HTTPTimeouts(milliseconds: 600_000), responder: Silence())
+        let number = try await port.start(Endpoint(host: "127.0.0.1", port: 0))
+        #expect(try files.isSessionResumed(port: number, as: "new-web", options: version, request: "?\n") == isOpen)
+        await port.stop()
+    }
+
     @Test func aCallersConnectionEndsWithItsAuthority() async throws {
         let port = HTTPPort(tls: tls.context, timeouts: HTTPTimeouts(milliseconds: 600_000), responder: Silence())
         let number = try await port.start(Endpoint(host: "127.0.0.1", port: 0))

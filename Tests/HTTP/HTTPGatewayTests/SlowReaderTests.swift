@@ -43,7 +43,7 @@ import Transport
     private func start(
         _ isSecure: Bool, _ timeouts: HTTPTimeouts = HTTPTimeouts(), bodyBytes: Int = Limits.webBodyBytesInAll
     ) async throws -> (port: HTTPPort, connect: () async throws -> SlowClient) {
-        var contexts: (server: NIOSSLContext, client: NIOSSLContext)?
+        var contexts: (server: TLSAcceptor, client: NIOSSLContext)?
         if isSecure {
             let files = try Self.certificates.get()
             var settings = TLSConfiguration.makeClientConfiguration()
@@ -53,9 +53,9 @@ import Transport
                 privateKey: .privateKey(try NIOSSLPrivateKey(file: files.path("web.key"), format: .pem)))
             // Otherwise a connection that is closed too early is there for some seconds all the same.
             own.shutdownTimeout = .milliseconds(50)
-            contexts = (try NIOSSLContext(configuration: own), try NIOSSLContext(configuration: settings))
+            contexts = (try TLSAcceptor(own), try NIOSSLContext(configuration: settings))
         }
-        let tls = contexts.map { RenewableContext($0.server, trusting: []) }
+        let tls = contexts.map { Renewable($0.server, trusting: []) }
         let port = HTTPPort(tls: tls, timeouts: timeouts, bodyBytes: bodyBytes, responder: lengths)
         let number = try await port.start(Endpoint(host: "127.0.0.1", port: 0))
         return (port, { [contexts] in try await SlowClient(port: number, tls: contexts?.client) })

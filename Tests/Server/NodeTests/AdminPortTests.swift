@@ -102,6 +102,24 @@ import Wire
         }
     }
 
+    @Test func anExpiredCertificateMakesNoRequest() async throws {
+        try await with { service, group, port in
+            let files = try TestCertificates()
+            try files.issue("n1", "URI:kho://thu/node/-/n1")
+            try files.issue("admin", "URI:kho://thu/administrator/ops/admin", days: 1)
+            let clocks = AdminServer.Clocks(wall: { WallClock.now() + 25 * 3_600_000 })
+            let server = AdminServer(service: service, group: group, clocks: clocks)
+            try await server.start(
+                address: "127.0.0.1:\(port)", identity: RenewableIdentity(try files.identity("n1")), clusterName: "thu")
+            let client = try await RawClient(port: port, identity: try files.identity("admin"))
+            try client.send(Hello(client: "test", clientVersion: "0"), 0)
+            try await client.waitUntilClosed()
+            #expect(client.frames.map { $0.error?.code } == [.unauthenticated])
+            #expect(try !files.isSessionResumed(port: port, as: "admin", options: "-alpn kho/1", request: "?"))
+            await server.stop()
+        }
+    }
+
     @Test func aSlowConnectionIsToldSo() async throws {
         try await with { service, group, port in
             let ahead = Atomic<UInt64>(0)

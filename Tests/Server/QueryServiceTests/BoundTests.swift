@@ -186,8 +186,21 @@ import Wire
         clock.advance(milliseconds: 50_000)
         await world.server.sweep()
         #expect(await world.server.load().paused == 1)
-        clock.advance(milliseconds: 61_000)
-        await world.server.sweep()
+        // It takes a little each minute: far less than frees a third of the system's buffer.
+        for _ in 0..<3 {
+            let before = lazy.received.count
+            try await until("it has taken some") {
+                lazy.readOnce()
+                return lazy.received.count > before + 50_000
+            }
+            clock.advance(milliseconds: 61_000)
+            await world.server.sweep()
+            try #require(await world.server.load().connections == 1)
+        }
+        for _ in 0..<10 where await world.server.load().connections > 0 {
+            clock.advance(milliseconds: 61_000)
+            await world.server.sweep()
+        }
         try await until("it is closed") { world.server.connections == 0 }
         #expect(await world.server.load() == QueryLoad())
         #expect(world.events.withLock { $0 }.contains { if case .misbehaved(_, ErrorCode.tooSlow.rawValue, _) = $0 { true } else { false } })

@@ -88,6 +88,9 @@ package final class RawClient: Sendable {
     /// Whether the client takes what it gets, as it does at first.
     package func setReading(_ reads: Bool) async throws { try await channel.setOption(.autoRead, value: reads).get() }
 
+    /// Takes what has come so far, while it is not reading.
+    package func readOnce() { channel.read() }
+
     // MARK: Sending
 
     package func send(_ bytes: [UInt8]) { channel.writeAndFlush(ByteBuffer(bytes: bytes), promise: nil) }

@@ -16,7 +16,7 @@ final class ListenTLS: Sendable {
     struct Loaded {
         let content: Content
         let chain, authorities: [NIOSSLCertificate]
-        let context: NIOSSLContext
+        let context: TLSAcceptor
 
         /// Seconds since 1970 at which the certificate expires.
         var notAfter: Int64 { Int64(chain[0].notValidAfter) }
@@ -24,7 +24,7 @@ final class ListenTLS: Sendable {
         var authorityEnd: Int64? { authorities.map { Int64($0.notValidAfter) }.max() }
     }
 
-    let context: RenewableContext
+    let context: Renewable<TLSAcceptor>
     private let files: WebConfiguration.Files
     private let loaded: Mutex<Loaded>
 
@@ -32,7 +32,7 @@ final class ListenTLS: Sendable {
     init(_ files: WebConfiguration.Files) throws(StartError) {
         let first = try Self.load(try Self.read(files), files)
         self.files = files
-        context = RenewableContext(first.context, trusting: first.authorities)
+        context = Renewable(first.context, trusting: first.authorities)
         loaded = Mutex(first)
     }
 
@@ -71,7 +71,7 @@ final class ListenTLS: Sendable {
             settings.trustRoots = .certificates(authorities)
             settings.certificateVerification = .noHostnameVerification
         }
-        guard let context = try? NIOSSLContext(configuration: settings) else {
+        guard let context = try? TLSAcceptor(settings) else {
             throw StartError(text: "\(files.key) is not the key of \(files.certificate)")
         }
         return Loaded(content: content, chain: chain, authorities: authorities, context: context)

@@ -3,6 +3,7 @@ import Glibc
 import NIOCore
 import NIOHTTP1
 import NIOSSL
+import ServerSockets
 
 /// A connection's requests and answers, one after the other. Used on its event loop only.
 ///

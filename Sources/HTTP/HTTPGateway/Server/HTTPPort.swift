@@ -72,7 +72,7 @@ final class PortSettings: Sendable {
 
 /// A port that serves HTTP/1.1.
 package final class HTTPPort: Sendable {
-    private let tls: RenewableContext?
+    private let tls: Renewable<TLSAcceptor>?
     private let responder: any Responder
     private let settings: PortSettings
     private let limit = ConnectionLimit(Limits.webConnections)
@@ -84,7 +84,8 @@ package final class HTTPPort: Sendable {
     ///   - tls: nil for plain HTTP.
     ///   - bodyBytes: of bodies and answers that are held for all connections.
     package init(
-        tls: RenewableContext?, timeouts: HTTPTimeouts = HTTPTimeouts(), bodyBytes: Int = Limits.webBodyBytesInAll,
+        tls: Renewable<TLSAcceptor>?, timeouts: HTTPTimeouts = HTTPTimeouts(),
+        bodyBytes: Int = Limits.webBodyBytesInAll,
         responder: any Responder
     ) {
         self.tls = tls
@@ -114,8 +115,8 @@ package final class HTTPPort: Sendable {
         return channel.eventLoop.makeCompletedFuture {
             let pipeline = channel.pipeline.syncOperations
             let begun = tls?.begin()
-            try IdleMemory.add(to: channel, tls: begun?.0)
-            begun?.1.watch(channel)
+            try IdleMemory.add(to: channel, tls: try begun?.context.context())
+            begun?.trust.watch(channel, endsWithCertificate: true)
             var limits = NIOHTTPDecoderLimitConfiguration()
             limits.maxHeaderFieldSize = Limits.webHeaderBytes
             limits.maxHeaderListSize = Limits.webHeaderBytes

@@ -327,7 +327,7 @@ final class ClientConnection: TLSSocketDelegate, OutboxDelegate {
     func sweep(_ now: MonotonicTime, wallMilliseconds: Int64) {
         let isOver = patience.isOver(
             isGreeted: state.phase != .awaitingHello, receivedBytes: reader.pendingBytes, outgoingBytes: outgoingBytes,
-            now: now)
+            acknowledgedBytes: socket.acknowledgedBytes, now: now)
         if isOver { return violated(.tooSlow) }
         checkCertificate(at: wallMilliseconds)
         identity.dropEndedHandles(now: wallMilliseconds)

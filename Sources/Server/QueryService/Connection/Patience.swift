@@ -13,7 +13,7 @@ package struct Patience: Sendable {
     /// Since when a frame is incomplete; nil between frames.
     private var incompleteSince: MonotonicTime?
     /// Since when nothing of what waits was taken, and how much that is; nil while the client takes what it gets.
-    private var stalled: (since: MonotonicTime, bytes: Int)?
+    private var stalled: (since: MonotonicTime, bytes: Int, acknowledged: UInt64)?
 
     package init(milliseconds: UInt64, stallMilliseconds: UInt64, now: MonotonicTime) {
         self.milliseconds = milliseconds
@@ -36,7 +36,7 @@ package struct Patience: Sendable {
     }
 
     /// The connection is not read, since the client does not take its answers.
-    mutating func paused(now: MonotonicTime) { stalled = (now, .max) }
+    mutating func paused(now: MonotonicTime) { stalled = (now, .max, 0) }
 
     /// It is read again. That a frame is incomplete was not the client's doing meanwhile.
     mutating func resumed(now: MonotonicTime) {
@@ -50,11 +50,16 @@ package struct Patience: Sendable {
     ///   - isGreeted: HELLO has come.
     ///   - receivedBytes: what there is of the frame that is incomplete.
     ///   - outgoingBytes: what waits to be written; looked at while the connection is paused.
-    package mutating func isOver(isGreeted: Bool, receivedBytes: Int, outgoingBytes: @autoclosure () -> Int, now: MonotonicTime) -> Bool {
+    ///   - acknowledgedBytes: what the client has taken from the system's buffer, which empties long before the
+    ///     system takes more of `outgoingBytes`.
+    package mutating func isOver(
+        isGreeted: Bool, receivedBytes: Int, outgoingBytes: @autoclosure () -> Int,
+        acknowledgedBytes: @autoclosure () -> UInt64 = 0, now: MonotonicTime
+    ) -> Bool {
         if !isGreeted { return now.milliseconds(since: began) > Double(milliseconds) }
         if let before = stalled {
-            let bytes = outgoingBytes()
-            if bytes < before.bytes { stalled = (now, bytes) }
+            let (bytes, acknowledged) = (outgoingBytes(), acknowledgedBytes())
+            if bytes < before.bytes || acknowledged > before.acknowledged { stalled = (now, bytes, acknowledged) }
             return now.milliseconds(since: stalled?.since ?? now) > Double(stallMilliseconds)
         }
         guard let incompleteSince else { return false }
