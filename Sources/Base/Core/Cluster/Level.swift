@@ -44,7 +44,6 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
     /// - The state knows where a disclosure log may be incomplete, and which losses were recorded (`knowsLogGaps`).
     /// - A position of WATCH names the history that it is from (`knowsHistories`).
     /// - A replaced index stays in force until its successor is built (`keepsReplacedIndexes`).
-    /// - A write of unique values is judged by all grants together, and refused for its true reason (`joinsGrants`).
     package static let four = Level(rawValue: 4)
 
     /// The newest level that this build knows.
@@ -128,9 +127,6 @@ package struct Level: RawRepresentable, Hashable, Comparable, Sendable {
 
     /// Whether a replaced index stays in force until its successor is built.
     package var keepsReplacedIndexes: Bool { self >= .four }
-
-    /// Whether a write of unique values is judged by all grants of its writer together.
-    package var joinsGrants: Bool { self >= .four }
 
     package static func < (a: Level, b: Level) -> Bool { a.rawValue < b.rawValue }
 }
