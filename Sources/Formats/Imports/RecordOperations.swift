@@ -93,9 +93,10 @@ extension DatasetDescription {
         return Reject(line: record.line, rule: .refused, message: message)
     }
 
-    /// The fields that keep their values in an existing record if a file does not name them.
+    /// The fields that keep their values in an existing record if a file does not name them. Paused ones count: the
+    /// pause may end before the write, and a put would then clear them.
     func fieldsKept(isWhole: Bool) -> [FieldID] {
         guard knowsItsRecords else { return [] }
-        return isWhole ? writeOnly : schema.fields.map(\.id)
+        return isWhole ? writeOnly : schemaWithPausedFields.fields.map(\.id)
     }
 }

@@ -37,6 +37,12 @@ import Testing
         #expect(try !goesOn(with: [Self.note]))
     }
 
+    @Test func aPausedFieldKeepsItsValue() {
+        var paused: DatasetDescription = dataset([Self.phone], at: 5)
+        paused.pausedRights = [PausedRights(until: "2099-01-01T17:00:00Z", actions: [], fields: [Self.note])]
+        #expect(paused.fieldsKept(isWhole: false) == [Self.phone.id, Self.note.id])
+    }
+
     @Test func aFieldThatBecomesReadableStopsIt() {
         var first = dataset([Self.phone, Self.note], at: 5)
         first.writeOnly = [Self.note.id]
