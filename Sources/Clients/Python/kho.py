@@ -218,6 +218,8 @@ class Dataset:
     keeps_changes: bool = False
     #: The columns that `scan` takes as its `order` without a condition, as `licence_date` or `fold(owner)`.
     orders: tuple[str, ...] = ()
+    #: Whether a pause of the dataset, or of an agreement of the caller, is announced or in force.
+    has_pause: bool = False
     #: Those that only a pause keeps out of `fields`, each with the pause's end, as `2027-03-02T17:00:00Z`.
     paused_fields: tuple[tuple[Field, str], ...] = ()
 
@@ -920,7 +922,8 @@ def _description(data: bytes) -> tuple[_Info, list[Dataset], bool]:
     write_only: dict[int, set[int]] = {}
     if body.rest >= 2:
         for _ in range(body.number(2)):
-            write_only[body.number(4)] = {body.number(2) for _ in range(body.number(2))}
+            number = body.number(4)
+            write_only[number] = {body.number(2) for _ in range(body.number(2))}
     summaries = {}
     paused: dict[int, tuple[tuple[Field, str], ...]] = {}
     # Bytes after what a release knows never make a body malformed.
@@ -939,7 +942,7 @@ def _description(data: bytes) -> tuple[_Info, list[Dataset], bool]:
     for head, fields in found:
         hidden = write_only.get(head[0], set())
         marked = tuple(_write_only(each) if each.number in hidden else each for each in fields)
-        datasets.append(Dataset(*head, marked, *summaries.get(head[0], (False, ())), paused.get(head[0], ())))
+        datasets.append(Dataset(*head, marked, *summaries.get(head[0], (False, (), False)), paused.get(head[0], ())))
     return info, datasets, more
 
 
@@ -954,15 +957,19 @@ def _described_fields(body: _Body) -> list[Field]:
     return fields
 
 
-def _summary(summary: _Body) -> tuple[bool, tuple[str, ...]]:
-    """The last members of a dataset's summary, `changes` and `orders`, which are left out where they say nothing."""
+def _summary(summary: _Body) -> tuple[bool, tuple[str, ...], bool]:
+    """`changes` and `orders` of a summary, and whether it has a pause. They are left out where they say nothing."""
     summary.bytes16()
     summary.take(33)
     if summary.truth():
         for _ in range(summary.number(1) + 6):
             summary.bytes16()
     keeps_changes = summary.rest > 0 and summary.truth()
-    return keeps_changes, tuple(summary.text() for _ in range(summary.number(1) if summary.rest else 0))
+    orders = tuple(summary.text() for _ in range(summary.number(1) if summary.rest else 0))
+    # The person and the source.
+    for _ in range(2 if summary.rest else 0):
+        summary.bytes16()
+    return keeps_changes, orders, summary.rest > 0
 
 
 def _write_only(seen: Field) -> Field:
@@ -1806,7 +1813,8 @@ class _Reading:
 
     def holds_for(self, info: _Info) -> bool:
         """Whether the description by which an answer was asked for is that of the answer."""
-        return info.policy == self.known.policy or not self.has_changed()
+        # A pause begins and ends without another policy index.
+        return (info.policy == self.known.policy and not self.known.dataset.has_pause) or not self.has_changed()
 
     def has_changed(self) -> bool:
         """Describes the dataset again."""

@@ -26,3 +26,22 @@ class PausedField(Scripted):
         self.script = [lambda _: error(2005, 3)]
         self.assertRaisesRegex(kho.Denied, "KHO-2005", self.client.put, "d", "k", {"phone": "1"})
         self.assertEqual(len(self.writes), 1)
+
+
+class AnnouncedPause(Scripted):
+    write_only = bytes(2)
+
+    def description(self):
+        summary = bytes(42) + struct.pack(">qq", 1, 2) + text("reason") + b"\0"
+        return super().description() + self.write_only + struct.pack(">HII", 1, 7, len(summary)) + summary
+
+    def test_a_field_goes_and_comes_back_under_the_same_policy(self):
+        self.script = [lambda _: self.batch(["k"], 1)] * 5
+        for self.fields in (["name", "owner", "phone"], ["name", "owner"], ["name", "owner", "phone"]):
+            self.assertEqual([list(each) for each in self.client.scan("d")], [self.fields])
+
+    def test_the_summary_is_read_after_write_only_fields(self):
+        self.write_only = struct.pack(">HIHH", 1, 7, 1, 2)
+        [dataset] = self.client.describe("d")
+        self.assertEqual([each.write_only for each in dataset.fields], [False, True])
+        self.assertTrue(dataset.has_pause)

@@ -9,6 +9,7 @@ import Testing
 final class NamingNode: Sendable {
     /// The policy index, and the names of the fields 1, 2, …
     let catalogue = Shared((policy: UInt64(3), names: ["phone", "owner", "note"]))
+    let summary: Shared<DatasetSummary?> = Shared(nil)
 
     var info: ReplyInfo { ReplyInfo(appliedIndex: LogIndex(99), policyIndex: LogIndex(catalogue.value.policy)) }
 
@@ -29,7 +30,7 @@ final class NamingNode: Sendable {
             let fields = zip(UInt16(1)..., names).map { FieldDefinition(id: FieldID($0), name: $1, kind: .string) }
             let found = DatasetDescription(
                 id: dataset, code: "danh-ba", name: "", owner: "so", keyName: "code", sharing: .open, actions: [.get],
-                schema: Schema(version: 1, fields: fields))
+                schema: Schema(version: 1, fields: fields), summary: self.summary.value)
             connection.send(
                 Description(info: self.info, datasets: asked.code == found.code ? [found] : []), seen.stream)
         }
@@ -69,6 +70,25 @@ extension ClientTests {
                 #expect(node.seen(.describe).count == 2 && node.seen(.get).count == 5)
                 naming.catalogue.change { $0 = (5, ["office"]) }
                 #expect(try await client.dataset("danh-ba").get("a")?.description == "a: [office: x]")
+            }
+        }
+
+        @Test(arguments: [false, true]) func aPausedFieldGoesAndComesBackUnderTheSamePolicy(scans: Bool) async throws {
+            naming.summary.change {
+                $0 = DatasetSummary(ownerName: "")
+                $0?.pause = .init(from: 1, until: 2, reason: "r")
+            }
+            try await naming.run { [naming] seen, connection in
+                guard seen.opcode == .scan else { return naming.answerGet(seen, connection) }
+                let row = ScanBatch.Row(key: key("a"), record: record("a"))
+                connection.send(ScanBatch(info: naming.info, rows: [row], progress: .complete), seen.stream)
+            } _: { client, _ in
+                for names in [["phone", "owner", "note"], ["phone", "owner"], ["phone", "owner", "note"]] {
+                    naming.catalogue.change { $0.names = names }
+                    let book: KhoDataset = client.dataset("danh-ba")
+                    let found: KhoRecord? = try await scans ? book.scan().first { _ in true } : book.get("a")
+                    #expect(found?.fields.map(\.name) == names)
+                }
             }
         }
 

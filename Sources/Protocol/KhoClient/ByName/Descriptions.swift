@@ -2,7 +2,7 @@ import Synchronization
 
 /// The descriptions by which names become numbers, for each principal apart: they tell which fields it sees.
 ///
-/// A kept one may be out of date. Whoever uses it compares `describedAt` with the policy index of the answer.
+/// A kept one may be out of date. Whoever uses it asks `isCurrent(for:)` with the answer.
 final class Descriptions: Sendable {
     struct Key: Hashable {
         /// The principal's path; empty for the certificate's own principal.
@@ -64,6 +64,10 @@ extension DatasetDescription {
                 ($0.id, $0.name, $0.kind, $0.scale) == ($1.id, $1.name, $1.kind, $1.scale)
             }
     }
+
+    /// Whether the answer can be read by it without describing again. A pause begins and ends without another policy
+    /// index.
+    func isCurrent(for answer: ReplyInfo?) -> Bool { answer?.policyIndex == describedAt && summary?.pause == nil }
 
     /// The field of this name; the error lists the others.
     func definition(of name: String) throws(KhoError) -> FieldDefinition {

@@ -101,7 +101,7 @@ public struct KhoDataset: Sendable {
             let outcome: Result<Found, KhoError>
             do throws(KhoError) {
                 let reply = try await ask(known)
-                if reply.info.policyIndex == known.describedAt, !isDoubtful(reply.value) { return reply.value }
+                if known.isCurrent(for: reply.info), !isDoubtful(reply.value) { return reply.value }
                 outcome = .success(reply.value)
             } catch {
                 guard error.mayComeFromOldNames else { throw error }

@@ -64,8 +64,8 @@ final class Answers {
     }
 
     /** What a program needs of a dataset's summary. What it tells people is skipped. */
-    private record Summary(boolean keepsChanges, List<String> orders) {
-        static final Summary NONE = new Summary(false, List.of());
+    private record Summary(boolean keepsChanges, List<String> orders, boolean hasPause) {
+        static final Summary NONE = new Summary(false, List.of(), false);
 
         static Summary read(Input in) throws Malformed {
             in.skip(in.u16() + 33);
@@ -73,14 +73,17 @@ final class Answers {
             boolean keepsChanges = !in.isAtEnd() && in.bool();
             List<String> orders = new ArrayList<>();
             for (int left = in.isAtEnd() ? 0 : in.u8(); left > 0; left--) orders.add(in.string16());
-            return new Summary(keepsChanges, orders);
+            // The person and the source.
+            for (int texts = in.isAtEnd() ? 0 : 2; texts > 0; texts--) in.skip(in.u16());
+            return new Summary(keepsChanges, orders, !in.isAtEnd());
         }
     }
 
     /** A field that only a pause keeps out of its dataset's description, and the pause's end. */
     record PausedField(long dataset, Field field, String until) {}
 
-    record Description(Info info, List<Dataset> datasets, boolean hasMore, List<PausedField> paused) {
+    /** {@code hasPause}: for one of the datasets a pause is announced or in force. */
+    record Description(Info info, List<Dataset> datasets, boolean hasMore, List<PausedField> paused, boolean hasPause) {
         private static final int PROBE = 64;
 
         static Description read(Input in) throws Malformed {
@@ -89,7 +92,7 @@ final class Answers {
             List<Dataset> datasets = new ArrayList<>(count);
             for (int i = 0; i < count; i++) datasets.add(dataset(in));
             boolean hasMore = in.bool();
-            if (in.isAtEnd()) return new Description(info, datasets, hasMore, List.of());
+            if (in.isAtEnd()) return new Description(info, datasets, hasMore, List.of(), false);
             List<PausedField> paused = List.of();
             Map<Long, List<Integer>> writeOnly = Map.of();
             Map<Long, Summary> summaries = Map.of();
@@ -105,7 +108,8 @@ final class Answers {
                 List<Integer> fields = writeOnly.getOrDefault(number, List.of());
                 datasets.set(i, marked(datasets.get(i), fields, summaries.getOrDefault(number, Summary.NONE)));
             }
-            return new Description(info, datasets, hasMore, paused);
+            boolean hasPause = summaries.values().stream().anyMatch(Summary::hasPause);
+            return new Description(info, datasets, hasMore, paused, hasPause);
         }
 
         private static Dataset dataset(Input in) throws Malformed {

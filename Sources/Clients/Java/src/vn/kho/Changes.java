@@ -11,9 +11,8 @@ import java.util.Optional;
  * @param isWhole with these rows the copy is what the caller may see at {@code index}
  * @param position for the next call; store it in one transaction with the rows
  * @param index how far the node had applied the cluster's log
- * @param skipped with {@link Watch#fromNow}: the position was no longer good, so any changes since then are never told
  */
-public record Changes(boolean begins, List<Row> rows, boolean isWhole, byte[] position, long index, boolean skipped) {
+public record Changes(boolean begins, List<Row> rows, boolean isWhole, byte[] position, long index) {
     /**
      * A record that has changed for the caller.
      *
@@ -26,8 +25,12 @@ public record Changes(boolean begins, List<Row> rows, boolean isWhole, byte[] po
         rows = List.copyOf(rows);
     }
 
-    /** One that has skipped nothing. */
-    public Changes(boolean begins, List<Row> rows, boolean isWhole, byte[] position, long index) {
-        this(begins, rows, isWhole, position, index, false);
+    /**
+     * Whether the call's position was no longer good. With {@link Watch#fromNow} any changes since then are never told.
+     *
+     * @param asked the position that the call was given; null for none
+     */
+    public boolean skippedSince(byte[] asked) {
+        return begins && asked != null && asked.length > 0;
     }
 }

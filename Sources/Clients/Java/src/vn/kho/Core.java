@@ -6,7 +6,7 @@ import java.util.List;
 /** What all callers of a client share: the connection, descriptions of datasets, and sessions of writes. */
 final class Core {
     /** A dataset as a system sees it, and the policy index as of which it does. */
-    record Known(Dataset dataset, long policy, List<Answers.PausedField> paused) {
+    record Known(Dataset dataset, long policy, List<Answers.PausedField> paused, boolean hasPause) {
         /** The refusal, or PAUSED if it is about a field that only a pause hides. */
         KhoException explained(KhoException refusal) {
             for (Answers.PausedField each : paused) {
@@ -70,7 +70,8 @@ final class Core {
             throw attempt.verdict(KhoException.denied("there is no dataset " + code
                     + ", or the caller sees nothing of it; describe() lists the datasets that it sees"));
         }
-        Known described = new Known(answer.datasets().get(0), answer.info().policyIndex(), answer.paused());
+        Known described =
+                new Known(answer.datasets().get(0), answer.info().policyIndex(), answer.paused(), answer.hasPause());
         known.put(requester.principal(token, attempt) + "\n" + code, described);
         return described;
     }

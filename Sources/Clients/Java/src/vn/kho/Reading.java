@@ -40,7 +40,8 @@ final class Reading {
                 if (hasChanged()) continue;
                 throw known.explained(e);
             }
-            if (reply.policy == known.policy() || !hasChanged()) return reply.value;
+            // A pause begins and ends without another policy index.
+            if ((reply.policy == known.policy() && !known.hasPause()) || !hasChanged()) return reply.value;
         }
     }
 

@@ -45,9 +45,7 @@ final class Watching {
                     row.record() == null ? null : new KhoRecord(row.key(), row.record(), seen, numbers, info.disclosure());
             rows.add(new Changes.Row(new String(row.key(), StandardCharsets.UTF_8), Optional.ofNullable(record)));
         }
-        boolean skipped = answer.begins() && watch.isFromNow && position.length > 0;
-        Changes changes =
-                new Changes(answer.begins(), rows, answer.isWhole(), answer.position(), info.appliedIndex(), skipped);
+        Changes changes = new Changes(answer.begins(), rows, answer.isWhole(), answer.position(), info.appliedIndex());
         // A pause, a term or a lost history changes the fields without another policy index.
         return new Reading.Reply<>(changes, answer.begins() ? Reading.UNKNOWN_POLICY : info.policyIndex());
     }

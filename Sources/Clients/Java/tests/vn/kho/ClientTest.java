@@ -121,6 +121,20 @@ public final class ClientTest {
     }
 
     @Case
+    void aPausedFieldGoesAndComesBackUnderTheSamePolicy() throws Exception {
+        ScriptedNode node = node("node");
+        node.hasPause = true;
+        watched(node);
+        Kho kho = client(node);
+        List<String> all = List.of("name", "owner", "phone");
+        for (List<String> fields : List.of(all, all.subList(0, 2), all)) {
+            node.fields = fields;
+            KhoRecord record = kho.changes("d", Bytes.utf8("p"), LONG).rows().get(0).record().orElseThrow();
+            check(List.copyOf(record.fields().keySet()).equals(fields), record.toJson());
+        }
+    }
+
+    @Case
     void badSettingsSayWhatToDo() {
         Path folder = certificates.folder;
         Path crt = folder.resolve("client.crt");
@@ -789,11 +803,12 @@ public final class ClientTest {
         Caller kho = client(node);
         Changes copy = kho.changes("d", Bytes.utf8("p"), LONG);
         check(copy.rows().get(0).record().orElseThrow().text("name").equals("b"), "by the new names");
-        check(!copy.skipped(), "a copy gets every record");
+        check(Changes.class.getRecordComponents().length == 5, "record patterns name every component");
+        byte[] old = Bytes.utf8("p");
         Watch fromNow = Watch.all().fromNow();
-        check(!kho.changes("d", null, LONG, fromNow).skipped(), "the first answer");
-        check(kho.changes("d", Bytes.utf8("p"), LONG, fromNow).skipped(), "a position that is no longer good");
-        check(!kho.changes("d", Bytes.utf8("p"), LONG, fromNow).skipped(), "a good position");
+        check(!kho.changes("d", null, LONG, fromNow).skippedSince(null), "the first answer");
+        check(kho.changes("d", old, LONG, fromNow).skippedSince(old), "a position that is no longer good");
+        check(!kho.changes("d", old, LONG, fromNow).skippedSince(old), "a good position");
     }
 
     @Case

@@ -32,6 +32,8 @@ final class ScriptedNode implements AutoCloseable {
     volatile List<String> fields = List.of("name", "owner");
     /** The name of a further field that a pause hides; null for none. */
     volatile String pausedField;
+    /** Whether the description ends in a summary that announces a pause. */
+    volatile boolean hasPause;
 
     private final SSLServerSocket server;
 
@@ -151,6 +153,7 @@ final class ScriptedNode implements AutoCloseable {
                 body.u16(i + 1).string16(fields.get(i)).string16("").u8(7).u8(0).bool(false).u8(1).u32(0).u32(0);
             }
             body.bool(false);
+            if (hasPause) return body.u16(0).u16(1).u32(7).u32(61).raw(new byte[42]).u64(1).u64(2).u16(0).bool(false);
             if (pausedField == null) return body;
             body.u16(0).u16(0).u16(0).u16(1).u32(7).string16("2099-01-01T17:00:00Z").u8(0).u16(1);
             return body.u16(9).string16(pausedField).string16("").u8(7).u8(0).bool(false).u8(1).u32(0).u32(0);
