@@ -45,7 +45,7 @@ groups:
             {{- else if eq $alarm "LOW_SPACE" }}its disk or its state is nearly full
             {{- else if eq $alarm "OUT_OF_SPACE" }}its disk or its state is full, and it waits for space
             {{- else if eq $alarm "CLOCK" }}the clocks disagree with each other or with the log's time
-            {{- else if eq $alarm "AUDIT" }}lines of its audit file cannot be written
+            {{- else if eq $alarm "AUDIT" }}its audit file cannot be written, or was moved, removed or truncated
             {{- else if eq $alarm "SLOW_DISK" }}one in a hundred syncs of its log takes longer than 50 ms
             {{- else if eq $alarm "TOKENS" }}tokens are refused whose issuer's key is not registered
             {{- else if eq $alarm "DEAF" }}these members do not answer it, which leads:

@@ -69,16 +69,18 @@ extension DisclosureLog {
     /// - Parameters:
     ///   - logs: those that this node has marked last.
     ///   - today: by a clock that is not behind.
+    ///   - expiredBefore: files of earlier days were removed, perhaps under a lower `keepDays`.
     ///   - isLost: whether an administrator has recorded the loss of a file, which ends its alarm. A file that was
     ///     found changed comes with the time of that.
     package func checkFiles(
-        ofLogs logs: [UInt64], on today: LocalDay, marks: KeptMark.Source,
+        ofLogs logs: [UInt64], on today: LocalDay, expiredBefore: LocalDay? = nil, marks: KeptMark.Source,
         isLost: (LogFile, _ foundAt: Int64?) -> Bool
     ) throws(DiskError) {
+        let firstDay: LocalDay = max(keptFrom(today), expiredBefore ?? keptFrom(today))
         var missing: [LogFile] = []
         for log in logs {
             missing += try markedFiles.withLock { files throws(DiskError) in
-                try files.missing(ofLog: log, keptFrom: keptFrom(today), marks: marks, options)
+                try files.missing(ofLog: log, keptFrom: firstDay, marks: marks, options)
             }
         }
         missing.removeAll { isLost($0, nil) }
@@ -92,6 +94,15 @@ extension DisclosureLog {
             let new: [LogFile] = missing.filter { $0.log == log && !before.contains($0) && broken[$0] == nil }
             guard let first = new.first else { continue }
             options.broken(log, "marked files are missing or cut short: \(new.count), the first is \(first.name)")
+        }
+    }
+
+    /// Ends the alarm for files up to `last`, which a verification that began at this time has found whole. A log that
+    /// was left keeps its alarm, since it may have lost lines that had no mark.
+    package func noteVerified(through last: LogFile, began: Int64) {
+        progress.withLock { progress in
+            guard progress.queue.first.log == last.log else { return }
+            progress.breaks = progress.breaks.filter { $0.log != last.log || $0.number > last.number || $1 > began }
         }
     }
 

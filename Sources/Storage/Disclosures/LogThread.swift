@@ -66,7 +66,7 @@ final class LogThread {
         if writer.hasBatch {
             isDurable = write()
             if isDurable {
-                writer.digest()
+                watched { writer.digest() }
                 writer.cut()
             }
         }
@@ -81,7 +81,8 @@ final class LogThread {
             // Only by a mark does the cluster know that it must ask for this file, should the node be lost.
             let isFirst = !work.appends.isEmpty && announced != writer.name
             if isFirst { announced = writer.name }
-            writer.digest()
+            // `Options.wrote` may hang on another disk.
+            watched { writer.digest() }
             if isFirst { writer.cut() }
         }
         if isDue { writer.cut() }

@@ -14,6 +14,8 @@ package final class LogVerification: LogWalk {
     private let sumsHash: (DisclosureMark) -> [UInt8]
     /// Whether the loss of a file from an offset on is recorded, and so is no fault. Set before the first step.
     package var isRecorded: (LogFile, _ offset: UInt64) -> Bool = { _, _ in false }
+    /// Told the file of the last mark of each log in which nothing is wrong. Set before the first step.
+    package var passed: (LogFile) -> Void = { _ in }
     private var logs: ArraySlice<UInt64>
     private var course: Course?
 
@@ -243,6 +245,7 @@ package final class LogVerification: LogWalk {
         if lost == nil, let file = course.lost?.file { step.gaps.append("the file \(file.name) is missing") }
         let fault = found ?? lost.map { Fault(missing: $0.file) }
         let problem = fault?.problem ?? (isUnchecked ? "no mark covers its lines, so nothing was checked" : nil)
+        if problem == nil { passed(LogFile(log: course.log, number: course.position.file)) }
         let members: [Document.Member] = [
             .init("log", text(Hex.encode(course.log))), .init("node", text(course.node)),
             .init("ok", .bool(problem == nil)), .init("marks", .int(course.fitting)),

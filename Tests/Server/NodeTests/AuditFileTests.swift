@@ -69,6 +69,39 @@ import Testing
         }
     }
 
+    enum Change: CaseIterable { case none, rename, remove, truncate, copyAndTruncate }
+
+    @Test(arguments: Change.allCases, [false, true])
+    func aFileThatIsTakenIsReportedUntilItsReopening(_ change: Change, _ restarts: Bool) async throws {
+        let folder: TemporaryFolder = try TemporaryFolder(prefix: "kho-audit")
+        defer { folder.remove() }
+        let path: String = folder.path + "/audit.jsonl"
+        func start() throws -> AuditFile {
+            try AuditFile(path: path, node: "n1", directory: (folder.path, Incarnation(7)))
+        }
+        var audit: AuditFile = try start()
+        func isReported() -> Bool {
+            for _ in 0..<2 { audit.check() }
+            audit.flush()
+            return audit.displacement != nil
+        }
+        try await audit.writeDurably("administration", [])
+        #expect(!isReported())
+        if change == .copyAndTruncate { try FileAccess.create(path + ".1", FileAccess.bytes(path), mode: 0o600) }
+        switch change {
+        case .none: break
+        case .rename: try #require(rename(path, path + ".1") == 0)
+        case .remove: try #require(unlink(path) == 0)
+        case .truncate, .copyAndTruncate: try #require(truncate(path, 0) == 0)
+        }
+        if restarts { audit = try start() }
+        audit.write("denied", [])
+        let reported: [Change] = restarts ? [.remove] : [.remove, .truncate, .rename]
+        #expect(isReported() == reported.contains(change))
+        audit.reopen { _ in }
+        #expect(!isReported())
+    }
+
     /// A line of which a part was written is taken out again, and the lost ones are counted when there is room. The limit of a file's size stands
     /// for a full disk; it is the process's, so it is high enough for everything else that the tests write at that time.
     @Test func aFullDiskCostsWholeLinesAndTheyAreCounted() async throws {

@@ -3,6 +3,7 @@ import Core
 import Disclosures
 import Glibc
 import Harness
+import NodeFiles
 import TestSupport
 import Testing
 import Wire
@@ -70,6 +71,84 @@ import Wire
             try await expectAlarm(false)
         }
         #expect(try Files.text(node.auditFile).contains("marked files are missing or cut short"))
+    }
+
+    private func alarms(of node: LoggingNode) async throws -> [Document] {
+        try await node.succeed("node.status")["alarms"]?.array ?? []
+    }
+
+    private func mark(_ node: LoggingNode) async throws {
+        try await wait("a mark") { try await node.succeed("disclosure.mark")["marked"] == true }
+    }
+
+    private func wait(_ what: Comment, until condition: () async throws -> Bool) async throws {
+        for _ in 0..<3_000 {
+            if try await condition() { return }
+            try await Task.sleep(for: .milliseconds(50))
+        }
+        Issue.record(what)
+    }
+
+    private func writeMarkedLine(_ node: LoggingNode) async throws {
+        try await node.succeed("access.explain", try #require(Self.logged["access.explain"]).body)
+        try await mark(node)
+    }
+
+    @Test func theRecordedLossOfAllFilesHoldsWhenTheLogGoesOn() async throws {
+        let node = try LoggingNode()
+        try await node.run {
+            try await writeMarkedLine(node)
+            FileAccess.removeTree(node.folder)
+            let losses: [ListedGap] = try await node.pieces("disclosure.verify").flatMap(\.logs).compactMap(\.loss)
+            let request = RecordLossRequest(losses: losses.map(\.token), reason: "removed")
+            try await node.succeed("disclosure.record", request.document)
+            try await writeMarkedLine(node)
+            #expect(try await node.pieces("disclosure.verify").flatMap(\.rows).map { $0["ok"] } == [true])
+        }
+    }
+
+    @Test(arguments: [true, false])
+    func aVerificationEndsTheAlarmForAReplacedFileOnlyIfItIsWhole(_ isWhole: Bool) async throws {
+        let node = try LoggingNode()
+        try await node.run {
+            try await writeMarkedLine(node)
+            let path: String = node.folder + "/" + Files.names(in: node.folder)[0]
+            let text: String = try Files.text(path).replacing("KEY-1", with: isWhole ? "KEY-1" : "KEY-2")
+            try FileAccess.replace(path, Array(text.utf8))
+            try await mark(node)
+            #expect(try await alarms(of: node).contains("DISCLOSURES"))
+            _ = try await node.pieces("disclosure.verify")
+            #expect(try await alarms(of: node).contains("DISCLOSURES") == !isWhole)
+        }
+    }
+
+    @Test func filesThatExpiredUnderALowerKeepDaysAreNotMissed() async throws {
+        let node = try LoggingNode()
+        for days: Int64 in [50, 3, 2] { try await node.addFile(keys: ["k"], daysAgo: days, markedDaysAgo: days) }
+        let (names, today) = (Files.names(in: node.folder), LocalDay(at: WallClock.now()))
+        let data: String = node.folder + "/../data"
+        try await node.run {
+            let earlier = DisclosureExpiry(directory: data, keepDays: 30)
+            try await wait("the node's note") {
+                earlier.expiredBefore(on: today)?.rawValue ?? 0 >= today.rawValue - 400
+            }
+            try await wait("compression") { Files.names(in: node.folder) == names.map { $0 + ".gz" } }
+            earlier.noteRemoval(by: today, on: today)
+            for name in names.prefix(2) { try #require(unlink(node.folder + "/" + name + ".gz") == 0) }
+            try await wait("only the second file is missed") {
+                let status = try NodeStatus(document: try await node.succeed("node.status"))
+                return status.replica?.disclosures?.firstMissingFile == names[1]
+            }
+        }
+    }
+
+    @Test func aRemovedAuditFileRaisesTheAlarm() async throws {
+        let node = try LoggingNode()
+        try await node.run {
+            try #require(unlink(node.auditFile) == 0)
+            try await writeMarkedLine(node)
+            #expect(try await alarms(of: node).contains("AUDIT"))
+        }
     }
 
     @Test func atLevel2EveryMethodNamesTheUpgradeAndAnExplanationLeavesNoFile() async throws {

@@ -116,6 +116,23 @@ import Testing
         #expect(log.condition == .ready)
     }
 
+    @Test func aNoteOfTheLogsEndThatHangsFailsTheLog() throws {
+        let rig = LogRig(disk), phase = Mutex<Int>(0)
+        let log: DisclosureLog = rig.open {
+            $0.wrote = { _, _, _ in
+                phase.withLock { $0 = 1 }
+                try? LogRig.wait("it is released") { phase.withLock { $0 == 2 } }
+            }
+        }
+        #expect(try log.shows("1"))
+        try LogRig.wait("it hangs") { phase.withLock { $0 == 1 } }
+        rig.nanoseconds.store(11_000_000_000, ordering: .sequentiallyConsistent)
+        #expect(log.condition == .failed)
+        phase.withLock { $0 = 2 }
+        try LogRig.wait("it works again") { log.condition == .ready }
+        log.stop()
+    }
+
     @Test(arguments: [true, false])
     func aSecondNodeInTheFolderWritesNothing(_ startsEarly: Bool) throws {
         let rig = LogRig(disk), first = rig.open()

@@ -32,6 +32,7 @@ extension AdminService {
         if let from = request.from { return try await piece(from, caller) }
         let stack = try await loggingStack(for: caller, needsQuorum: false)
         return try await disclosureJob.begin(for: caller.description) { () async throws(Failure) in
+            let began: Int64 = stack.disclosures.now
             let found = try await inventory(of: LogQuery().days, stack)
             let verification = LogVerification.of(
                 found.folder.without(found.copied), keptFrom: found.keptFrom, isCopy: false, expiredLogs: found.expired,
@@ -39,6 +40,7 @@ extension AdminService {
             ) { log, position in
                 (try? storedMarks(of: log, after: position, stack))?.map { KeptMark($0) }
             }
+            verification.passed = { stack.disclosures.noteVerified(through: $0, began: began) }
             let known: [KnownGap] = found.gaps.filter { $0.hidesReads(on: found.keptFrom...LocalDay(rawValue: .max)) }
             return DisclosureJob.Cursor(verification, logs: found.logs, node: runtime.identity.name, known: known)
         }

@@ -16,6 +16,7 @@ final class DisclosureUpkeep: Sendable {
     private let store: StateStore
     private let replica: Replica
     private let configuration: NodeConfiguration
+    private let expiry: DisclosureExpiry
     private let logger: Logger
     private let tasks = Mutex<[Task<Void, Never>]>([])
     private let rounds = AsyncStream.makeStream(of: Void.self, bufferingPolicy: .bufferingNewest(1))
@@ -28,6 +29,7 @@ final class DisclosureUpkeep: Sendable {
         configuration: NodeConfiguration, logger: Logger
     ) {
         self.timekeeper = timekeeper
+        expiry = DisclosureExpiry(directory: configuration.data, keepDays: configuration.disclosures.keepDays)
         (self.log, self.store, self.replica, self.configuration, self.logger) = (
             log, store, replica, configuration, logger
         )
@@ -131,7 +133,8 @@ final class DisclosureUpkeep: Sendable {
             let time = try? store.withReadView { view throws(StoreError) in view.state.time.milliseconds }
             let today = LocalDay(at: min(log.now, time ?? 0))
             let done = await Blocking.run { [self] in
-                Result { () throws(DiskError) in try log.tidy(on: today, marks: marks) }
+                if store.level.logsDisclosures { expiry.noteRemoval(by: today, on: LocalDay(at: log.now)) }
+                return Result { () throws(DiskError) in try log.tidy(on: today, marks: marks) }
             }
             // `checkFiles` reports a folder or a file that is gone.
             if case .failure(let error) = done, error.errno != ENOENT {
@@ -152,7 +155,8 @@ final class DisclosureUpkeep: Sendable {
             let recordedAt: Int64 = gaps.filter { $0.node == configuration.name }.compactMap(\.record?.time).max() ?? 0
             let done = await Blocking.run { [self] in
                 Result { () throws(DiskError) in
-                    try log.checkFiles(ofLogs: logs, on: today, marks: marks) { file, foundAt in
+                    let expired: LocalDay? = expiry.expiredBefore(on: today)
+                    try log.checkFiles(ofLogs: logs, on: today, expiredBefore: expired, marks: marks) { file, foundAt in
                         if let foundAt, foundAt <= recordedAt { return true }
                         return gaps.contains { $0.excuses(log: file.log, file: file.number) }
                     }

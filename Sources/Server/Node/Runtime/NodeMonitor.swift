@@ -23,6 +23,7 @@ final class NodeMonitor: Sendable {
     func start(_ runtime: NodeRuntime) {
         let task = Task { [self] in
             while !Task.isCancelled {
+                runtime.audit.check()
                 // Nothing waits for the answer: a replica that stops gives none.
                 if let stack = runtime.stack { stack.replica.status { self.take($0, stack, runtime) } }
                 try? await Task.sleep(for: .seconds(1))
@@ -49,7 +50,7 @@ final class NodeMonitor: Sendable {
         let all = [
             ("DAMAGED", status.damage != nil), ("LOW_SPACE", status.isLowOnSpace), ("CLOCK", status.isClockAlarmed),
             ("OUT_OF_SPACE", status.shortage != nil),
-            ("AUDIT", runtime.audit.isFailing), ("SLOW_DISK", status.isDiskSlow),
+            ("AUDIT", runtime.audit.isFailing || runtime.audit.displacement != nil), ("SLOW_DISK", status.isDiskSlow),
             ("TOKENS", stack.queryAudit?.refusedTokens.contains(where: \.isAlarm) ?? false), ("DEAF", deaf),
             ("NO_SPARE", lacksSpare), ("CERTIFICATE", runtime.certificates.alarm() != nil),
             ("DISCLOSURES", stack.hasDisclosureAlarm), ("DISPUTED", status.isDisputed),
@@ -71,6 +72,9 @@ final class NodeMonitor: Sendable {
         for alarm in alarms where !before.contains(alarm) {
             runtime.logger.warning("alarm begins", metadata: ["alarm": "\(alarm)"])
             if alarm == "OUT_OF_SPACE", let shortage = status.shortage { runtime.logger.error("\(shortage)") }
+            if alarm == "AUDIT", let what = runtime.audit.displacement {
+                runtime.logger.error("the audit file \(what): see what kho audit lacks, then reload khod")
+            }
         }
         for alarm in before where !alarms.contains(alarm) {
             runtime.logger.notice("alarm ends", metadata: ["alarm": "\(alarm)"])

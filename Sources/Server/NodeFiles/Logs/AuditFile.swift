@@ -34,6 +34,8 @@ package final class AuditFile: Sendable {
         var lastFailure: FileError?
         /// What failed last has not worked since.
         var isFailing = false
+        /// Changed on the queue only.
+        var watch: AuditWatch = AuditWatch()
     }
 
     /// Bytes that may wait; a storm of denials must not take the memory.
@@ -57,9 +59,13 @@ package final class AuditFile: Sendable {
         self.node = node
         self.reserve = reserve
         numbering = directory.map { ($0.incarnation, CounterFile(path: $0.path + "/act-count")) }
+        let wasMissing: Bool = FileAccess.isMissing(path)
         descriptor = try Self.opened(path)
         if let kept = numbering?.file.read(count: 2), kept[0] == numbering?.series.rawValue {
             state.withLock { ($0.acts, $0.settledActs) = (kept[1], kept[1]) }
+            if wasMissing, !AuditReader(path: path).hasRotatedFile(since: .min) {
+                state.withLock { $0.watch = AuditWatch(loss: "was missing at the start") }
+            }
         }
         endTornLine()
     }
@@ -100,8 +106,22 @@ package final class AuditFile: Sendable {
             writeWaiting()
             syncWritten()
             do throws(FileError) { try openAgain() } catch { return done(error) }
+            state.withLock { $0.watch = AuditWatch() }
             done(nil)
         }
+    }
+
+    /// What another program has done to the file since the last `reopen`, as a sentence; nil if nothing.
+    package var displacement: String? { state.withLock { $0.watch.finding }.map { "\(path) \($0)" } }
+
+    /// Updates `displacement`. Call it about once a second. Does not wait.
+    package func check() { queue.async { [self] in updateWatch() } }
+
+    /// On the queue only.
+    private func updateWatch() {
+        var watch: AuditWatch = state.withLock { $0.watch }
+        watch.check(descriptor, path: path)
+        state.withLock { $0.watch = watch }
     }
 
     /// On the queue only.
@@ -184,7 +204,10 @@ package final class AuditFile: Sendable {
     private func writeWaiting() {
         var status = stat()
         // Lines in a removed file would be lost. If no new one can be made, the count of acts tells of them.
-        if fstat(descriptor, &status) == 0, status.st_nlink == 0 { try? openAgain() }
+        if fstat(descriptor, &status) == 0, status.st_nlink == 0 {
+            updateWatch()
+            try? openAgain()
+        }
         let (waiting, lost, acts) = state.withLock { state in
             state.isScheduled = false
             defer { (state.waiting, state.lost) = ([], 0) }

@@ -51,6 +51,11 @@ package struct AuditReader {
         "lines that could not be written before \(time): \(lines)"
     }
 
+    /// Whether the folder has a rotated file that was written at this time or later.
+    func hasRotatedFile(since: Int64) -> Bool {
+        files(since: nil).files.contains { $0.path != path && $0.modified >= since }
+    }
+
     /// All files, since a wrong clock may have dated them, and why some of this time or later cannot be read.
     private func files(since: Int64?) -> (files: [File], gaps: [String]) {
         let name = Array(path.utf8.split(separator: UInt8(ascii: "/")).last ?? path.utf8[...])

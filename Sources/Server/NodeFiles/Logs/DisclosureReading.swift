@@ -102,9 +102,13 @@ extension LogVerification {
         ) {
             $0.sumsHash
         }
-        // A log that was missing as a whole is checked again when it is back.
+        // A log that was missing as a whole is checked again when it is back, but not when it only goes on.
         verification.isRecorded = { file, offset in
-            gaps.contains { $0.cause == .filesDamaged && $0.excuses(log: file.log, file: file.number, from: offset) }
+            gaps.contains { gap in
+                guard gap.excuses(log: file.log, file: file.number, from: offset) else { return false }
+                return gap.cause == .filesDamaged
+                    || !folder.files.contains { $0.log == gap.log && $0.number <= gap.lastFile }
+            }
         }
         return verification
     }
