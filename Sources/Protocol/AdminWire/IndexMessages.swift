@@ -57,6 +57,8 @@ package struct IndexSummary: AdminObject {
     package var building: Int64 = 0
     /// The first of the indexes with duplicates or long keys.
     package var troubled: [IndexStatistics] = []
+    /// True while a build waits for a long reader of this node's state; otherwise nil.
+    package var waitsForReader: Bool?
 
     /// The most entries of `troubled`, so that a status stays small.
     private static let troubledMax = 20
@@ -71,5 +73,6 @@ package struct IndexSummary: AdminObject {
         coder.required("total", &total)
         coder.required("building", &building)
         coder.required("troubled", &troubled)
+        coder.optional("waitsForReader", &waitsForReader)
     }
 }

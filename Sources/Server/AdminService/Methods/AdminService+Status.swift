@@ -50,6 +50,7 @@ extension AdminService {
         // A state that cannot be read is reported as damage.
         replica.indexes = IndexSummary(
             (try? view(stack) { view throws(StoreError) in try view.indexStatistics() }) ?? [])
+        if replica.indexes?.building != 0, stack.store.isHeldByReader { replica.indexes?.waitsForReader = true }
         return NodeStatus(identity: identity, replica: replica)
     }
 }

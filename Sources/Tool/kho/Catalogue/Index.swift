@@ -61,6 +61,9 @@ struct IndexCommand: ParsableCommand {
             }
             for finding in indexes.flatMap(\.findings) { StandardStreams.warn(.relayed(finding)) }
             guard indexes.contains(where: { $0.state == .building }) else { return }
+            for node in status.nodes where node.answer?.replica?.indexes?.waitsForReader == true {
+                StandardStreams.note("building waits for a backup, a verification or a snapshot on \(node.name)")
+            }
             for name in status.lowOnSpace {
                 if name == status.leader?.name {
                     StandardStreams.warn("building waits: the leader \(name) is low on space (kho help KHO-5006)")
