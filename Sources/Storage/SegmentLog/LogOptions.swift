@@ -26,6 +26,8 @@ package struct LogOptions: Equatable, Sendable {
     package var reserveBytes: Int
     /// Free bytes of the file system below which the log says that space is low.
     package var lowSpaceBytes: Int
+    /// Free bytes below which only the next segment's spare is kept; 0 for never.
+    package var oneSpareBelowBytes: Int = 0
     /// Whether a new log is made where there is none. A node that has had one says no: an empty log has forgotten its votes.
     package var mayCreate: Bool
 

@@ -87,6 +87,8 @@ extension SegmentLog {
     /// Where space is low all spares but a few go: nothing else on the disk can be done without so easily.
     func giveBackSpares() throws(LogError) {
         if spares.names.count > SparePool.unusedMax, isLowOnSpace { try spares.keep(SparePool.unusedMax, directory) }
+        guard options.oneSpareBelowBytes > 0, spares.names.count > 1, let free = try? freeBytes() else { return }
+        if free < options.oneSpareBelowBytes { try spares.keep(1, directory) }
     }
 
     func restoreReserve() throws(LogError) {

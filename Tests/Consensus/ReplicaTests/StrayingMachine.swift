@@ -13,6 +13,7 @@ final class StrayingMachine: StateMachine {
     private let measuresSpace: Bool
     private let strays = Atomic(false)
     private let said = Mutex<Fullness?>(nil)
+    private let saidFreeBytes = Mutex<Int?>(nil)
     private let most = Atomic(0)
     private let isSlow = Atomic(false)
     private let slow = Atomic(0)
@@ -33,6 +34,7 @@ final class StrayingMachine: StateMachine {
 
     /// From now on; nil for what is so.
     func say(_ fullness: Fullness?) { said.withLock { $0 = fullness } }
+    func say(freeDiskBytes: Int) { saidFreeBytes.withLock { $0 = freeDiskBytes } }
 
     /// Checkpoints that begin from now on go on until somebody is in a hurry.
     func slowCheckpoints() { isSlow.store(true, ordering: .relaxed) }
@@ -66,7 +68,7 @@ final class StrayingMachine: StateMachine {
     var checkpointed: LogPosition { store.checkpointed }
     var usedBytes: Int { store.usedBytes }
     var fullness: Fullness { said.withLock { $0 } ?? store.fullness }
-    var freeDiskBytes: Int { store.freeDiskBytes }
+    var freeDiskBytes: Int { saidFreeBytes.withLock { $0 } ?? store.freeDiskBytes }
     var space: StateSpace? {
         guard measuresSpace else { return nil }
         guard let said = said.withLock({ $0 }), var space = store.space else { return store.space }

@@ -177,6 +177,19 @@ import Testing
         #expect(spares() == SparePool.unusedMax)
     }
 
+    @Test func oneSpareIsKeptBeforeSpaceIsLow() throws {
+        let world = LogFixture()
+        world.options.oneSpareBelowBytes = 1
+        _ = try world.filled(3_000)
+        let (log, _) = try world.open()
+        try log.compact(through: LogIndex(1_500))
+        #expect(log.spares.names.count == SparePool.countMax)
+        log.hiddenFreeBytes = .max / 2
+        try log.compact(through: LogIndex(3_000))
+        #expect(!log.isLowOnSpace)
+        #expect(Image.names(world.directory).count { $0.utf8.starts(with: "spare-".utf8) } == 1)
+    }
+
     @Test func sparesAreReadyBeforeASegmentIsFull() throws {
         let world = LogFixture()
         world.options = LogOptions(segmentBytes: 1 << 20, reserveBytes: 0, lowSpaceBytes: 0)

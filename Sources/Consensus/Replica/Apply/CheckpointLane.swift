@@ -6,9 +6,14 @@ import Synchronization
 final class CheckpointLane: LaneWork {
     enum Item { case due }
 
+    /// The part of the disk's free space that makes a checkpoint due, and its least bytes.
+    private static let diskDivisor: Int = 32, dueBytesMin: Int = 4 << 20
+
     private let lane: Lane<Item>
     private let context: ReplicaContext
     private var bytesMax: Int { context.options.checkpointBytes }
+    /// The bytes that make the next checkpoint due.
+    private let dueBytes: Atomic<Int>
     private let dirty = Atomic(0)
     /// Held while a checkpoint is taken, so that a snapshot's installation does not take the files away.
     private let taking = Mutex(())
@@ -20,6 +25,14 @@ final class CheckpointLane: LaneWork {
     init(_ context: ReplicaContext) {
         self.context = context
         lane = Lane(.checkpoint, host: context.host)
+        dueBytes = Atomic(Self.dueBytes(context))
+    }
+
+    /// Fewer on a small disk: the state's file grows by what is written during two checkpoints, and never shrinks.
+    private static func dueBytes(_ context: ReplicaContext) -> Int {
+        let configured: Int = context.options.checkpointBytes
+        guard context.options.lowDiskBytes > 0 else { return configured }
+        return min(configured, max(dueBytesMin, context.machine.freeDiskBytes / diskDivisor))
     }
 
     func start() { lane.start(self) }
@@ -33,7 +46,8 @@ final class CheckpointLane: LaneWork {
     /// So many bytes were applied.
     func applied(bytes: Int) {
         let (before, after) = dirty.add(bytes, ordering: .relaxed)
-        if before < bytesMax && after >= bytesMax { lane.post(.due) }
+        let due: Int = dueBytes.load(ordering: .relaxed)
+        if before < due && after >= due { lane.post(.due) }
     }
 
     /// Asks for a checkpoint now, since it lets the state use its freed pages again.
@@ -93,6 +107,7 @@ final class CheckpointLane: LaneWork {
     }
 
     private func writeCheckpoint() -> Bool {
+        dueBytes.store(Self.dueBytes(context), ordering: .relaxed)
         let bytes: Int = dirty.exchange(0, ordering: .relaxed)
         var shortage: SpaceShortage?
         defer { context.note(shortage, of: \.checkpoint) }

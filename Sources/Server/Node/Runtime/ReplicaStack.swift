@@ -53,7 +53,9 @@ final class ReplicaStack: AdministeredStack {
         do throws(LogError) {
             // A directory that has a state, or that had its files once, had a log: one that is lost must not be replaced by an empty one.
             let mayCreate = !identity.hasFiles && !FileAccess.exists(configuration.data + "/state/current")
-            let options = LogOptions(segmentBytes: bounds.segmentBytes, lowSpaceBytes: bounds.lowSpaceBytes, mayCreate: mayCreate)
+            var options = LogOptions(segmentBytes: bounds.segmentBytes, lowSpaceBytes: bounds.lowSpaceBytes, mayCreate: mayCreate)
+            // A query node on this disk stops writes at three times `low_space`. Spares must not be the cause.
+            options.oneSpareBelowBytes = 4 * min(bounds.lowSpaceBytes, .max / 4)
             (log, recovered) = try SegmentLog.open(
                 directory: configuration.data + "/log",
                 identity: LogIdentity(cluster: place.cluster, node: place.node, incarnation: identity.incarnation), options: options,
