@@ -61,8 +61,10 @@ package struct Feed: Sendable {
         let (rights, end) = (plan.rights, ChangeCursor(endOf: view.state))
         let history = try HistoryFingerprint(of: view, for: plan.dataset)
         defer { position?.history = history }
-        if let position, position.rights == rights, try view.hasPassed(position.cursor),
+        // Times of stored changes count only without a fingerprint: a recovery may have set the log's time back.
+        if let position, position.rights == rights, position.cursor <= end, position.cursor.time <= end.time,
             try position.history?.isAncestor(of: view, for: plan.dataset) != false,
+            try view.hasPassed(position.cursor) || position.history != nil,
             try view.canContinue(after: position.cursor, through: plan)
         {
             return false

@@ -94,6 +94,18 @@ import Testing
         }
     }
 
+    @Test(arguments: levels) func aNewCopyGoesOnAfterTheTimeWasSetBack(level: Level) throws {
+        let (ahead, rewound) = (try Fixture.withChanges(at: level), try Fixture())
+        try ahead.send(ahead.firm("1", "Sen", "219"), time: 400 * day)
+        let source = try ahead.store.exportSnapshot(), sink = try rewound.store.beginInstall(source.header)
+        while let chunk = try source.nextChunk() { try sink.write(chunk) }
+        var header: SnapshotHeader = source.header
+        header.time = LogTime(milliseconds: day)
+        try sink.prepare(founding: Founding(after: header, with: .empty, now: day))
+        try rewound.store.install(sink)
+        #expect(try !rewound.beginsAnew(rewound.position()))
+    }
+
     @Test(arguments: levels) func aPositionWithoutAFingerprintIsJudgedByItsTime(level: Level) throws {
         let (lost, kept) = try twins(at: level)
         try lost.send(lost.removal("1"), time: 2_000)
