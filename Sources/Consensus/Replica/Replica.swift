@@ -12,7 +12,7 @@ package final class Replica: Sendable {
     let barriers: ReadBarriers
     private let loop: ReplicaLoop
     private let logLane: LogLane
-    private let applyLane: ApplyLane
+    let applyLane: ApplyLane
     private let checkpointLane: CheckpointLane
     private let receiver: SnapshotReceiver
     private var standing: Standing { context.standing }
@@ -65,11 +65,21 @@ package final class Replica: Sendable {
 
     /// Takes the replica out of service until another replica's state has taken the place of its own, over restarts too: barriers fail, commands are
     /// refused, nothing is known of how old the state is. It goes on voting and writing its log. To be called when a stored record does not
-    /// fit its checksum, when a rescan finds a difference, or when an administrator says so.
+    /// fit its checksum, or when a rescan finds a difference.
     ///
-    /// - Returns: false if there is no other replica to rebuild it from; nothing changes then.
+    /// - Returns: false if there is no other replica to rebuild it from; it then serves on (`hasMetDamageAlone`).
     @discardableResult
-    package func reportDamage(_ what: String) -> Bool { applyLane.reportDamage(what) }
+    package func reportDamage(_ what: String) -> Bool {
+        if applyLane.reportDamage(what) { return true }
+        standing.hasMetDamageAlone = true
+        return false
+    }
+
+    /// Takes the replica out of service like `reportDamage`, but says nothing against a state that must serve on.
+    package func rebuild(because reason: String) -> Bool { applyLane.reportDamage(reason) }
+
+    /// Whether damage was reported since the start that no other replica could repair.
+    package var hasMetDamageAlone: Bool { standing.hasMetDamageAlone }
 
     /// Why the replica is out of service; nil if it serves.
     package var damage: String? { standing.damage }

@@ -20,11 +20,15 @@ package struct BackupStart: AdminObject {
     package var entries: Int64 = 0
     /// The data's origin; nil from releases up to 0.3.0, which also lack `node.backup.end`.
     package var origin: Origin?
+    /// No leader confirmed the state when the backup began, so it may lack acknowledged writes.
+    package var mayLackWrites = false
 
     package init() {}
-    package init(name: String, backup: Int64, appliedIndex: Int64, entries: Int64, origin: Origin?) {
+    package init(
+        name: String, backup: Int64, appliedIndex: Int64, entries: Int64, origin: Origin?, mayLackWrites: Bool = false
+    ) {
         (self.name, self.backup, self.appliedIndex, self.entries) = (name, backup, appliedIndex, entries)
-        self.origin = origin
+        (self.origin, self.mayLackWrites) = (origin, mayLackWrites)
     }
 
     package mutating func codeMembers(_ coder: inout MemberCoder) {
@@ -33,6 +37,7 @@ package struct BackupStart: AdminObject {
         coder.required("appliedIndex", &appliedIndex)
         coder.required("entries", &entries)
         coder.group(&origin, marker: "clusterID")
+        coder.flag("mayLackWrites", &mayLackWrites)
     }
 
     /// The cluster and the moment that the data is from.
@@ -43,7 +48,7 @@ package struct BackupStart: AdminObject {
         package var time: Int64 = 0
         /// False if the node has its own removal in its log.
         package var isMember = false
-        /// Whether the data is as new as the cluster's. Only then can the backup count.
+        /// Whether the data is at most 30 s behind the cluster's. Only then can the backup count.
         package var isCurrent = false
 
         package init() {}

@@ -44,7 +44,8 @@ struct AdminSamples {
         case .nodeBackup:
             let begun: Document = ["name": "n1", "backup": 77, "appliedIndex": 9, "entries": 30]
             let origin: Document = ["cluster": "thu", "clusterID": "7c", "time": 5, "member": true, "current": false]
-            return .init(.nodeBackup, [.null, ["confirms": true]], begun, begun.with(origin))
+            let behind: Document = begun.with(origin).with(["mayLackWrites": true])
+            return .init(.nodeBackup, [.null, ["confirms": true]], begun, begun.with(origin), behind)
         case .nodeBackupEnd: return .init(.nodeBackupEnd, [["backup": 77, "stored": true]], ["counted": true])
         case .nodePosition:
             return .init(

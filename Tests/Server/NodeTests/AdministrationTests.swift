@@ -16,6 +16,7 @@ import Wire
 @testable import AdminService
 @testable import Node
 @testable import NodeFiles
+@testable import Replica
 
 /// Who is answered on the administrators' port, by one node in this process.
 @Suite(.serialized) struct AdministrationTests {
@@ -240,6 +241,37 @@ import Wire
             try await world.succeed("catalogue.apply", ["kind": "principal", "document": ["agency": "ops", "code": "other", "role": "administrator", "active": false]])
             #expect(try await world.code("node.backup", as: "other") == .denied)
             #expect(try await world.code("node.backup.piece", ["backup": second, "piece": 0], as: "other") == .denied)
+        }
+    }
+
+    @Test(arguments: [true, false]) func aBackupSaysIfItMayLackWrites(isBehind: Bool) async throws {
+        let key = "/tmp/kho-key-\(SystemRandom.uint64())"
+        defer { unlink(key) }
+        try Files.write(BackupKey().text, to: key)
+        try await with(voters: 1, backupKey: key) { (world: World) async throws in
+            try await world.succeed("cluster.genesis", .null)
+            if isBehind {
+                let replica: Replica = try world.service.stack().replica
+                replica.applyLane.stop()
+                // An entry of the time is committed, and never applied.
+                while await replica.passesBarrier(within: .seconds(30)) { try await Task.sleep(for: .milliseconds(50)) }
+            }
+            let begun = try BackupStart(document: try await world.answer("node.backup").get())
+            #expect(begun.mayLackWrites == isBehind)
+        }
+    }
+
+    @Test func theOnlyMemberRaisesTheAlarmForDamageAndServesOn() async throws {
+        try await with(voters: 1) { (world: World) async throws in
+            try await world.succeed("cluster.genesis", .null)
+            func isRaised() async throws -> Bool? {
+                try await world.answer("node.status").get()["alarms"]?.array?.contains("DAMAGED")
+            }
+            #expect(try await world.code("node.rebuild") == .refused)
+            #expect(try await isRaised() == false)
+            try world.service.stack().replica.reportDamage("a bit")
+            #expect(try await isRaised() == true)
+            try await world.succeed("catalogue.list", ["kind": "agency"])
         }
     }
 

@@ -7,6 +7,7 @@ final class Standing: Sendable {
     private let node: NodeID
     private let now: Mutex<(status: RaftStatus, membership: Membership, damage: String?)>
     private let damaged: Atomic<Bool>
+    private let metAlone = Atomic(false)
     private let offset = Atomic<Int64>(.min)
     private let outvoted = Atomic(false)
     private let contradicted = Mutex<[NodeID]>([])
@@ -57,9 +58,16 @@ final class Standing: Sendable {
         set {
             now.withLock {
                 $0.damage = newValue
+                hasMetDamageAlone = false
                 damaged.store(newValue != nil, ordering: .sequentiallyConsistent)
             }
         }
+    }
+
+    /// Whether damage was met while no other replica could replace the state, which so stays in service.
+    var hasMetDamageAlone: Bool {
+        get { metAlone.load(ordering: .relaxed) }
+        set { metAlone.store(newValue, ordering: .relaxed) }
     }
 
     /// Whether the replica is out of service. Costs one atomic load.

@@ -11,7 +11,7 @@ extension AdminService {
     /// without a quorum.
     func beginBackup(_ request: BackupRequest, _ caller: AdminCaller) async throws(Failure) -> BackupStart {
         let stack = try stack()
-        await barrierIfPossible(stack)
+        let hasAllWrites: Bool = await catchesUp(stack)
         try authorise(caller, stack)
         guard let path = runtime.configuration.backupKey else {
             throw Failure(.refused, "this node cannot make backups: its configuration names no encryption key ([backup] key); `kho node backup-key` creates one")
@@ -40,7 +40,26 @@ extension AdminService {
         if let moment { stack.backups.begin(number, moment: moment, isConfirmed: request.confirms) }
         return BackupStart(
             name: identity.name, backup: Int64(number), appliedIndex: Int64(header.applied.index.rawValue), entries: Int64(header.entries),
-            origin: .init(cluster: identity.clusterName, clusterID: cluster.description, time: time, isMember: isMember, isCurrent: moment != nil))
+            origin: .init(cluster: identity.clusterName, clusterID: cluster.description, time: time, isMember: isMember, isCurrent: moment != nil),
+            mayLackWrites: !hasAllWrites)
+    }
+
+    /// Waits until the state has every acknowledged write; false if no leader confirms that. A restarted node is back
+    /// at its checkpoint, so the wait outlasts an election, unless the backup is stale anyway.
+    private func catchesUp(_ stack: any AdministeredStack) async -> Bool {
+        let end: MonotonicTime = MonotonicTime.now().adding(milliseconds: 3_000)
+        var patience: Duration = .milliseconds(500)
+        while await !stack.replica.passesBarrier(within: patience) {
+            let moment: Int64? = BackupLedger.moment(
+                logTime: stack.store.applied.time.milliseconds, staleness: stack.replica.stalenessMilliseconds,
+                now: WallClock.now())
+            guard moment != nil, !stack.replica.isDamaged else { return false }
+            do { try await Task.sleep(for: .milliseconds(50)) } catch { return false }
+            let now: MonotonicTime = .now()
+            guard now < end else { return false }
+            patience = .nanoseconds(end.nanoseconds(since: now))
+        }
+        return true
     }
 
     /// How far the backup is, and the bytes of the piece.

@@ -91,7 +91,7 @@ extension AdminService {
         {
             throw Failure(.refused, obstacle)
         }
-        guard stack.replica.reportDamage("an administrator had it rebuilt") else {
+        guard stack.replica.rebuild(because: "an administrator had it rebuilt") else {
             throw Failure(.refused, "the cluster has no other node to rebuild it from")
         }
         return RebuildAnswer(name: runtime.identity.name, damage: stack.replica.damage)

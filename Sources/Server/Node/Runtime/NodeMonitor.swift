@@ -48,7 +48,8 @@ final class NodeMonitor: Sendable {
             (!$0.members.deaf.isEmpty, $0.members.lacksSpare(status.membership.voters))
         }
         let all = [
-            ("DAMAGED", status.damage != nil), ("LOW_SPACE", status.isLowOnSpace), ("CLOCK", status.isClockAlarmed),
+            ("DAMAGED", status.damage != nil || stack.replica.hasMetDamageAlone),
+            ("LOW_SPACE", status.isLowOnSpace), ("CLOCK", status.isClockAlarmed),
             ("OUT_OF_SPACE", status.shortage != nil),
             ("AUDIT", runtime.audit.isFailing || runtime.audit.displacement != nil), ("SLOW_DISK", status.isDiskSlow),
             ("TOKENS", stack.queryAudit?.refusedTokens.contains(where: \.isAlarm) ?? false), ("DEAF", deaf),

@@ -5,6 +5,7 @@ import Store
 /// What a restored or verified backup was found to hold.
 package struct BackupContent: Sendable {
     package var description: BackupDescription
+    package var level: Level
     package var applied: LogPosition
     package var time: LogTime
     /// Of each dataset: its code, its records, their digest, and that of their keys and values alone. The same as in `kho cluster verify` at that index.
@@ -42,7 +43,8 @@ extension BackupContent {
                 }
             }
         }
-        return BackupContent(description: description, applied: header.applied, time: header.time, datasets: datasets)
+        return BackupContent(
+            description: description, level: header.level, applied: header.applied, time: header.time, datasets: datasets)
     }
 
     private static func storing<T>(in folder: String, _ body: () throws(StoreError) -> T) throws(RestoreError) -> T {

@@ -39,10 +39,15 @@ package struct BegunBackup {
             : "\(start.name) was removed from the cluster, so its data is of \(time)"
     }
 
-    /// Tells the node that the file is on the disk under its name.
+    /// Tells the node that the file is on the disk under its name. Warns if it counts, but may lack writes.
     package func confirm() async {
         // An older node has counted the backup at its last piece.
-        guard start.origin?.isCurrent == true else { return }
+        guard let origin = start.origin, origin.isCurrent else { return }
+        if start.mayLackWrites {
+            let time: String = TimestampText.write(origin.time)
+            StandardStreams.warn(
+                "\(start.name) has not caught up with a leader: the backup may lack writes after \(time); take another")
+        }
         let answer = try? await client.call(.nodeBackupEnd, BackupEndRequest(backup: start.backup, isStored: true))
         guard answer?.isCounted != true else { return }
         StandardStreams.warn("the backup is stored, but \(start.name) has not noted it: health and metrics omit it")
@@ -69,6 +74,7 @@ package struct BegunBackup {
                 .init("dataTime", .string(TimestampText.write(origin.time))), .init("stale", .bool(!origin.isCurrent)),
             ]
         }
+        if start.mayLackWrites { members.append(.init("mayLackWrites", .bool(true))) }
         return Report(schema: "kho.node.backup/1", body: .object(members))
     }
 }

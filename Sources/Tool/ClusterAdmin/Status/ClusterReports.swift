@@ -149,6 +149,8 @@ extension ClusterStatus {
 
     private func detail(of alarm: String, _ node: Node) -> String {
         switch alarm {
+        case "DAMAGED" where nodes.count == 1 && node.replica != nil:
+            " (no other node can rebuild it: kho node restore)"
         case "DISPUTED": " (its state differs from a voter's: kho cluster verify)"
         case "TOKENS": Self.refused(node)
         case "OUT_OF_SPACE": node.replica?.spaceShortage.map { " (\($0))" } ?? ""

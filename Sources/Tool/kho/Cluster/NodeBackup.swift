@@ -130,6 +130,9 @@ extension NodeCommand {
             }
             bar.finish()
             output.print(content.report("kho.node.verify/1", []))
+            guard !content.level.checksEverything else { return }
+            StandardStreams.warn("below level 4 the catalogue has no checksums, so damage in it may go unnoticed")
+            StandardStreams.note("take a new backup after kho cluster upgrade")
         }
     }
 
