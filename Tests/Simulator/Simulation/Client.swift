@@ -68,6 +68,9 @@ extension World {
         }
         if settings.hasConsumers {
             let model = record.model
+            if settings.hasEverything, let command = EverythingWorkload.next(model, &everythingDice) {
+                return wish(number, .command(command))
+            }
             if settings.hasStewards, let command = StewardsWorkload.next(model, work: indexWork(at: reached(at: clients[number].place)), &dice) {
                 return wish(number, .command(command))
             }

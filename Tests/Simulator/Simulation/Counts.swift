@@ -37,6 +37,14 @@ extension World {
         package var marks = 0, staleMarks = 0
         /// Steps of indexes; audited states with an index that was being built or cleared; refused duplicates; the partner's scans that an index served.
         package var indexSteps = 0, unfinishedIndexes = 0, duplicates = 0, indexedScans = 0
+        /// Daily limits that the administrator has set, changed and removed, and those that an approval has lowered.
+        package var newLimits = 0, changedLimits = 0, removedLimits = 0, approvedLimits = 0
+        /// Records that cost a limit, that unlimited grants showed just the same, and that a spent limit refused.
+        package var chargedRecords = 0, sparedRecords = 0, refusedRecords = 0
+        /// Replaced indexes that a step has dropped, and duplicates that only a replaced index refused.
+        package var retiredIndexes = 0, refusedByReplaced = 0
+        /// Commands that were applied while a voter's clock was wrong.
+        package var amongWrongClocks = 0
 
         package init() {}
 
@@ -59,6 +67,11 @@ extension World {
             ("proposals", \.proposals), ("narrowings", \.narrowings), ("suspensions", \.suspensions), ("stewardPauses", \.stewardPauses),
             ("tokenActs", \.tokenActs), ("deniedActs", \.deniedActs), ("marks", \.marks), ("staleMarks", \.staleMarks),
             ("indexSteps", \.indexSteps), ("unfinishedIndexes", \.unfinishedIndexes), ("duplicates", \.duplicates), ("indexedScans", \.indexedScans),
+            ("newLimits", \.newLimits), ("changedLimits", \.changedLimits),
+            ("removedLimits", \.removedLimits), ("approvedLimits", \.approvedLimits),
+            ("chargedRecords", \.chargedRecords), ("sparedRecords", \.sparedRecords),
+            ("refusedRecords", \.refusedRecords), ("retiredIndexes", \.retiredIndexes),
+            ("refusedByReplaced", \.refusedByReplaced), ("amongWrongClocks", \.amongWrongClocks),
         ]
         /// Only real stores are looked at.
         private static let ofStores = ["looks", "shown", "withheld"]
@@ -70,6 +83,11 @@ extension World {
         static let ofStewards = [
             "proposals", "narrowings", "suspensions", "stewardPauses", "tokenActs", "deniedActs",
             "marks", "staleMarks", "indexSteps", "unfinishedIndexes", "duplicates", "indexedScans",
+        ]
+        /// Only worlds with all features count these.
+        static let ofEverything: [String] = [
+            "newLimits", "changedLimits", "removedLimits", "approvedLimits", "chargedRecords",
+            "sparedRecords", "refusedRecords", "retiredIndexes", "refusedByReplaced", "amongWrongClocks",
         ]
         /// A real store is never put back or copied.
         private static let ofModels = ["putBacks", "twins", "twinRefusals"]
@@ -89,9 +107,13 @@ extension World {
         }
 
         /// What never happened, and should have in many worlds with all faults.
-        package func missing(withStores: Bool, withConsumers: Bool = false, withGroups: Bool = false, withStewards: Bool = false) -> [String] {
+        package func missing(
+            withStores: Bool, withConsumers: Bool = false, withGroups: Bool = false, withStewards: Bool = false,
+            withEverything: Bool = false
+        ) -> [String] {
             let excused: [String] = Self.rare + (withStores ? [] : Self.ofStores) + (withConsumers ? Self.ofModels : Self.ofConsumers)
                 + (withGroups ? [] : Self.ofGroups) + (withStewards ? [] : Self.ofStewards)
+                + (withEverything ? [] : Self.ofEverything)
             return Self.named.filter { self[keyPath: $0.path] == 0 && !excused.contains($0.name) }.map(\.name)
         }
 

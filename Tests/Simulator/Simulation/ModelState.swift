@@ -34,6 +34,9 @@ struct ModelState {
     private(set) var records: [[UInt8]: Record] = [:]
     private(set) var sessions: [SessionID: Session] = [:]
     private(set) var usage = ModelUsage()
+    private(set) var bulk: ModelBulk = ModelBulk()
+    /// How many indexes have taken a number from the catalogue's counter.
+    private var indexesMade: Int = 0
     /// Of all that the state holds. Two states with the same applied index have the same.
     private(set) var digest: UInt64 = 0
 
@@ -73,7 +76,10 @@ struct ModelState {
         case let .mark(mark):
             usage.take(mark)
             return .catalogueChanged(.null)
-        case .indexStep, .gaps: return .written(entry.index)
+        case let .indexStep(number):
+            if bulk.step(number) { applied.policyIndex = entry.index }
+            return .written(entry.index)
+        case .gaps: return .written(entry.index)
         case let .catalogueChanges(changes, _):
             for change in changes { _ = self.change(change, entry) }
             return found(9, entry)
@@ -96,6 +102,7 @@ struct ModelState {
     private mutating func change(_ change: CatalogueChange, _ entry: LogEntry) -> CommandOutcome {
         let before = policy
         guard policy.apply(change) else { return .rejected(Rejection(.catalogue)) }
+        noteIndexes(changedFrom: before)
         let outcome = found(Workload.step(change), entry)
         notePolicy(changedFrom: before, entry)
         return outcome
@@ -106,6 +113,14 @@ struct ModelState {
         if let reason = policy.perform(act, by: actor, hasToken: hasToken, at: entry.time.milliseconds, code: code) { return .rejected(Rejection(reason)) }
         notePolicy(changedFrom: before, entry)
         return .catalogueChanged(.null)
+    }
+
+    /// After the dataset `bulk`, only agreements and indexes take numbers.
+    private mutating func noteIndexes(changedFrom before: Policy) {
+        if let list = policy.indexes["things"], list != before.indexes["things"] { indexesMade += 1 }
+        guard policy.indexes["bulk"] != before.indexes["bulk"] else { return }
+        let number: UInt32 = StewardsWorkload.bulk.rawValue + UInt32(policy.agreements.count + indexesMade + 1)
+        if bulk.list(policy.indexes["bulk"]?.array?.first, number: number) { indexesMade += 1 }
     }
 
     private mutating func notePolicy(changedFrom before: Policy, _ entry: LogEntry) {
@@ -170,10 +185,10 @@ struct ModelState {
     private mutating func apply(_ write: WriteCommand, _ entry: LogEntry) -> CommandOutcome {
         guard knows(write.principal) else { return .rejected(Rejection(.unauthenticated)) }
         guard !write.operations.isEmpty else { return .rejected(Rejection(.invalid)) }
-        // The model keeps no records of this dataset. Its load is the last step of the foundation.
+        // The load of this dataset is the last step of the foundation.
         if write.operations[0].dataset == StewardsWorkload.bulk {
             founded = 10
-            return .written(entry.index)
+            return bulk.write(write.operations) ? .written(entry.index) : .rejected(Rejection(.duplicate, operation: 0))
         }
         let rights = rights(of: write.principal, at: entry.time)
         var keys: [[UInt8]] = []

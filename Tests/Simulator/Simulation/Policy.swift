@@ -26,6 +26,7 @@ struct Policy: Equatable {
         var pause: Range<Int64>?
         /// Nil for one that an administrator has made.
         var proposal: Proposal?
+        var recordsADay: Int64?
     }
 
     /// One source of rights, in force.
@@ -45,6 +46,8 @@ struct Policy: Equatable {
     /// The level is the newest. Only `ChangesWorkload` raises it, and the oracle knows of its rules only what that needs.
     var isRaised = false
     private(set) var keepsChanges = false
+    /// Whether the field `count` is personal, so that no class shows it.
+    private var isCountPersonal: Bool = false
     /// The partner's attribute.
     private(set) var district: String?
     /// Whether the owner's steward has its flag, and whether the issuer of its tokens is active.
@@ -66,6 +69,7 @@ struct Policy: Equatable {
             guard code == "things" else { break }
             sharing = document["class"]?.string.flatMap(Sharing.init) ?? sharing
             keepsChanges = document["changes"]?.bool ?? keepsChanges
+            if let count = document["fields"]?.array?.last { isCountPersonal = count["sensitivity"] == "personal" }
         case (.apply, .principal) where document["agency"]?.string == "b":
             if !isRaised { isActive = document["active"]?.bool ?? true }
             district = document["attributes"]?["district"]?.string ?? district
@@ -89,13 +93,18 @@ struct Policy: Equatable {
         // What a steward has decided, a file without a new reference leaves as it is.
         if old?.proposal != nil { return true }
         if old?.state == .revoked { return false }
+        // A file names either the limit alone, or every other term.
+        if let place, document["dataset"] == nil {
+            agreements[place].recordsADay = document["recordsADay"]?.int
+            return true
+        }
         let names = document["fields"]?.array?.compactMap(\.string)
         let agreement = Agreement(
             code: code, isOfAgency: document["consumerAgency"] != nil, actions: Set(document["actions"]?.array?.compactMap(\.string) ?? []),
             fields: names.map { Set($0.map { $0 == "name" ? Self.name : Self.count }) } ?? Self.fields,
             rows: (Rows.all + [.nameIsOwn]).first { $0.text == document["where"]?.string } ?? .every, from: document["from"]?.string.flatMap(TimestampText.parse),
             until: document["until"]?.string.flatMap(TimestampText.parse), state: document["state"]?.string.flatMap(State.init) ?? old?.state ?? .approved,
-            pause: old?.pause)
+            pause: old?.pause, recordsADay: old?.recordsADay)
         if let place { agreements[place] = agreement } else { agreements.append(agreement) }
         return true
     }
@@ -111,10 +120,11 @@ struct Policy: Equatable {
     func grants(at time: Int64) -> [Grant] {
         guard isActive == true, let sharing, datasetPause?.contains(time) != true else { return [] }
         var grants: [Grant] = []
-        // The name is public, the count internal (Workload.withPartner).
+        // The name is public, the count internal or personal (Workload.withPartner).
         switch sharing {
         case .open: grants.append(Grant(actions: Self.reading, fields: [Self.name], rows: .every))
-        case .sharedByDefault: grants.append(Grant(actions: Self.reading, fields: Self.fields, rows: .every))
+        case .sharedByDefault:
+            grants.append(Grant(actions: Self.reading, fields: isCountPersonal ? [Self.name] : Self.fields, rows: .every))
         case .sharedOnRequest: break
         }
         for agreement in agreements where agreement.state == .approved {

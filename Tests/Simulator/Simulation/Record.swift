@@ -143,7 +143,7 @@ struct Record {
             let before = model.applied.time
             var code: String?
             if case let .catalogueChanged(answer)? = outcome { code = answer["code"]?.string }
-            let old = world.settings.hasStewards ? (model.policy, model.usage) : nil
+            let old = world.settings.hasStewards ? model : nil
             let expected = model.apply(entry, code: code)
             if let old { world.count(entry, expected, from: old, to: model) }
             if before > .zero, entry.time.milliseconds - before.milliseconds >= Limits.logTimeStepMilliseconds { world.counts.timeSteps += 1 }

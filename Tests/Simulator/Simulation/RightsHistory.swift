@@ -16,6 +16,7 @@ struct RightsHistory {
         var time: Int64 = 0
         /// The end of the latest pause that is over.
         var resumed: Int64?
+        var agreements: [Policy.Agreement] = []
     }
 
     private var policies: [(index: LogIndex, policyIndex: LogIndex, policy: Policy)] = []
@@ -40,7 +41,7 @@ struct RightsHistory {
         return Moment(
             index: index, policyIndex: at.policyIndex, isKnown: at.policy.isActive == true,
             rights: Rights(grants: at.policy.grants(at: time)), keepsChanges: at.policy.keepsChanges, time: time,
-            resumed: at.policy.resumed(by: time))
+            resumed: at.policy.resumed(by: time), agreements: at.policy.agreements)
     }
 
     func record(_ key: [UInt8], at index: LogIndex) -> ModelState.Record? { Self.last(records[key] ?? [], { $0.index }, index)?.record }

@@ -13,8 +13,8 @@ enum Workload {
     ]
     static let withOwner = foundation + [dataset("open", countIs: "public")]
     /// And a partner, to whom fields and records are hidden and shown; `isOpen`: names of all records are shown to it at first.
-    static func withPartner(isOpen: Bool) -> [Command] {
-        foundation + [dataset(isOpen ? "open" : "sharedOnRequest", countIs: "internal"), catalogue(.agency, ["code": "b"]), partner(isActive: true)]
+    static func withPartner(isOpen: Bool, countIs sensitivity: String = "internal") -> [Command] {
+        foundation + [dataset(isOpen ? "open" : "sharedOnRequest", countIs: sensitivity), catalogue(.agency, ["code": "b"]), partner(isActive: true)]
     }
 
     /// The number of steps done when this one is: of `ChangesWorkload.foundation`, which begins with `withPartner`.

@@ -76,6 +76,7 @@ extension World {
             compare(bytes, key, moment, for: "get", place)
         }
         try scan(view, plan, filter, moment, place)
+        if settings.hasEverything { try checkLimits(view, plan, moment, place) }
     }
 
     private func expected(_ key: [UInt8], _ moment: RightsHistory.Moment, for action: String) -> (record: ModelState.Record, fields: Set<FieldID>)? {

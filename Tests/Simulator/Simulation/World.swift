@@ -18,6 +18,7 @@ package final class World: @unchecked Sendable {
     var clients: [Client] = []
     var consumers: [Consumer] = []
     var consumerDice: Dice
+    var everythingDice: Dice
     var groups: Groups
     var wrongClocks: WrongClocks
     var record: Record
@@ -45,11 +46,13 @@ package final class World: @unchecked Sendable {
         self.settings = settings
         dice = Dice(seed: settings.seed)
         consumerDice = Dice(seed: settings.seed ^ 0xFEED)
+        everythingDice = Dice(seed: settings.seed ^ 0xA11)
         groups = Groups(seed: settings.seed)
         wrongClocks = WrongClocks(settings)
         record = Record(keepsRights: settings.hasPartner)
         if settings.hasConsumers {
-            foundation = ChangesWorkload.foundation(isOpen: consumerDice.permille(150))
+            let sensitivity: String = settings.hasEverything ? "personal" : "internal"
+            foundation = ChangesWorkload.foundation(isOpen: consumerDice.permille(150), countIs: sensitivity)
                 + (settings.hasStewards ? StewardsWorkload.foundation : [])
         } else {
             foundation = settings.usesRights ? Workload.withPartner(isOpen: settings.isOpenAtFirst) : Workload.withOwner

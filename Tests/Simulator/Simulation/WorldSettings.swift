@@ -49,6 +49,8 @@ package struct WorldSettings: Sendable {
     package var hasConsumers: Bool { usesStore && !usesRights && mayHaveConsumers }
     /// Whether a world with consumers also has stewards, marks of disclosure logs and indexes. No seed chooses that.
     package var hasStewards = false
+    /// Whether it also has daily limits and unique indexes that are replaced.
+    private(set) var hasEverything: Bool = false
     var hasPartner: Bool { usesRights || hasConsumers }
     /// Whether the partner is shown a part of every record before anything is agreed on.
     let isOpenAtFirst: Bool
@@ -152,6 +154,12 @@ package struct WorldSettings: Sendable {
         usesLeases = dice.permille(400)
     }
 
+    /// Gives a world with real stores all features at once, and wrong clocks.
+    package mutating func turnEverythingOn() {
+        (usesRights, hasStewards, usesGroups, hasEverything) = (false, true, true, true)
+        faults.insert(.clock)
+    }
+
     /// The longest that a follower waits before it campaigns, in nanoseconds.
     package var electionNanoseconds: UInt64 { UInt64(2 * electionTicks * Self.tickMilliseconds) * 1_000_000 }
 
@@ -160,6 +168,6 @@ package struct WorldSettings: Sendable {
     var leaseMilliseconds: UInt64 { promiseMilliseconds * 4 / 5 }
 
     package var summary: String {
-        "\(voters) voters\(votersLeast == 1 ? ", one of them at first" : ""), \(learners) query nodes\(spares > 0 ? ", \(spares) to come" : ""), \(clients) clients, \(usesStore ? "LMDB" : "model")\(usesRights ? " with rights" : hasStewards ? " with stewards" : hasConsumers ? " with consumers" : ""), \(usesSegmentLog ? "segment log" : "model log"), \(usesLeases ? "leases" : "no leases")\(readsDirectly ? ", direct reads" : "")\(usesGroups ? ", groups" : ""), promises of \(promiseMilliseconds) ms\(queueMessages.map { ", queues of \($0)" } ?? ""), faults: \(faults.names.isEmpty ? "none" : faults.names)"
+        "\(voters) voters\(votersLeast == 1 ? ", one of them at first" : ""), \(learners) query nodes\(spares > 0 ? ", \(spares) to come" : ""), \(clients) clients, \(usesStore ? "LMDB" : "model")\(usesRights ? " with rights" : hasEverything ? " with everything" : hasStewards ? " with stewards" : hasConsumers ? " with consumers" : ""), \(usesSegmentLog ? "segment log" : "model log"), \(usesLeases ? "leases" : "no leases")\(readsDirectly ? ", direct reads" : "")\(usesGroups ? ", groups" : ""), promises of \(promiseMilliseconds) ms\(queueMessages.map { ", queues of \($0)" } ?? ""), faults: \(faults.names.isEmpty ? "none" : faults.names)"
     }
 }

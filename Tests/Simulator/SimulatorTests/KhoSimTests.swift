@@ -50,8 +50,9 @@ enum KhoSim {
     @Test func everyCountIsNamed() {
         let counts = World.Counts(), names = World.Counts.named.map(\.name)
         #expect(Mirror(reflecting: counts).children.compactMap(\.label).sorted() == names.sorted())
-        let demanded = names.filter { !["lostSyncs", "wholeCopies", "changedRecords", "removedKeys", "gaps", "groups", "splitGroups", "cutGroups"].contains($0) && !World.Counts.ofStewards.contains($0) }
-        #expect(counts.missing(withStores: true, withConsumers: true, withGroups: true, withStewards: true) == names.filter { !["lostSyncs", "putBacks", "twins", "twinRefusals"].contains($0) })
+        let demanded = names.filter { !["lostSyncs", "wholeCopies", "changedRecords", "removedKeys", "gaps", "lostPositions", "groups", "splitGroups", "cutGroups"].contains($0) && !World.Counts.ofStewards.contains($0) }
+            .filter { !World.Counts.ofEverything.contains($0) }
+        #expect(counts.missing(withStores: true, withConsumers: true, withGroups: true, withStewards: true, withEverything: true) == names.filter { !["lostSyncs", "putBacks", "twins", "twinRefusals"].contains($0) })
         #expect(counts.missing(withStores: true) == demanded && counts.missing(withStores: false) == demanded.filter { !["looks", "shown", "withheld"].contains($0) })
         var one = counts
         one.putBacks = 3

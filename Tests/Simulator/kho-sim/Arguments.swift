@@ -26,6 +26,8 @@ struct Arguments {
     var hasStewards = false
     /// Nodes propose the commands of their clients in groups.
     var usesGroups = false
+    /// All features at once, among wrong clocks.
+    var hasEverything: Bool = false
     var isTraced = false
     var isHelp = false
     /// It is a failure if something never happened that should have.
@@ -50,6 +52,7 @@ struct Arguments {
           --consumers         real stores, and consumers that keep copies; without it a fifth of the worlds with real stores
           --stewards          as --consumers, with stewards' acts, marks of disclosure logs and indexes; without it no world has them
           --groups            nodes gather their clients' commands and propose them together; without it one by one
+          --everything        --stewards and --groups, with daily limits, replaced unique indexes and the fault clock
           --jobs J            processes at a time (default 1)
           --demand-all        fails if something that is counted never happened; by itself from 1,000 seeds of 10,000 events or more
                               on, if nothing was said of faults and haste
@@ -88,6 +91,7 @@ struct Arguments {
             case "--consumers": hasConsumers = true
             case "--stewards": (hasConsumers, hasStewards) = (true, true)
             case "--groups": usesGroups = true
+            case "--everything": (hasConsumers, hasStewards, usesGroups, hasEverything) = (true, true, true, true)
             case "--trace": isTraced = true
             case "--demand-all": demandsAll = true
             case "--cut-map": cutsMapOf = try number(word)
@@ -129,6 +133,7 @@ struct Arguments {
         if usesLeases { words.append("--leases") }
         if hasConsumers { words.append(hasStewards ? "--stewards" : "--consumers") }
         if usesGroups { words.append("--groups") }
+        if hasEverything { words.append("--everything") }
         if let cutsMapOf { words += ["--cut-map", "\(cutsMapOf)"] }
         return words
     }
@@ -140,6 +145,7 @@ struct Arguments {
         if hasConsumers { settings.usesRights = false }
         settings.hasStewards = hasStewards
         settings.usesGroups = usesGroups
+        if hasEverything { settings.turnEverythingOn() }
         if seed == cutsMapOf { settings.defect = .mapIsCut }
         return settings
     }

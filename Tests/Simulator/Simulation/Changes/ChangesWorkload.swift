@@ -12,9 +12,9 @@ enum ChangesWorkload {
     private static let fieldSets: [Set<FieldID>] = [[Policy.name], [Policy.count], Policy.fields]
 
     /// Records are written before the level is raised, and before the dataset keeps changes.
-    static func foundation(isOpen: Bool) -> [Command] {
+    static func foundation(isOpen: Bool, countIs sensitivity: String) -> [Command] {
         let level = Command.level(.newest, actor: ModelState.administrator)
-        return Workload.withPartner(isOpen: isOpen) + [level, dataset(["changes": true])]
+        return Workload.withPartner(isOpen: isOpen, countIs: sensitivity) + [level, dataset(["changes": true])]
     }
 
     // MARK: Records

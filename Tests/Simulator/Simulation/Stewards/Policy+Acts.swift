@@ -119,6 +119,10 @@ extension Policy.Agreement {
             guard earlier > time, earlier <= until ?? .max else { return false }
             until = earlier
         }
+        if let lower = document["recordsADay"]?.int {
+            guard lower <= recordsADay ?? .max else { return false }
+            recordsADay = lower
+        }
         return true
     }
 }

@@ -56,7 +56,8 @@ enum StewardsWorkload {
         .init(kind: .principal, document: ["code": "steward", "agency": "a", "steward": .bool(isSet)])
     }
 
-    private static func command(_ change: CatalogueChange) -> Command {
+    /// The change as a command of the administrator.
+    static func command(_ change: CatalogueChange) -> Command {
         .catalogue(.init(actor: ModelState.administrator, change: change))
     }
 
@@ -66,7 +67,7 @@ enum StewardsWorkload {
     static func next(_ model: ModelState, work: UInt32?, _ dice: inout Dice) -> Command? {
         switch dice.below(20) {
         case 0...5: decision(model.policy, now: model.applied.time.milliseconds, &dice)
-        case 6...7: mark(model.usage, &dice)
+        case 6...7: mark(model.usage, charging: "g0", &dice)
         case 8...9: indexes(&dice)
         case 10...12: work != nil && dice.permille(400) ? work.map { .indexStep(index: $0) } : bulkWrite(&dice)
         default: nil
@@ -133,7 +134,7 @@ enum StewardsWorkload {
     private static func time(_ milliseconds: Int64) -> Document { .string(TimestampText.write(milliseconds)) }
 
     /// A command, which is sent now and then by the wrong steward, or by a system that is none.
-    private static func act(_ verb: StewardVerb, _ members: [Document.Member], _ dice: inout Dice) -> Command {
+    static func act(_ verb: StewardVerb, _ members: [Document.Member], _ dice: inout Dice) -> Command {
         let entitled = verb == .propose || verb == .withdraw ? partnersSteward : ownersSteward
         let actor = dice.permille(880) ? entitled : dice.pick([ownersSteward, partnersSteward, ModelState.partner])
         let act = Command.act(StewardCommand(verb: verb, document: .object(members)), actor: actor)
@@ -143,7 +144,7 @@ enum StewardsWorkload {
     // MARK: Marks
 
     /// Two clients often continue the same mark, and only one may count.
-    private static func mark(_ usage: ModelUsage, _ dice: inout Dice) -> Command {
+    static func mark(_ usage: ModelUsage, charging code: String, _ dice: inout Dice) -> Command {
         let log = dice.below(usage.positions.count)
         let previous = dice.permille(900) ? usage.positions[log] : .zero
         let position = DisclosureMark.Position(
@@ -154,7 +155,7 @@ enum StewardsWorkload {
                 log: UInt64(log), node: "q\(log)", previous: previous, position: position,
                 hash: [UInt8](repeating: 5, count: DisclosureMark.hashBytes),
                 usage: [.init(day: day, key: reader, counts: ReadCounts(requests: dice.within(1...1_000)))],
-                agreements: [.init(day: day, agreement: "g0", records: dice.within(1...1_000))]))
+                agreements: [.init(day: day, agreement: code, records: dice.within(1...1_000))]))
     }
 
     // MARK: Indexes
@@ -170,7 +171,7 @@ enum StewardsWorkload {
     }
 
     /// One record, on either side of the cursor after a build's first step.
-    private static func bulkWrite(_ dice: inout Dice) -> Command {
+    static func bulkWrite(_ dice: inout Dice) -> Command {
         let (number, name) = (424 + dice.below(176), Value.string("N\(dice.below(9))"))
         return write([
             dice.permille(300) ? operation(.delete, number) : operation(.put, number, [.init(Policy.name, name)])

@@ -21,7 +21,11 @@ extension World {
             usage.positions[log] = try view.lastMark(ofLog: UInt64(log))?.mark.position ?? .zero
         }
         for sum in try view.usage(year: StewardsWorkload.year, months: 1...12) { usage.requests += sum.counts.requests }
-        for sum in try view.charges(toAgreement: "g0", on: StewardsWorkload.day) { usage.charged += sum.records }
+        for code in Set(["g0"] + record.model.policy.agreements.map(\.code)).sorted() {
+            for sum in try view.charges(toAgreement: code, on: StewardsWorkload.day) {
+                usage.charged[code, default: 0] += sum.records
+            }
+        }
         if usage != record.usage(at: index) {
             fail("\(node) has at \(index) the marks \(usage), the model \(record.usage(at: index))")
         }
@@ -30,15 +34,14 @@ extension World {
     }
 
     /// Counts an entry once, when the model has applied it.
-    func count(
-        _ entry: LogEntry, _ outcome: CommandOutcome?, from old: (policy: Policy, usage: ModelUsage), to new: ModelState
-    ) {
+    func count(_ entry: LogEntry, _ outcome: CommandOutcome?, from old: ModelState, to new: ModelState) {
         guard entry.kind == .command, var command = try? Command(decoding: entry.payload) else { return }
         let isChange = old.policy != new.policy
         if case .byToken(_, let own) = command {
             command = own
             if isChange { counts.tokenActs += 1 }
         }
+        if settings.hasEverything { countEverything(command, outcome, from: old, to: new) }
         switch (command, outcome) {
         case (.act, .rejected(let rejection)?): if rejection.reason != .catalogue { counts.deniedActs += 1 }
         case (.act(let act, let actor), _) where isChange && actor != ModelState.administrator:

@@ -1,0 +1,67 @@
+import Core
+import Records
+import Store
+
+/// The dataset `bulk` and its indexes, by docs/data/indexes.md. It lists at most one index, of `name` or of
+/// `fold(name)`. No two names differ only by folding.
+struct ModelBulk {
+    /// An index that is in force.
+    struct Index {
+        let number: UInt32
+        let definition: Document
+        /// The last key that its build has passed.
+        var cursor: String = ""
+        var isBuilt: Bool = false
+
+        var isUnique: Bool { definition["unique"] != nil }
+    }
+
+    private var names: [String: Value] = [:]
+    private(set) var listed: Index?
+    /// The unique index that stays until `listed` is built.
+    private(set) var replaced: Index?
+
+    /// Lists another index, or none. Returns whether that is a new one, which takes the number.
+    mutating func list(_ definition: Document?, number: UInt32) -> Bool {
+        let kept: Index? = replaced?.definition == definition ? replaced : nil
+        let next: Index? = kept ?? definition.map { Index(number: number, definition: $0) }
+        replaced = listed?.isUnique == true && next?.isUnique == true && next?.isBuilt == false ? listed : nil
+        listed = next
+        _ = step(number)
+        return next?.number == number
+    }
+
+    /// Makes a step of a build. Returns whether that drops the replaced index.
+    mutating func step(_ number: UInt32) -> Bool {
+        if let index = replaced, index.number == number { replaced = advanced(index) }
+        if let index = listed, index.number == number { listed = advanced(index) }
+        return listed?.isBuilt == true && replaced.take() != nil
+    }
+
+    private func advanced(_ index: Index) -> Index {
+        guard !index.isBuilt else { return index }
+        var next: Index = index
+        let rest: [String] = names.keys.filter { $0 > index.cursor }.sorted()
+        next.cursor = rest.prefix(Limits.indexStepRecords).last ?? index.cursor
+        next.isBuilt = rest.count <= Limits.indexStepRecords
+        return next
+    }
+
+    /// Whether the operation gives its record a name that the index, if it is unique, has of another one.
+    func isDuplicate(_ operation: WriteOperation, in index: Index?) -> Bool {
+        guard let index, index.isUnique, let name = operation.value(of: Policy.name),
+            name != names[String(decoding: operation.key, as: UTF8.self)]
+        else { return false }
+        return names.contains { $0.value == name && (index.isBuilt || $0.key <= index.cursor) }
+    }
+
+    /// Applies one put or deletion, or puts without names. Returns false for a duplicate.
+    mutating func write(_ operations: [WriteOperation]) -> Bool {
+        if isDuplicate(operations[0], in: listed) || isDuplicate(operations[0], in: replaced) { return false }
+        for operation in operations {
+            let name: Value = operation.value(of: Policy.name) ?? .null
+            names[String(decoding: operation.key, as: UTF8.self)] = operation.kind == .delete ? nil : name
+        }
+        return true
+    }
+}
