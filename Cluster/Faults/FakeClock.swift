@@ -23,7 +23,12 @@ package struct FakeClock {
 
     /// For the node's process.
     package var environment: [String: String] {
-        ["LD_PRELOAD": library, "FAKETIME_TIMESTAMP_FILE": file, "FAKETIME_CACHE_DURATION": "1", "FAKETIME_DONT_FAKE_MONOTONIC": "1"]
+        [
+            "LD_PRELOAD": library, "FAKETIME_TIMESTAMP_FILE": file, "FAKETIME_CACHE_DURATION": "1",
+            "FAKETIME_DONT_FAKE_MONOTONIC": "1",
+            // Otherwise the library ends each timed wait on a condition at once, and the node's threads spin.
+            "FAKETIME_FORCE_MONOTONIC_FIX": "0",
+        ]
     }
 
     /// Moves the clock so far from the true time, within a second or so.

@@ -23,7 +23,7 @@ struct DisclosureTimekeeper: Sendable {
         while store.level.logsDisclosures, !compare(), .now() < end, await sleep(milliseconds: 10) {}
     }
 
-    /// Uses the loop's timer, since `Task.sleep` does not return under libfaketime. False if the loop has ended.
+    /// Returns false if the loop has ended.
     private func sleep(milliseconds: Int64) async -> Bool {
         (try? await loop.scheduleTask(in: .milliseconds(milliseconds), { true }).futureResult.get()) ?? false
     }
