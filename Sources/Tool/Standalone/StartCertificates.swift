@@ -49,6 +49,10 @@ struct StartCertificates {
         }
     }
 
+    /// Certificates that were replaced because they were not valid yet, without their keys. If the clock was behind,
+    /// their successors begin too early, and a revocation may cover them. So those are renewed when it is right again.
+    private var replaced: CertificateFolder { CertificateFolder(folder.path + "/replaced") }
+
     /// Renews what expires soon or is not valid yet. Where that is impossible it warns, or throws if the processes
     /// could not start.
     func renew(now: Int64 = WallClock.now()) throws(CommandError) {
@@ -64,8 +68,11 @@ struct StartCertificates {
         }
         if end < soon { StandardStreams.warn("the authority expires at \(time); begin its change with \(next)") }
         try backdateAuthority(to: now)
+        let begun: [CertificateInfo] = replaced.readable().filter { $0.notBefore + 1_000 <= now }
         let due = try folder.all().filter { name, info in
-            (info.name != nil || name == Self.https) && (info.notAfter < min(soon, end) || info.notBefore > now)
+            guard info.name != nil || name == Self.https else { return false }
+            return info.notAfter < min(soon, end) || info.notBefore > now
+                || begun.contains { $0.name == info.name && $0.notBefore > info.notBefore }
         }
         guard !due.isEmpty else { return }
         do throws(CommandError) { try renew(due, now: now) } catch {
@@ -102,7 +109,7 @@ struct StartCertificates {
 
     /// No certificate gets an earlier end than it had, since this clock may be behind.
     private func renew(_ due: [(name: String, info: CertificateInfo)], now: Int64) throws(CommandError) {
-        let authority = try folder.newestAuthority(), earlier = folder.readable()
+        let authority = try folder.newestAuthority(), earlier = folder.readable() + replaced.readable()
         var renewed: [(name: String, issued: IssuedCertificate)] = []
         for (file, info) in due {
             let days: Int = max(Self.days, Int((info.notAfter - now) / Self.dayMilliseconds))
@@ -111,6 +118,13 @@ struct StartCertificates {
                 continue
             }
             guard name.cluster == authority.cluster else { continue }
+            if info.notBefore > now {
+                mkdir(replaced.path, 0o700)
+                let path: String = replaced.certificate("\(file)-\(info.notBefore / 1_000)")
+                do throws(FileError) { try FileAccess.replace(path, Array(info.certificate.pem.utf8)) } catch {
+                    throw .file(error)
+                }
+            }
             renewed.append((file, try authority.issue(name, hosts: info.hosts, days: days, after: earlier, now: now)))
         }
         guard !renewed.isEmpty else { return }

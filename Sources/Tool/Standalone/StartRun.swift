@@ -20,6 +20,8 @@ final class StartRun {
     private var isDetached = false
     /// When the certificates were last checked, in milliseconds since 1970.
     private var checkedAt: Int64 = WallClock.now()
+    /// When the last pause ended, likewise.
+    private var wokeAt: Int64 = WallClock.now()
     private var folder: StartFolder { layout.folder }
 
     init(_ layout: StartLayout, stage: StartFolder.Stage, lock: StartLock, isBackground: Bool) {
@@ -101,8 +103,9 @@ final class StartRun {
     /// Waits. Renews the certificates each day, and when the clock has jumped; the processes reload them.
     private func pause(_ time: Duration) async throws {
         try await supervisor.pause(time)
-        let now: Int64 = WallClock.now()
-        guard now < checkedAt || now > checkedAt + StartCertificates.dayMilliseconds else { return }
+        let now: Int64 = WallClock.now(), hasJumped: Bool = abs(now - wokeAt) > 60_000
+        wokeAt = now
+        guard hasJumped || now < checkedAt || now > checkedAt + StartCertificates.dayMilliseconds else { return }
         checkedAt = now
         do throws(CommandError) { try StartCertificates(folder.certificates).renew() } catch {
             StandardStreams.warn("certificates that expire soon were not renewed: \(error.headline)")
