@@ -12,8 +12,11 @@ extension ProcessTests {
         let small = try SmallCluster { $0 == "n1" ? clock.environment : [:] }
         defer { small.end() }
         try await small.form()
+        // The library shifts timers only by the offset that a process starts with.
+        small.cluster.killAll()
         try clock.set(milliseconds: 86_400_000)
+        try small.cluster.startAll()
         let log: String = try small.storage.logFile
-        try await wait(for: "the alarm", seconds: 120) { try Files.text(log).contains("alarm=CLOCK") }
+        try await wait(for: "the alarm", seconds: 60) { try Files.text(log).contains("alarm=CLOCK") }
     }
 }
