@@ -128,6 +128,11 @@ package final class DisclosureLog: Sendable {
         if !submit({ $0.cuts.append(done) }) { done(false) }
     }
 
+    /// Whether the log has stopped with all counts on the disk. A disk that is nearly full gets none.
+    package var hasWrittenLastCounts: Bool {
+        hasEnded.load(ordering: .acquiring) && !hasFailed.load(ordering: .relaxed) && reads.withLock { $0.isEmpty }
+    }
+
     /// Writes the counts so far, ends the thread and gives up the folder. Blocks, but not for a write that hangs.
     package func stop() {
         isStopping.store(true, ordering: .relaxed)

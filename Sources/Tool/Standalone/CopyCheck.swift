@@ -51,6 +51,17 @@ struct CopyCheck {
         }
     }
 
+    /// Warns at the first start of a copy, before the storage node renews its stamp.
+    func warnOfEarlierState() {
+        guard DirectoryStamp(directory: layout.storage.data).copyID != nil else { return }
+        StandardStreams.warn("\(layout.storage.data) is a copy: it lacks any writes and acts after it was made")
+        StandardStreams.warn(
+            """
+            rights and certificates that were revoked after this data are in force again: revoke them before clients \
+            connect
+            """)
+    }
+
     /// Records that the repository runs here. A full disk does not keep it from running.
     func settle() {
         let lines: [String] = [layout.folder.path] + layout.admin.map(\.description)

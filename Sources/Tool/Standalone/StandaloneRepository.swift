@@ -32,6 +32,7 @@ package struct StandaloneRepository {
         try StartCertificates(folder.certificates).renew()
         EventLoops.use(1)
         try await copies.expectNoRunningOriginal()
+        copies.warnOfEarlierState()
         try await StartRun(layout, stage: stage, lock: lock, isBackground: isBackground).run()
     }
 

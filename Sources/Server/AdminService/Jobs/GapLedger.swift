@@ -12,6 +12,8 @@ import Threads
 package final class GapLedger: Sendable {
     /// Where the disclosure log ends; nil on a storage node, which shows no records.
     package let end: DisclosureEnd?
+    /// Whether this is the first start from a copy of the data directory.
+    package let isOfCopy: Bool
     private let store: StateStore
     private let replica: Replica
     private let file: GapFile
@@ -41,9 +43,21 @@ package final class GapLedger: Sendable {
             guard store.damage == nil else { return nil }
             return try? store.withReadView { view throws(StoreError) in try view.lastMark(ofLog: log) }
         }
-        pending = Mutex((losses ?? []).reduce(kept) { $0.adding($1) })
+        var found: [KnownGap] = losses ?? []
+        let stamp = DirectoryStamp(directory: configuration.data), copyID: UInt64? = stamp.copyID
+        if let copyID {
+            let cause: KnownGap.Cause = configuration.role == .query ? .queryNodeCopied : .storageNodeCopied
+            let from: Int64 = store.applied.time.milliseconds
+            let id: UInt64 = copyID ^ identity.incarnation.rawValue
+            found.append(KnownGap(id: id, cause, node: identity.name, from: from, until: now))
+        }
+        isOfCopy = copyID != nil
+        pending = Mutex(found.reduce(kept) { $0.adding($1) })
         saved = Mutex(kept)
-        if save() { end?.start(at: now) }
+        // On a full disk the next start finds the same again.
+        guard save() else { return }
+        end?.start(at: now)
+        stamp.renew()
     }
 
     /// Starts moving noted gaps into the state.
@@ -60,6 +74,9 @@ package final class GapLedger: Sendable {
 
     /// Stops that, and does not wait: a replica that stops answers no proposal.
     package func stop() { task.withLock { $0.take() }?.cancel() }
+
+    /// Notes that the last counts are written, unless an earlier loss would be forgotten by that. Blocks.
+    package func noteProperStop() { if save() { end?.stop() } }
 
     /// Returns all gaps, oldest first. One that lasts ends now.
     func all() throws(StoreError) -> [KnownGap] {

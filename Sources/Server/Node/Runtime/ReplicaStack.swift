@@ -124,6 +124,7 @@ final class ReplicaStack: AdministeredStack {
         let clock = DisclosureClock()
         audit.compareClock { [weak store] in store?.applied.time.milliseconds }
         gaps = GapLedger(configuration, identity: identity, store: store, replica: replica) { clock.now }
+        if gaps.isOfCopy { logger.warning("the data directory is a copy: it lacks what happened after it was made") }
         disclosures = Self.openDisclosures(
             configuration, store: store, clock: clock, end: gaps.end, audit: audit, logger: logger)
         let timekeeper = DisclosureTimekeeper(clock: clock, store: store, replica: replica, loop: loops.peers.next())
@@ -207,10 +208,9 @@ final class ReplicaStack: AdministeredStack {
         await indexBuilder.stop()
         await query?.stop()
         queryAudit?.end()
-        let writesCounts: Bool = disclosures.condition != .failed
         await stopDisclosures()
         gaps.stop()
-        if writesCounts, let end = gaps.end { await Blocking.run { end.stop() } }
+        if disclosures.hasWrittenLastCounts { await Blocking.run { [gaps] in gaps.noteProperStop() } }
         rescan.cancel()
         backup.abort("the node stops")
         let replica = replica

@@ -32,12 +32,17 @@ package struct GapFile: Sendable {
     }
 
     /// Notes that a cluster begins with this state, and knows nothing of the reads and acts since.
-    func noteRestoration(of header: SnapshotHeader) throws(RestoreError) {
+    func noteRestoration(of header: SnapshotHeader, members: [Membership.Member]) throws(RestoreError) {
         let (isLogged, now): (Bool, Int64) = (header.level.logsDisclosures, WallClock.now())
         let gap = KnownGap(
             id: header.cluster.low, isLogged ? .restored : .notLogged, node: node,
             from: max(0, min(header.time.milliseconds, now) - KeptMark.delay), until: isLogged ? now : .max)
-        do throws(FileError) { try write(read().adding(gap)) } catch { throw .node(.file(error)) }
+        var gaps: [KnownGap] = read().adding(gap)
+        for member in members where member.name != node {
+            let id: UInt64 = gap.id ^ member.incarnation.rawValue
+            gaps = gaps.adding(KnownGap(id: id, .leftBehind, node: member.name, from: 0, until: now))
+        }
+        do throws(FileError) { try write(gaps) } catch { throw .node(.file(error)) }
     }
 }
 

@@ -154,11 +154,13 @@ package struct DirectoryRecovery {
         let store = try openStore()
         var tail = try tail(after: store.applied.position)[...]
         let made: (founding: Founding, datasets: [(code: String, records: UInt64)], old: SnapshotHeader)
+        let members: [Membership.Member]
         do throws(StoreError) {
             while !tail.isEmpty {
                 _ = try store.apply(Array(tail.prefix(Self.entriesAtOnce)))
                 tail = tail.dropFirst(Self.entriesAtOnce)
             }
+            members = try store.withReadView { view throws(StoreError) in try view.membership().members }
             let image = try store.exportSnapshot()
             var header = image.header
             let founding = voter.founding(after: header, clock: clock)
@@ -181,7 +183,7 @@ package struct DirectoryRecovery {
             }
             made = (founding, datasets, image.header)
         } catch { throw RestoreError(error, writingTo: data) }
-        try GapFile(directory: data, node: configuration.name).noteRestoration(of: made.old)
+        try GapFile(directory: data, node: configuration.name).noteRestoration(of: made.old, members: members)
         return (made.founding, made.datasets)
     }
 

@@ -116,7 +116,8 @@ package final class DirectoryRestore {
             if blank != nil { try forgetIdentity() }
             let content = try state(of: voter.cluster, founding, progress)
             do throws(LogError) { try voter.makeLog(in: data + "/log", after: founding.position) } catch { throw .node(.log(error)) }
-            try GapFile(directory: data, node: configuration.name).noteRestoration(of: header)
+            try GapFile(directory: data, node: configuration.name)
+                .noteRestoration(of: header, members: former.membership.members)
             do throws(NodeError) { try voter.identity(clusterName: former.name).save(in: data) } catch { throw .node(error) }
             return Outcome(content: content, cluster: voter.cluster, founding: founding)
         } catch {

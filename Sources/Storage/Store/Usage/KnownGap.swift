@@ -28,6 +28,12 @@ package struct KnownGap: Equatable, Sendable {
         case logMissing
         /// A node could not read its own list of gaps.
         case listDamaged
+        /// A storage node started from a copy of its data directory, which may be of an earlier state.
+        case storageNodeCopied
+        /// The same of a query node, whose disclosure log may have been put back with it.
+        case queryNodeCopied
+        /// A member of the former cluster kept its audit files at a restoration. `restored` covers its reads.
+        case leftBehind
     }
 
     /// An administrator's statement that the loss is known and final.
@@ -61,19 +67,25 @@ package struct KnownGap: Equatable, Sendable {
 
     /// Whether a search of these days may miss a read. A search itself finds out whether a log is still missing.
     package func hidesReads(on days: ClosedRange<LocalDay>) -> Bool {
-        guard ![.storageNodeLeft, .queryNodeLeft, .countsLost, .logMissing].contains(cause) else { return false }
+        guard !hidesOnlyActs, ![.countsLost, .logMissing].contains(cause) else { return false }
         return from < days.upperBound.start + 86_400_000 && until >= days.lowerBound.start
     }
 
     /// Whether the statistics of these times may lack reads. Marked reads are counted even if their files are lost.
     package func hidesCounts(in times: Range<Int64>) -> Bool {
-        guard ![.storageNodeLeft, .queryNodeLeft, .filesDamaged, .logMissing].contains(cause) else { return false }
+        guard !hidesOnlyActs, ![.filesDamaged, .logMissing].contains(cause) else { return false }
         // A node that never had a mark must not put every earlier month in doubt.
         return (from == 0 ? until &- 31 * 86_400_000 : from) < times.upperBound && until >= times.lowerBound
     }
 
     /// Whether audit lines from before `until` may be in files that no member reads.
-    package var hidesActs: Bool { isDeparture || [.restored, .notLogged, .listDamaged].contains(cause) }
+    package var hidesActs: Bool {
+        hidesOnlyActs || [.queryNodeLost, .queryNodeCopied, .restored, .notLogged, .listDamaged].contains(cause)
+    }
+
+    private var hidesOnlyActs: Bool {
+        [.storageNodeLeft, .queryNodeLeft, .storageNodeCopied, .leftBehind].contains(cause)
+    }
 
     /// Whether a member has left with its data directory.
     package var isDeparture: Bool { [.storageNodeLeft, .queryNodeLeft, .queryNodeLost].contains(cause) }
@@ -115,6 +127,8 @@ package struct KnownGap: Equatable, Sendable {
         case .countsLost: "\(node) ended before it had written its last counts"
         case .filesDamaged, .logMissing: "files of the log of \(node) were lost or changed"
         case .listDamaged: "\(node) could not read its list of gaps"
+        case .storageNodeCopied, .queryNodeCopied: "\(node) started from a copy of its data directory"
+        case .leftBehind: "the audit files of \(node) stayed with the former cluster"
         }
     }
 

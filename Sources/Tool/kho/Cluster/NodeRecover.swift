@@ -73,6 +73,10 @@ extension NodeCommand {
             bar.finish()
             output.print(Self.report(outcome, found, configuration.name))
             NewClusterOptions.warnOfRights()
+            let others: String = found.membership.members.map(\.name).filter { $0 != configuration.name }
+                .joined(separator: ", ")
+            guard !others.isEmpty else { return }
+            StandardStreams.note("keep the audit files of \(others): no other node has the acts that they answered")
         }
 
         private func confirm(_ found: FormerCluster, _ node: String) throws(CommandError) {

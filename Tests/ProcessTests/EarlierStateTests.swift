@@ -1,0 +1,83 @@
+import Core
+import Glibc
+import Harness
+import Records
+import Testing
+
+/// Answers about the past in a folder of `kho start` that was put back, recovered, or stopped on a full disk.
+@Suite(.serialized) struct EarlierStateTests {
+    private let user: StartedFolder
+
+    init() throws { user = try StartedFolder() }
+
+    /// Stops the repository, runs a script with its path as `$0`, and returns the warnings of the next start.
+    private func restart(after script: String) throws -> String {
+        try user.expect(user.run("stop", user.path))
+        try user.expect(ChildProcess.run("/bin/sh", ["-ec", script, user.path]))
+        return try user.expect(user.start()).errors
+    }
+
+    @Test(arguments: [#"rm -r "$0"; cp -a "$0.copy" "$0""#, #"cp -a "$0.copy/." "$0""#])
+    func aCopyThatIsPutBackIsAGap(putBack: String) throws {
+        func answer() throws -> CommandResult { try user.run("disclosure", "search", "--person", "1", "--for-person") }
+        try user.expect(user.start())
+        // No copies: a renamed folder, new permissions, and a directory of an earlier release.
+        let harmless: String = #"mv "$0" "$0.x"; mv "$0.x" "$0"; chmod -R g-r "$0"; rm -f "$0/q1/data/stamp""#
+        #expect(try !restart(after: #"cp -a "$0" "$0.copy"; "# + harmless).contains("is a copy"))
+        #expect(try user.run("audit", "-o", "json").output.contains(#""complete": true"#))
+        #expect(try restart(after: putBack).contains("in force again"))
+        #expect(try !restart(after: "true").contains("is a copy"))
+        let told: CommandResult = try answer()
+        #expect(told.status == 2)
+        #expect(told.output.contains("q1 started from a copy"))
+        #expect(!told.output.contains("n1 started from a copy"))
+        let audit: String = try user.expect(user.run("audit")).errors
+        for node in ["n1", "q1"] { #expect(audit.contains("\(node) started from a copy")) }
+        try user.expect(user.run("disclosure", "verify"))
+        #expect(try !user.run("cluster", "health").output.contains("DISCLOSURES"))
+    }
+
+    @Test func aRecoveryNamesTheAuditFilesThatItLeavesBehind() throws {
+        _ = try user.paste(from: user.expect(user.start()))
+        let steward: String = user.home.path + "/steward.yaml", data: String = user.path + "/q1/data"
+        try Files.write("{kind: principal, agency: my-agency, code: owner, steward: true}", to: steward)
+        try user.expect(user.run("apply", "-f", steward))
+        try user.expect(
+            user.run(
+                "dataset", "pause", "example", "--from", "2098-03-02", "--until", "2098-03-09", "--reason", "R",
+                "--context", "owner"))
+        try user.expect(user.run("stop", user.path))
+        let recovery = try user.run("node", "recover", "--config", user.path + "/n1.toml", "--cluster", "local")
+        #expect(recovery.errors.contains("keep the audit files of q1:"))
+        try #require(rename(data, data + ".old") == 0)
+        try user.expect(user.start())
+        let audit: CommandResult = try user.run("audit", "-o", "csv")
+        #expect(audit.errors.contains("acts of q1 may be missing"))
+        #expect(!audit.output.contains("2098-03-09"))
+        try #require(rename(data + ".old/audit.jsonl", data + "/audit.jsonl-20261102") == 0)
+        #expect(try user.run("audit", "-o", "csv").output.contains("2098-03-09"))
+    }
+
+    @Test(.enabled(if: Mounting.isPossible, "no right to mount"))
+    func countsThatFindNoSpaceAtAStopAreAGap() throws {
+        let disk: String = user.home.path + "/disk"
+        try FileAccess.makeFolders(disk)
+        try #require(mount("tmpfs", disk, "tmpfs", 0, "size=400m") == 0)
+        defer { withExtendedLifetime(user) { _ = umount2(disk, Int32(MNT_DETACH)) } }
+        user.path = disk + "/data"
+        _ = try user.paste(from: user.expect(user.start()))
+        let fill: String = #"cat /dev/zero >> "$0.other" || true"#
+        func warnings() throws -> String {
+            let year = String(CalendarDate(day: LocalDay(at: WallClock.now()).rawValue).text.prefix(4))
+            return try user.expect(user.run("disclosure", "report", year)).errors
+        }
+        _ = try restart(after: "true")
+        #expect(try !warnings().contains("gap"))
+        _ = try restart(after: fill)
+        _ = try ChildProcess.run("/bin/sh", ["-c", fill, user.path])
+        try user.expect(user.run("count", "example", "--context", "owner"))
+        _ = try restart(after: fill)
+        _ = try restart(after: #"rm "$0.other""#)
+        #expect(try warnings().contains("q1 ended before it had written its last counts"))
+    }
+}
