@@ -81,7 +81,8 @@ struct CopyCheck {
         ]
         // A configuration with an absolute path may name the original's data.
         if copied.allSatisfy({ SymbolicLinks.resolved($0.data)?.hasPrefix(folder.path + "/") == true }) {
-            details.append("to make it a cluster of its own: stop the original for a moment, and run")
+            details.append(
+                "to make it a cluster of its own: give it other ports, stop the original for a moment, and run")
             let commands: [Message] = copied.map { node in
                 node.role == .storage
                     ? "  kho node recover --config \(shell: folder.file("n1.toml"))"

@@ -36,6 +36,13 @@ import Testing
         #expect(refusal(node("follower", ["damage": "why"]), down, down) == nil, "it is marked already")
     }
 
+    @Test func withoutAnIntactStateTheWayOnIsABackup() {
+        let damaged = node("follower", ["damage": "why", "alarms": ["DAMAGED"]])
+        #expect(refusal(damaged, damaged) == [])
+        let alarms = ClusterStatusTests.look([damaged, damaged]).checks.first { $0.name == "alarms" }
+        #expect(alarms?.finding.contains("kho node restore") == true)
+    }
+
     @Test func anEmptyDirectoryIsNotRebuilt() throws {
         let nodes = ClusterStatusTests.look([node(), node()]).nodes
         var (first, second) = (try nodes[0].status.get(), try nodes[1].status.get())

@@ -149,7 +149,7 @@ extension ClusterStatus {
 
     private func detail(of alarm: String, _ node: Node) -> String {
         switch alarm {
-        case "DAMAGED" where nodes.count == 1 && node.replica != nil:
+        case "DAMAGED" where nodes.count == 1 && node.replica != nil, "DAMAGED" where isEveryStateDamaged:
             " (no other node can rebuild it: kho node restore)"
         case "DISPUTED": " (its state differs from a voter's: kho cluster verify)"
         case "TOKENS": Self.refused(node)

@@ -5,11 +5,19 @@ import Localization
 
 /// Whether a node's state may be replaced. Nothing takes back the mark that a state is damaged.
 extension ClusterStatus {
+    /// Whether every member answers and has marked its state, so that no rebuild can end.
+    var isEveryStateDamaged: Bool { nodes.allSatisfy { $0.replica != nil && $0.answer?.damage != nil } }
+
     /// Throws unless another member can send this one a state, and that fits on its disk. A state that is marked
     /// already has nothing to lose.
     package func checkRebuild(of name: String) throws(CommandError) {
         let node = try member(name)
         if let refusal = refusal(ofDirectoryOf: node) { throw refusal }
+        guard !isEveryStateDamaged else {
+            throw CommandError(
+                ErrorCode.refused.rawValue, "the state of every member is damaged, so none can be rebuilt",
+                remedy: "keep the data directories, and go back to a backup with kho node restore")
+        }
         guard node.answer?.damage == nil else { return }
         if let obstacle = node.replica?.space?.obstacle(toRebuilding: name) {
             throw CommandError(
