@@ -32,7 +32,7 @@ import Testing
     }
 
     private func count(_ context: String) throws -> String {
-        try user.expect(user.run("count", "example", "--context", context)).output
+        try user.expect(user.run("count", "example", "-o", "csv", "--context", context)).output.filter(\.isNumber)
     }
 
     @Test func aCopyIsRefusedUntilItIsAClusterOfItsOwn() throws {
@@ -49,9 +49,9 @@ import Testing
         #expect(!halfway.errors.contains("kho node recover"))
         #expect(rename(other.path + "/q1/data", other.path + "/q1/data.old") == 0)
         #expect(try user.expect(startCopy()).errors.contains("admin-2 and owner-2"))
-        try user.expect(user.run("delete", "example", "0001", "--context", "owner-2"))
-        #expect(try count("owner") == "3\n")
-        #expect(try count("owner-2") == "2\n")
+        try user.expect(user.run("delete", "example", "0001", "--yes", "--context", "owner-2"))
+        #expect(try count("owner") == "3")
+        #expect(try count("owner-2") == "2")
     }
 
     @Test func anOriginalThatHasMovedIsFoundByItsAddress() throws {
@@ -60,7 +60,7 @@ import Testing
         user.path = user.home.path + "/moved"
         try user.expect(user.start())
         try expectRefused(other.start(), "127.0.0.1:\(user.port + 2)")
-        #expect(try count("owner") == "3\n")
+        #expect(try count("owner") == "3")
     }
 
     @Test(arguments: [7, 24 * 400, -7, -24 * 4_000] as [Int64])

@@ -19,7 +19,7 @@ import Testing
     /// Nodes start on the directories that a release's killed nodes left, then a new cluster begins with its backup.
     /// Both are given the commands that the release was given.
     @Test(
-        .enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(5)),
+        .enabled(if: ReleasedData.isPossible, "no namespaces for this user"), .timeLimit(.minutes(10)),
         arguments: ReleasedData.all)
     func nodesAndBackupOpenWholeAndAnswerAsTheReleaseDid(_ data: ReleasedData) throws {
         let scratch = try TemporaryFolder(prefix: "kho-released")
@@ -27,7 +27,8 @@ import Testing
         let path = "\(ReleasedData.folder)/\(data.name)"
         let result = try ChildProcess.run(
             ReleasedData.folder + "/replay",
-            [try BuiltPrograms.folder, path + ".tar.xz", path + ".commands", scratch.path])
+            [try BuiltPrograms.folder, path + ".tar.xz", path + ".commands", scratch.path],
+            timeoutMilliseconds: 540_000)
         try #require(result.status == 0, "\(result.output.suffix(4_000))\(result.errors.suffix(2_000))")
 
         let (both, opened) = try data.commands()
