@@ -16,11 +16,11 @@ extension DisclosureRun {
         for year in Set([began, LocalDay(at: Self.now)].map { CalendarDate(day: $0.rawValue).text.prefix(4) }) {
             let command = ["disclosure", "report", String(year), "--by", "consumer,dataset", "-o", "json"]
             var result = CommandResult(status: 0, output: "", errors: "")
-            // It warns of a node that has not marked.
-            try await stage.wait(for: "a report without a warning", seconds: 60) {
+            // It warns of a node that has not marked. Only the warning of a killed node's counts may stay.
+            try await stage.wait(for: "a report without other warnings", seconds: 60) {
                 result = try await stage.kho(command)
                 guard result.status == 0 else { throw ScenarioFailure("kho disclosure report: \(result.errors)") }
-                return result.errors.isEmpty
+                return result.errors.split(separator: "\n").allSatisfy { $0.contains("its last counts") }
             }
             for row in try JSONReader.document(Array(result.output.utf8), file: "report")["usage"]?.array ?? [] {
                 let account = "consumer/\(row["consumer"]?.string ?? "") in \(row["dataset"]?.string ?? "")"
