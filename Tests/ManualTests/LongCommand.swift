@@ -46,6 +46,10 @@ struct LongCommand {
             since: release),
         .choosing("ShortenedTests", after: "KHO_TESTS=CoreTests "),
         .choosing("'aClockThatIsBehind|anUnknownKeyIsAnAlarm'", after: "KHO_SLOW_ALARMS=1 "),
+        .read("Cluster/build kho khod", since: release),
+        .choosing(
+            "importsFill",
+            after: "KHO_FULL_MIB=2048 KHO_TESTED_BIN=$PWD/.build-release/release KHO_TESTS=ProcessTests "),
         .choosing("ReferenceTests"),
         .choosing("NonInterferenceTests"),
         .choosing("DecisionTests"),

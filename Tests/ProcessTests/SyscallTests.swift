@@ -18,8 +18,7 @@ extension ProcessTests {
 
     /// Sends a batch and waits for all of its answers.
     private func ask(_ client: RawClient, _ handle: UInt32, _ dataset: DatasetID, _ number: Int) async throws {
-        // Above the stream of BIND.
-        let first = UInt32(number * Self.batch + 5_000)
+        let first = UInt32(number * Self.batch + 1)
         var bytes: [UInt8] = []
         for stream in first..<first + UInt32(Self.batch) {
             bytes += try RawClient.frame(Get(preamble: RequestPreamble(handle: handle, dataset: dataset), key: Array("01".utf8)), stream)
@@ -51,24 +50,23 @@ extension ProcessTests {
         let world = try await World.ready()
         let query = try #require(world.cluster.queryNodes.first)
         _ = try await world.succeed(["cluster", "configure", "--read-mode", mode], within: 20)
-        let client = try await RawClient(query.clientAddress, world.tls(DemoCatalogue.tax.identity))
-        let handle = try await client.greet()
         try await Units.imported(world)
         let units = try await world.client(DemoCatalogue.tax.identity).dataset(named: DemoCatalogue.units).id
-        for number in 0..<Self.warmUp { try await ask(client, handle, units, number) }
 
         let path = world.folder + "/syscalls-" + mode
         let pid = try #require(query.process?.pid)
         let socket = "TCP:[127.0.0.1:\(try #require(query.clientAddress.split(separator: ":").last))->"
         var loop: [Substring] = []
         // A turn ends after 5 ms, so a busy machine splits batches. Such a run is repeated.
-        for run in 0..<4 {
-            let first = Self.warmUp + run * Self.batches
+        for _ in 0..<5 {
+            let client = try await RawClient(query.clientAddress, world.tls(DemoCatalogue.tax.identity))
+            let handle = try await client.greet()
+            for number in 0..<Self.warmUp { try await ask(client, handle, units, number) }
             let strace = try ChildProcess("/usr/bin/strace", ["-f", "-yy", "-qq", "-o", path, "-p", "\(pid)"], errors: path + ".errors")
             try await wait(for: "strace to begin", seconds: 20) {
                 (try? Files.text("/proc/\(pid)/status"))?.contains("TracerPid:\t\(strace.pid)") == true
             }
-            for number in first..<first + Self.batches { try await ask(client, handle, units, number) }
+            for number in Self.warmUp..<Self.warmUp + Self.batches { try await ask(client, handle, units, number) }
             strace.signal(SIGINT)
             strace.wait()
             // The loop that answers is the one that has the client's socket.

@@ -81,7 +81,9 @@ package struct PositionSeal {
         }
         let candidates = ([hint] + near).lazy.map { bound(to: $0) }
         guard let plain = Self.salted.open(sealed, key: key, associatedWithOneOf: candidates) else { return false }
-        return PositionText(plain, in: cluster)?.name ?? name == name
+        guard let text = PositionText(plain, in: cluster) else { return true }
+        // A position of release 0.4.0 has no name. In its own cluster it counts as another principal's.
+        return text.position.history != nil && text.name ?? name == name
     }
 
     private func bound(to principal: UInt32) -> [UInt8] {

@@ -70,6 +70,7 @@ import Wire
         var expected = position(keyBytes: keyBytes)
         expected.history = nil
         #expect(seal().open(sealed, rightsNow: 7) == .position(expected))
+        #expect(seal(number: 6, name: "b/sys").open(sealed, rightsNow: 7) == .invalid)
         #expect(seal(cluster: 2, number: 200).open(sealed, rightsNow: 7) == .nothing)
     }
 
