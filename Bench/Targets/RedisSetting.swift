@@ -23,8 +23,10 @@ enum RedisSetting: String, CaseIterable {
         ]
         guard replicas > 0 else { return common }
         // Writes wait for the faster replica only. A buffer limit could disconnect the other one during a load.
+        // The timeout outlasts the suspension of a primary between its runs.
         return common + [
             "tls-replication yes", "repl-diskless-sync-delay 0", "client-output-buffer-limit replica 0 0 0",
+            "repl-timeout 86400",
         ]
     }
 

@@ -69,6 +69,7 @@ final class RedisTarget: Target {
     private static let everyKey = "~*", loadedKeys = "resetkeys ~0* ~1*"
 
     func prepare(_ workload: Workload) async throws {
+        servers.first?.signal(SIGCONT)
         let keys = workload.shares.contains { $0.kind == .deniedGet } ? Self.loadedKeys : "resetkeys " + Self.everyKey
         let answer = try ask("ACL SETUSER default " + keys)
         guard answer.hasPrefix("OK") else { throw BenchError("\(name) did not take its keys: \(answer)") }
@@ -104,6 +105,9 @@ final class RedisTarget: Target {
     }
 
     func run(_ job: LoadJob, _ workload: Workload, began: @escaping @Sendable (MonotonicTime) -> Void) async throws -> LoadOutcome {
+        // I/O threads can go on spinning after a load, and would take a processor from the next target.
+        servers.first?.signal(SIGCONT)
+        defer { if setting.hasIOThreads { servers.first?.signal(SIGSTOP) } }
         var job = job
         job.endpoints = [Endpoint(host: "127.0.0.1", port: ports[0].number)]
         job.tls = try certificates?.clientTLS([])
