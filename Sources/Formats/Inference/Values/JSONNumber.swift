@@ -1,11 +1,11 @@
 /// Numbers as JSON writes them (RFC 8259, section 6), taken for what they are and not for how they are written.
-enum JSONNumber {
+package enum JSONNumber {
     /// More digits than a whole or a decimal number of Kho has.
     private static let digitsMax = 64
 
     /// The number without an exponent and without zeros that say nothing: `5e7` and `50000000.0` are `50000000`. Nil
     /// for what is no number, and for one with more digits than any field takes.
-    static func plain(_ text: String) -> String? {
+    package static func plain(_ text: String) -> String? {
         var rest = text.utf8[...]
         func take(_ signs: String) -> UInt8? {
             guard let sign = rest.first, signs.utf8.contains(sign) else { return nil }

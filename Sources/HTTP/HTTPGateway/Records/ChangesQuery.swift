@@ -29,8 +29,7 @@ struct ChangesQuery: Sendable {
             (1...Limits.webPageRecords).contains(limit)
         else { throw PageQuery.wrongLimit }
         guard given["from"] == nil || given["from"] == "now" else { throw .wrongBeginning }
-        let prefix = given["prefix"] ?? ""
-        try RecordKey.check(prefix, "prefix", mayBeEmpty: true)
+        let prefix = try RecordKey.read(given["prefix"] ?? "", "prefix", mayBeEmpty: true)
         (self.position, waitMilliseconds, self.prefix, self.limit) = (position, wait, Array(prefix.utf8), limit)
         (fields, fromNow) = (given["fields"].map(PageQuery.names), given["from"] != nil)
     }

@@ -1,11 +1,18 @@
 import Core
+import Inference
 import KhoClient
+import Records
 
-/// Values of fields as callers write them in JSON: as they are shown; times may have another zone too.
+/// Values of fields as callers write them in JSON: as they are shown, or as .NET and Java write them where that has
+/// one meaning.
 enum FieldValues {
     /// The fields of an object by their names. Throws for a field that the caller does not see, and for a value of
     /// another kind.
-    static func fields(_ document: Document?, _ view: DatasetView) throws(Problem) -> [WriteOperation.Field] {
+    ///
+    /// - Parameter digits: the same object in `JSONBody.digits`.
+    static func fields(
+        _ document: Document?, digits: @autoclosure () -> Document?, _ view: DatasetView
+    ) throws(Problem) -> [WriteOperation.Field] {
         guard let members = document?.members else {
             throw .invalid(#"fields must be an object, such as {"name": "…"}"#)
         }
@@ -17,7 +24,13 @@ enum FieldValues {
                 problem.rule = SchemaRule.unknownField.text
                 throw problem
             }
-            guard let value = value(member.value, field) else {
+            var given: Document = member.value
+            if field.kind == .decimal, case .double = given, let sent = digits()?[member.name]?.string,
+                let plain = JSONNumber.plain(sent)
+            {
+                given = .string(plain)
+            }
+            guard let value = value(given, field) else {
                 var problem = Problem(.schemaViolation, detail: "expected \(expected(field))")
                 problem.field = field.name
                 problem.rule = SchemaRule.wrongKind.text
@@ -36,15 +49,48 @@ enum FieldValues {
         case (.int64, _): return document.whole.map { .int64($0) }
         case let (.double, .double(value)): return .double(value)
         case let (.double, .int(value)): return .double(Double(value))
-        case let (.string, .string(text)): return .string(text)
+        case let (.string, .string(text)): return .string(composed(text))
         case let (.list, .array(elements)):
             let texts = elements.compactMap(\.string)
-            return texts.count == elements.count ? .list(texts) : nil
+            return texts.count == elements.count ? .list(texts.map(composed)) : nil
         case let (.timestamp, .string(text)): return TimestampText.parse(withOffset: text).map { .timestamp($0) }
-        case let (.decimal, .string(text)), let (.date, .string(text)), let (.bytes, .string(text)):
+        case let (.date, .string(text)): return day(text).map { .date($0) }
+        case let (.decimal, .int(number)): return try? Value(text: String(number), kind: .decimal, scale: field.scale)
+        case let (.decimal, .string(text)), let (.bytes, .string(text)):
             return try? Value(text: text, kind: field.kind, scale: field.scale)
         default: return nil
         }
+    }
+
+    /// The day of a date, or of midnight in any zone or in none. Another time may belong to either of two days.
+    private static func day(_ text: String) -> CalendarDate? {
+        if let day = CalendarDate(text: text) { return day }
+        let rest: [UInt8] = Array(text.utf8.dropFirst(10))
+        let time: [UInt8] = Array(rest.prefix { "T0:.".utf8.contains($0) })
+        let zone = String(decoding: rest.dropFirst(time.count), as: UTF8.self)
+        // Java leaves out seconds of zero.
+        let clock: String = time.elementsEqual("T00:00".utf8) ? "T00:00:00" : String(decoding: time, as: UTF8.self)
+        let date = String(decoding: text.utf8.prefix(10), as: UTF8.self)
+        guard zone.utf8.first.map({ "Z+-".utf8.contains($0) }) ?? true,
+            TimestampText.parse(withOffset: date + clock + (zone.isEmpty ? "Z" : zone)) != nil
+        else { return nil }
+        return CalendarDate(text: date)
+    }
+
+    /// The text in normalisation form C. A long text with over 30 marks in a row (UAX 15, section 13) is left to the
+    /// node, because putting marks in order takes quadratic time.
+    static func composed(_ text: String) -> String {
+        if text.utf8.count > Limits.recordKeyBytes {
+            var marks = 0
+            for scalar in text.unicodeScalars {
+                let isMark: Bool =
+                    scalar.value >= 0x300
+                    && (scalar.properties.isGraphemeExtend || scalar.properties.generalCategory == .spacingMark)
+                marks = isMark ? marks + 1 : 0
+                if marks > 30 { return text }
+            }
+        }
+        return TextRules.isNFC(text) ? text : TextRules.normalised(text)
     }
 
     private static func expected(_ field: FieldDefinition) -> String {
@@ -52,9 +98,9 @@ enum FieldValues {
         case .bool: "true or false"
         case .int64: "a whole number of 64 bits"
         case .double: "a number"
-        case .decimal: "text such as \"12.50\", with at most \(field.scale) places"
-        case .date: "text such as \"2026-12-31\""
-        case .timestamp: "text such as \"2026-12-31T08:00:00Z\""
+        case .decimal: "a number or text such as \"12.50\", with at most \(field.scale) places and 18 digits"
+        case .date: "text such as \"2026-12-31\", with no time but 00:00:00"
+        case .timestamp: "text such as \"2026-12-31T08:00:00Z\", with Z or an offset such as +07:00"
         case .string: "text"
         case .bytes: "text of hexadecimal digits"
         case .list: "a list of texts"

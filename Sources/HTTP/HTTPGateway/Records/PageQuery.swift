@@ -63,10 +63,11 @@ struct PageQuery: Sendable, Equatable {
 
     static let wrongLimit = Problem.invalid("limit must be a whole number from 1 to \(Limits.webPageRecords)")
 
-    func check() throws(Problem) {
+    /// Composes the accents of keys, and throws for a query beyond the limits.
+    mutating func check() throws(Problem) {
         guard (1...Limits.webPageRecords).contains(limit) else { throw Self.wrongLimit }
-        if order.isEmpty { try RecordKey.check(after, "after", mayBeEmpty: true) }
-        try RecordKey.check(prefix, "prefix", mayBeEmpty: true)
+        if order.isEmpty { after = try RecordKey.read(after, "after", mayBeEmpty: true) }
+        prefix = try RecordKey.read(prefix, "prefix", mayBeEmpty: true)
         guard condition.utf8.count <= Limits.conditionTextBytes else {
             throw Problem(.tooLarge, detail: "where has more than \(Limits.conditionTextBytes) bytes")
         }
@@ -94,16 +95,13 @@ struct PageQuery: Sendable, Equatable {
 
 /// Keys as callers write them.
 enum RecordKey {
-    /// Throws for text that no key can be. A key in another normalisation form would find nothing, and nobody would see
-    /// why.
-    static func check(_ key: String, _ name: String, mayBeEmpty: Bool = false) throws(Problem) {
+    /// The key with composed accents, as every stored key has them. Throws for text that no key can be.
+    static func read(_ text: String, _ name: String, mayBeEmpty: Bool = false) throws(Problem) -> String {
+        let key: String = FieldValues.composed(text)
         guard mayBeEmpty || !key.isEmpty, key.utf8.count <= Limits.recordKeyBytes else {
             throw .invalid("\(name) must have 1 to \(Limits.recordKeyBytes) bytes")
         }
-        guard TextRules.isNFC(key) else {
-            throw .invalid(
-                "\(name) must be in Unicode normalisation form C: write ế as one character, not as e with marks")
-        }
+        return key
     }
 
     /// Says why the cluster has refused a key. It is not refused here, because that depends on the cluster's level.

@@ -14,8 +14,17 @@ extension Document {
 }
 
 /// A request's body, which must be a JSON object. A member that is null counts as left out.
-struct JSONBody {
+final class JSONBody {
     private let members: [Document.Member]
+    private let bytes: ByteBuffer
+
+    /// The body with each fraction as the text that was sent. It is read only if a decimal needs its digits, of which a
+    /// double keeps 15.
+    private(set) lazy var digits: Document? = {
+        var reader = JSONReader(Array(bytes.readableBytesView), file: "the body")
+        reader.keepsFractionsAsText = true
+        return try? reader.whole()
+    }()
 
     /// Parses the body. Throws for another media type, for malformed JSON, and for members that are not among `known`.
     init(_ request: WebRequest, types: [String] = ["application/json"], known: [String]) throws(Problem) {
@@ -32,6 +41,7 @@ struct JSONBody {
         guard let members = document.members else { throw .invalid("the body must be a JSON object") }
         try Self.check(members, known, "the body")
         self.members = document.withoutNulls.members ?? []
+        bytes = request.body
     }
 
     private static func document(_ bytes: [UInt8]) throws(Problem) -> Document {

@@ -64,8 +64,7 @@ extension Caller {
         guard (1...Limits.multigetKeys).contains(keys.count) else {
             throw .invalid("keys must have 1 to \(Limits.multigetKeys) elements")
         }
-        for key in keys { try RecordKey.check(key, "each key") }
-        let bytes = keys.map { Array($0.utf8) }
+        let bytes: [[UInt8]] = try keys.map { key throws(Problem) in Array(try RecordKey.read(key, "each key").utf8) }
         return try await consistent(code) { view throws(Problem) in
             let fields = try names.map { names throws(Problem) in try view.fields(named: names) }
             let options = ReadOptions(fields: fields, consistency: self.consistency, context: context)

@@ -8,7 +8,7 @@ extension WebService {
     func record(_ code: String, _ key: String, _ request: WebRequest, _ caller: Caller) async throws(Problem)
         -> WebResponse
     {
-        try RecordKey.check(key, "the key")
+        let key = try RecordKey.read(key, "the key")
         let names = try request.parameters(["fields"])["fields"].map(PageQuery.names)
         let context = try request.context()
         let bytes = Array(key.utf8)

@@ -36,7 +36,7 @@ extension WebService {
         _ code: String, _ key: String, _ method: HTTPMethod, _ request: WebRequest, _ caller: Caller,
         _ attempts: WriteAttempts
     ) async throws(Problem) -> WebResponse {
-        try RecordKey.check(key, "the key")
+        let key = try RecordKey.read(key, "the key")
         let erase: String = try request.parameters(method == .DELETE ? ["erase"] : [])["erase"] ?? "false"
         guard let isErasure = Bool(erase) else { throw .invalid("erase must be true or false") }
         var options = WriteOptions(context: try request.context())
@@ -49,14 +49,14 @@ extension WebService {
             let types = isPut ? ["application/json"] : ["application/merge-patch+json", "application/json"]
             // A record that was read may be sent back as it came.
             let body = try JSONBody(request, types: types, known: ["key", "fields", "withheld"])
-            if let given = try body.text("key"), !given.utf8.elementsEqual(key.utf8) {
+            if let given = try body.text("key"), !FieldValues.composed(given).utf8.elementsEqual(key.utf8) {
                 throw .invalid("key is not the one of the URL")
             }
             if isPut, body["withheld"]?.array?.isEmpty == false {
                 throw .invalid("PUT replaces the whole record, and would delete what is withheld from you: use PATCH")
             }
             operation.kind = isPut ? .put : .update
-            operation.fields = try FieldValues.fields(body["fields"], view)
+            operation.fields = try FieldValues.fields(body["fields"], digits: body.digits?["fields"], view)
         } else if request.body.readableBytes > 0 {
             throw .invalid("DELETE has no body")
         }
@@ -98,7 +98,7 @@ extension WebService {
                 if let first = indexes.updateValue(index, forKey: Array("\(step.dataset)/\(step.key)".utf8)) {
                     throw .invalid("operations \(first) and \(index) name the same record: make one operation of them")
                 }
-                operations.append(try step.operation(view))
+                operations.append(try step.operation(view, digits: body.digits?["operations"]?.array?[index]))
             } catch {
                 var problem = error
                 problem.operation = index
@@ -150,11 +150,10 @@ private struct BatchStep {
         guard given.count == 1, let (name, kind) = given.first, let key = document[name]?.string else {
             throw .invalid("an operation has one of put, patch, delete and erase, with the record's key")
         }
-        try RecordKey.check(key, "the key")
+        self.key = try RecordKey.read(key, "the key")
         guard let dataset = document["dataset"]?.string else { throw .invalid("an operation needs its dataset's code") }
         guard kind != .delete || document["fields"] == nil else { throw .invalid("\(name) has no fields") }
         (self.kind, isErasure) = (kind, name == "erase")
-        self.key = key
         self.dataset = dataset
         fields = document["fields"]
         condition = try Self.condition(document)
@@ -175,11 +174,12 @@ private struct BatchStep {
         }
     }
 
-    func operation(_ view: DatasetView) throws(Problem) -> WriteOperation {
+    /// - Parameter digits: the same operation in `JSONBody.digits`.
+    func operation(_ view: DatasetView, digits: @autoclosure () -> Document?) throws(Problem) -> WriteOperation {
         if isErasure { return .erasure(of: Array(key.utf8), in: view.description.id, if: condition) }
         return WriteOperation(
             kind: kind, dataset: view.description.id, key: Array(key.utf8), condition: condition,
-            fields: kind == .delete ? [] : try FieldValues.fields(fields, view))
+            fields: kind == .delete ? [] : try FieldValues.fields(fields, digits: digits()?["fields"], view))
     }
 }
 
