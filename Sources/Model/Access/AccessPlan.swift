@@ -36,6 +36,8 @@ package final class AccessPlan: Sendable {
     /// The visible schema: fields that some grant shows in some record. Any other is an unknown field to the principal. Its version is the
     /// dataset's if every field is visible, else 0: it would tell that hidden fields change.
     package let schema: Schema
+    /// The dataset's name for its key.
+    let keyName: String
     package let visible: FieldMask
     /// The fields that the principal knows of: those that it may see, and those that it may only write, which are withheld in
     /// every record.
@@ -194,6 +196,7 @@ package final class AccessPlan: Sendable {
         self.principal = principal.id
         self.dataset = dataset.id
         (self.policyIndex, self.pausing) = (policyIndex, pausing)
+        keyName = dataset.keyName
         self.grants = grants
         self.terms = terms
         self.validUntil = validUntil

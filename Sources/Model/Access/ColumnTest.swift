@@ -5,6 +5,8 @@ import Records
 /// is TRUE, or under NOT for which it is FALSE. Fields count as shown.
 enum ColumnTest {
     case among(Column, ValueSet)
+    /// A test of words or of the key, negated or not: every value is possible, and none is certain.
+    case opaque
     case all([ColumnTest])
     case any([ColumnTest])
 
@@ -37,6 +39,7 @@ enum ColumnTest {
         case let .startsWith(field, operand): self = leaf(field, [operand]) { ValueSet(prefix: $0[0]) }
         case let .isNull(field): self = leaf(field, []) { _ in .null }
         case let .folded(node): self.init(node, is: truth, isFolded: true, schema)
+        case .key, .words: self = .opaque
         case let .not(node): self.init(node, is: !truth, schema)
         case let .and(nodes):
             let parts = nodes.map { ColumnTest($0, is: truth, schema) }
@@ -66,6 +69,7 @@ enum ColumnTest {
         case let .among(column, set):
             guard let index = columns.firstIndex(of: column), index <= leading.count else { return unknown }
             return index == leading.count ? set : set.contains(leading[index]) ? .all : .empty
+        case .opaque: return unknown
         case let .all(parts):
             var result = ValueSet.all
             for part in parts where !result.isEmpty {
@@ -89,6 +93,7 @@ enum ColumnTest {
     var neededFields: FieldMask {
         switch self {
         case let .among(column, _): FieldMask(CollectionOfOne(column.field))
+        case .opaque: .none
         case let .all(parts): parts.reduce(.none) { $0.union($1.neededFields) }
         case let .any(parts): parts.isEmpty ? .none : parts.reduce(.all) { $0.intersection($1.neededFields) }
         }
@@ -98,6 +103,7 @@ enum ColumnTest {
     var columns: [Column] {
         switch self {
         case let .among(column, _): [column]
+        case .opaque: []
         case let .all(parts), let .any(parts): parts.flatMap(\.columns)
         }
     }
@@ -106,6 +112,7 @@ enum ColumnTest {
     func comparesOnly(_ allowed: [Column]) -> Bool {
         switch self {
         case let .among(column, _): allowed.contains(column)
+        case .opaque: false
         case let .all(parts), let .any(parts): parts.allSatisfy { $0.comparesOnly(allowed) }
         }
     }
@@ -114,6 +121,6 @@ enum ColumnTest {
     func isSeparable(by allowed: [Column]) -> Bool {
         if case let .all(parts) = self { return parts.allSatisfy { $0.isSeparable(by: allowed) } }
         let columns = columns
-        return columns.allSatisfy { $0 == columns[0] && allowed.contains($0) }
+        return comparesOnly(allowed) && columns.allSatisfy { $0 == columns[0] }
     }
 }

@@ -24,7 +24,10 @@ package struct MaskedRecord: ~Escapable {
     private var hidesNothing: Bool { plan.hidesNothing }
 
     /// The client's filter, on what is shown: a withheld field is UNKNOWN.
-    package func fulfils(_ filter: Condition) -> Bool { filter.evaluate(record, shown: mask) == .true }
+    package func fulfils(_ filter: Condition) -> Bool {
+        var foldedBytes: Int = 0
+        return filter.evaluate(record, key: key, shown: mask, foldedBytes: &foldedBytes) == .true
+    }
 
     /// Appends the record's bytes as the principal may see them, behind so many zeros for what the caller sets before them. `requested`: the fields asked for, nil for all.
     package func write(into out: inout [UInt8], leaving room: Int = 0, requested: FieldMask?) {

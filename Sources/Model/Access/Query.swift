@@ -21,6 +21,8 @@ package struct Query: Sendable {
 
     package let action: Actions
     package private(set) var filter: Condition?
+    /// Nil unless the filter names the key.
+    package private(set) var keys: KeyTerms?
     package private(set) var order: Order?
     package private(set) var group: FieldID?
 
@@ -35,6 +37,7 @@ package struct Query: Sendable {
     ) throws(Failure) {
         self.action = action
         if !filter.isEmpty { self.filter = try Self.filter(filter, plan) }
+        keys = self.filter.flatMap { KeyTerms($0) }
         if !order.isEmpty { self.order = try Self.order(order, plan) }
         guard !group.isEmpty else { return }
         guard let field = plan.schema.field(named: group) else { throw Failure(message: Self.unknownField) }
@@ -65,7 +68,9 @@ package struct Query: Sendable {
     private static func filter(_ text: String, _ plan: AccessPlan) throws(Failure) -> Condition {
         var isUnknownField = false
         func field(named name: String) -> FieldDefinition? {
-            let field = plan.schema.field(named: name)
+            let field =
+                plan.schema.field(named: name)
+                ?? KeyColumn.resolve(name, keyName: plan.keyName, beside: plan.withoutPauses.schema)
             isUnknownField = field == nil
             return field
         }
@@ -92,8 +97,16 @@ extension MaskedRecord {
     /// Whether the record belongs to the answer.
     @inline(__always)
     package func answers(_ query: borrowing Query) -> Bool {
+        var foldedBytes: Int = 0
+        return answers(query, foldedBytes: &foldedBytes)
+    }
+
+    /// The same, and adds the bytes in which it has looked for words.
+    @inline(__always)
+    package func answers(_ query: borrowing Query, foldedBytes: inout Int) -> Bool {
         if let field = query.arrangedBy, !mask.contains(field) { return false }
-        return query.filter.map { fulfils($0) } ?? true
+        return query.filter.map { $0.evaluate(record, key: key, shown: mask, foldedBytes: &foldedBytes) == .true }
+            ?? true
     }
 
     /// Calls with the content of a field's value; with nil if it is null or not shown.

@@ -17,7 +17,10 @@ package struct QueryShape: Equatable, Sendable {
 
     /// The shape of one query, without columns and statistics.
     package init(_ query: Query, through plan: AccessPlan, dataset: Dataset) {
-        func name(_ field: FieldID) -> String { dataset.schema.field(field)?.name ?? "deleted_\(field)" }
+        func name(_ field: FieldID) -> String {
+            if field == KeyColumn.id { return KeyColumn.name(dataset.keyName, beside: dataset.schema) }
+            return dataset.schema.field(field)?.name ?? "deleted_\(field)"
+        }
         func shape(_ node: Condition.Node, isFolded: Bool = false) -> String {
             func column(_ field: FieldID) -> String { Column(field, isFolded: isFolded).text(name(field)) }
             return switch node {
@@ -26,6 +29,8 @@ package struct QueryShape: Equatable, Sendable {
             case let .startsWith(field, _): "\(column(field)) STARTS WITH ?"
             case let .isNull(field): "\(column(field)) IS NULL"
             case let .folded(node): shape(node, isFolded: true)
+            case let .key(node): shape(node)
+            case let .words(columns, _): "(\(columns.map(name).joined(separator: ", "))) CONTAINS WORDS ?"
             case let .and(nodes): "(" + nodes.map { shape($0) }.joined(separator: " AND ") + ")"
             case let .or(nodes): "(" + nodes.map { shape($0) }.joined(separator: " OR ") + ")"
             case let .not(node): "NOT " + shape(node)

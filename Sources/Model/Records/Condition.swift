@@ -38,6 +38,10 @@ package struct Condition: Equatable, Sendable {
         case isNull(FieldID)
         /// One of the four above on `fold(field)`, with folded literals. In filters only, so never stored.
         case folded(Node)
+        /// One of the five above on `KeyColumn.id`. In filters only.
+        case key(Node)
+        /// Each word is in one of these strings, which may include `KeyColumn.id`. In filters only.
+        case words([FieldID], SearchWords)
         case and([Node])
         case or([Node])
         case not(Node)
@@ -51,7 +55,7 @@ package struct Condition: Equatable, Sendable {
     var depth: Int {
         func depth(_ node: Node) -> Int {
             switch node {
-            case .compare, .among, .startsWith, .isNull, .folded: 1
+            case .compare, .among, .startsWith, .isNull, .folded, .key, .words: 1
             case let .and(nodes), let .or(nodes): 1 + (nodes.map(depth).max() ?? 0)
             case let .not(node): 1 + depth(node)
             }
@@ -65,6 +69,8 @@ package struct Condition: Equatable, Sendable {
         func visit(_ node: Node) {
             switch node {
             case let .compare(field, _, _), let .among(field, _), let .startsWith(field, _), let .isNull(field): mask.insert(field)
+            case let .words(columns, _): for field in columns where field != KeyColumn.id { mask.insert(field) }
+            case .key: break
             case let .and(nodes), let .or(nodes): nodes.forEach(visit)
             case let .not(node), let .folded(node): visit(node)
             }
@@ -81,7 +87,7 @@ package struct Condition: Equatable, Sendable {
             case let .compare(field, _, .attribute), let .startsWith(field, .attribute): mask.insert(field)
             case let .among(field, operands):
                 if operands.contains(where: { if case .attribute = $0 { true } else { false } }) { mask.insert(field) }
-            case .compare, .startsWith, .isNull: break
+            case .compare, .startsWith, .isNull, .key, .words: break
             case let .and(nodes), let .or(nodes): nodes.forEach(visit)
             case let .not(node), let .folded(node): visit(node)
             }
@@ -98,7 +104,7 @@ package struct Condition: Equatable, Sendable {
             switch node {
             case let .compare(_, _, operand), let .startsWith(_, operand): take(operand)
             case let .among(_, operands): operands.forEach(take)
-            case .isNull: break
+            case .isNull, .key, .words: break
             case let .and(nodes), let .or(nodes): nodes.forEach(visit)
             case let .not(node), let .folded(node): visit(node)
             }
@@ -120,7 +126,7 @@ package struct Condition: Equatable, Sendable {
             case let .compare(field, comparison, operand): .compare(field, comparison, put(operand))
             case let .among(field, operands): .among(field, operands.map(put))
             case let .startsWith(field, operand): .startsWith(field, put(operand))
-            case .isNull, .folded: node
+            case .isNull, .folded, .key, .words: node
             case let .and(nodes): .and(nodes.map(visit))
             case let .or(nodes): .or(nodes.map(visit))
             case let .not(node): .not(visit(node))
@@ -134,11 +140,7 @@ package struct Condition: Equatable, Sendable {
         func write(_ operand: Operand) -> String {
             switch operand {
             case let .attribute(name): return "$principal.\(name)"
-            case let .literal(value):
-                switch value {
-                case .int64, .double, .decimal, .bool: return value.text ?? "NULL"
-                default: return "'" + (value.text ?? "").replacingQuotes() + "'"
-                }
+            case let .literal(value): return value.literalText
             }
         }
         func visit(_ node: Node) -> String {
@@ -150,10 +152,22 @@ package struct Condition: Equatable, Sendable {
             case let .and(nodes): "(" + nodes.map(visit).joined(separator: " AND ") + ")"
             case let .or(nodes): "(" + nodes.map(visit).joined(separator: " OR ") + ")"
             case let .folded(node): Condition(node).text { "fold(\(name($0)))" }
+            case let .key(node): visit(node)
+            case let .words(columns, words): "(\(columns.map(name).joined(separator: ", "))) CONTAINS WORDS '\(words.text)'"
             case let .not(node): "NOT (\(visit(node)))"
             }
         }
         return visit(root)
+    }
+}
+
+extension Value {
+    /// The value as a condition writes it.
+    var literalText: String {
+        switch self {
+        case .int64, .double, .decimal, .bool: text ?? "NULL"
+        default: "'" + (text ?? "").replacingQuotes() + "'"
+        }
     }
 }
 

@@ -57,7 +57,7 @@ extension Condition {
             put(3, field)
             put(operand)
         case let .isNull(field): put(4, field)
-        case .folded: unreachable("a filter is not stored")
+        case .folded, .key, .words: unreachable("a filter is not stored")
         case let .and(nodes), let .or(nodes):
             if case .and = node { out.write(UInt8(5)) } else { out.write(UInt8(6)) }
             out.write(UInt16(nodes.count))

@@ -6,15 +6,33 @@ extension Condition {
     ///
     /// No allocation for comparisons with literals; costs by the condition's size and the fields before the compared one.
     package func evaluate(_ record: borrowing RecordView, shown: FieldMask) -> Truth {
-        Self.evaluate(root, record, shown)
+        var context = Context(key: UnsafeRawBufferPointer(start: nil, count: 0))
+        return Self.evaluate(root, record, shown, &context)
     }
 
-    private static func evaluate(_ node: Node, _ record: borrowing RecordView, _ shown: FieldMask) -> Truth {
+    /// The same for a filter, which may name the key. Adds the bytes in which it has looked for words to `foldedBytes`.
+    package func evaluate(_ record: borrowing RecordView, key: RawSpan, shown: FieldMask, foldedBytes: inout Int) -> Truth {
+        key.withUnsafeBytes { key in
+            var context = Context(key: key)
+            defer { foldedBytes &+= context.foldedBytes }
+            return Self.evaluate(root, record, shown, &context)
+        }
+    }
+
+    /// What only filters need.
+    private struct Context {
+        let key: UnsafeRawBufferPointer
+        var foldedBytes: Int = 0
+    }
+
+    private static func evaluate(_ node: Node, _ record: borrowing RecordView, _ shown: FieldMask, _ context: inout Context) -> Truth {
         switch node {
         case let .compare(field, comparison, .literal(value)):
             guard let order = order(of: field, against: value, in: record, shown) else { return .unknown }
             return Truth(comparison.holds(order))
-        case let .folded(node): return evaluate(folded: node, record, shown)
+        case let .folded(node): return evaluate(folded: node, record, shown, &context)
+        case let .key(node): return Truth(holds(node, ofKey: context.key))
+        case let .words(columns, words): return evaluate(words, in: columns, record, shown, &context)
         case let .among(field, operands):
             var result = Truth.false
             for operand in operands {
@@ -38,7 +56,7 @@ extension Condition {
         case let .and(nodes):
             var result = Truth.true
             for node in nodes {
-                switch evaluate(node, record, shown) {
+                switch evaluate(node, record, shown, &context) {
                 case .false: return .false
                 case .unknown: result = .unknown
                 case .true: break
@@ -48,36 +66,70 @@ extension Condition {
         case let .or(nodes):
             var result = Truth.false
             for node in nodes {
-                switch evaluate(node, record, shown) {
+                switch evaluate(node, record, shown, &context) {
                 case .true: return .true
                 case .unknown: result = .unknown
                 case .false: break
                 }
             }
             return result
-        case let .not(node): return !evaluate(node, record, shown)
+        case let .not(node): return !evaluate(node, record, shown, &context)
         }
     }
 
     @inline(never)
-    private static func evaluate(folded node: Node, _ record: borrowing RecordView, _ shown: FieldMask) -> Truth {
-        func test(_ field: FieldID, _ body: (UnsafeRawBufferPointer) -> Bool) -> Truth {
+    private static func evaluate(folded node: Node, _ record: borrowing RecordView, _ shown: FieldMask, _ context: inout Context) -> Truth {
+        switch node {
+        case let .compare(field, _, _), let .startsWith(field, _), let .among(field, _):
             guard shown.contains(field), let slot = record.slot(of: field), slot.kind == .string, slot.length >= 0 else {
                 return .unknown
             }
-            return Truth(record.content(slot).withUnsafeBytes { body($0) })
+            return Truth(record.content(slot).withUnsafeBytes { text in holds(node) { Fold.compare(text, with: $0) } })
+        default: return evaluate(node, record, shown, &context)
         }
+    }
+
+    @inline(never)
+    private static func holds(_ node: Node, ofKey key: UnsafeRawBufferPointer) -> Bool {
+        if case let .folded(node) = node { return holds(node) { Fold.compare(key, with: $0) } }
+        return holds(node) { literal in
+            var literal = literal
+            return literal.withUTF8 { (lexicographic(key, UnsafeRawBufferPointer($0)), key.starts(with: $0)) }
+        }
+    }
+
+    /// Whether a comparison holds of a text that is not null. `compare` compares that text with a literal.
+    @inline(__always)
+    private static func holds(_ node: Node, by compare: (String) -> (order: Int, hasPrefix: Bool)) -> Bool {
         switch node {
-        case let .compare(field, comparison, .literal(.string(value))):
-            return test(field) { comparison.holds(Fold.compare($0, with: value).order) }
-        case let .startsWith(field, .literal(.string(prefix))): return test(field) { Fold.compare($0, with: prefix).hasPrefix }
-        case let .among(field, operands):
-            return test(field) { text in
-                for case let .literal(.string(value)) in operands where Fold.compare(text, with: value).order == 0 { return true }
-                return false
-            }
-        default: return evaluate(node, record, shown)
+        case let .compare(_, comparison, .literal(.string(value))): return comparison.holds(compare(value).order)
+        case let .startsWith(_, .literal(.string(prefix))): return compare(prefix).hasPrefix
+        case let .among(_, operands):
+            for case let .literal(.string(value)) in operands where compare(value).order == 0 { return true }
+            return false
+        default: return false
         }
+    }
+
+    /// A word that no shown column has is UNKNOWN if another column is null or withheld.
+    @inline(never)
+    private static func evaluate(
+        _ words: SearchWords, in columns: [FieldID], _ record: borrowing RecordView, _ shown: FieldMask, _ context: inout Context
+    ) -> Truth {
+        var (missing, otherwise): (SearchWords.Subset, Truth) = (words.all, .false)
+        for field in columns {
+            if field == KeyColumn.id {
+                missing = words.missing(missing, in: context.key)
+                context.foldedBytes &+= context.key.count
+            } else if shown.contains(field), let slot = record.slot(of: field), slot.kind == .string, slot.length >= 0 {
+                missing = record.content(slot).withUnsafeBytes { words.missing(missing, in: $0) }
+                context.foldedBytes &+= Int(slot.length)
+            } else {
+                otherwise = .unknown
+            }
+            if missing == 0 { return .true }
+        }
+        return otherwise
     }
 
     /// Below, at or above zero as the field's value is below, at or above the literal; nil where that is unknown.

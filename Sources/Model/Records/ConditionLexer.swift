@@ -35,6 +35,12 @@ struct ConditionLexer {
         }
     }
 
+    /// Whether a condition can name a column by this text.
+    static func isName(_ text: String) -> Bool {
+        text.utf8.first.map(isLetter) == true && text.utf8.allSatisfy { isLetter($0) || isDigit($0) }
+            && text.uppercased() != "NOT"
+    }
+
     var isAtEnd: Bool { offset == bytes.count }
 
     /// Passes these bytes if they come next.

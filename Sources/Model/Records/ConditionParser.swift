@@ -28,26 +28,16 @@ extension Condition {
         _ text: String, allowsAttributes: Bool = true, level: Level = .newest, literal: LiteralReader? = nil,
         resolve: @escaping (String) -> FieldDefinition?
     ) throws(ConditionError) -> Condition {
-        guard text.utf8.count <= Limits.conditionTextBytes else {
-            throw ConditionError(position: Limits.conditionTextBytes, message: "a condition has at most \(Limits.conditionTextBytes) bytes")
-        }
-        var parser = ConditionParser(
-            tokens: try ConditionLexer.tokens(of: text), allowsAttributes: allowsAttributes, level: level, literal: literal,
-            resolve: resolve)
-        let root = try parser.condition(depth: Limits.conditionDepth)
-        try parser.expectEnd()
-        let condition = Condition(root)
-        guard condition.depth <= Limits.conditionTreeDepth else {
-            throw ConditionError(position: 0, message: "nested more than \(Limits.conditionDepth) levels deep")
-        }
-        return condition
+        var parser = try ConditionParser(text, allowsAttributes: allowsAttributes, level: level, literal: literal, resolve: resolve)
+        return try parser.whole()
     }
 
     /// The value that the text writes for the field, or nil.
     package typealias LiteralReader = (String, FieldDefinition) -> Value?
 }
 
-private struct ConditionParser {
+/// Parses one condition by recursive descent.
+struct ConditionParser {
     let tokens: [ConditionLexer.Token]
     let allowsAttributes: Bool
     let level: Level
@@ -55,12 +45,19 @@ private struct ConditionParser {
     let resolve: (String) -> FieldDefinition?
     var next = 0
     var nodes = 0
+    private var wordColumns: Int = 0
+    private var namedKeys: Int = 0
+    /// Unless nil, it collects the literals that only `literal` reads, with their bytes in the text.
+    var respellings: [(range: Range<Int>, value: Value)]?
 
     init(
-        tokens: [ConditionLexer.Token], allowsAttributes: Bool, level: Level, literal: Condition.LiteralReader?,
+        _ text: String, allowsAttributes: Bool, level: Level, literal: Condition.LiteralReader?,
         resolve: @escaping (String) -> FieldDefinition?
-    ) {
-        self.tokens = tokens
+    ) throws(ConditionError) {
+        guard text.utf8.count <= Limits.conditionTextBytes else {
+            throw ConditionError(position: Limits.conditionTextBytes, message: "a condition has at most \(Limits.conditionTextBytes) bytes")
+        }
+        tokens = try ConditionLexer.tokens(of: text)
         self.allowsAttributes = allowsAttributes
         self.level = level
         self.literal = literal
@@ -68,6 +65,17 @@ private struct ConditionParser {
     }
 
     var token: ConditionLexer.Token { tokens[next] }
+    /// Only a filter has a reader of literals.
+    private var isFilter: Bool { literal != nil }
+
+    mutating func whole() throws(ConditionError) -> Condition {
+        let parsed = Condition(try condition(depth: Limits.conditionDepth))
+        try expectEnd()
+        guard parsed.depth <= Limits.conditionTreeDepth else {
+            throw ConditionError(position: 0, message: "nested more than \(Limits.conditionDepth) levels deep")
+        }
+        return parsed
+    }
 
     mutating func condition(depth: Int) throws(ConditionError) -> Condition.Node {
         try joined(depth: depth, word: "OR", part: { parser, depth throws(ConditionError) in try parser.conjunction(depth: depth) }, make: Condition.Node.or)
@@ -96,6 +104,7 @@ private struct ConditionParser {
             return .not(try negation(depth: depth - 1))
         }
         if take(symbol: "(") {
+            if isFilter, isAtColumnList { return try wordsInColumnList() }
             let inner = try condition(depth: depth - 1)
             guard take(symbol: ")") else { throw fail("expected )") }
             return inner
@@ -105,20 +114,88 @@ private struct ConditionParser {
 
     mutating func comparison() throws(ConditionError) -> Condition.Node {
         try count()
-        guard case let .word(name) = token.kind else { throw fail("expected a field's name") }
-        // Only a filter has a reader of literals. A field may be called `fold` too.
-        guard literal != nil, case .symbol("(") = tokens[next + 1].kind, take(word: "FOLD") else {
-            guard let field = resolve(name) else { throw fail("unknown field \"\(name)\"") }
+        // A field may be called `fold` too.
+        guard isFilter, case .word = token.kind, case .symbol("(") = tokens[next + 1].kind, take(word: "FOLD") else {
+            let field = try column()
             next += 1
-            return try comparison(of: field)
+            return try marking(try comparison(of: field), ifKey: field)
         }
         next += 1
-        guard case let .word(inner) = token.kind else { throw fail("expected a field's name") }
-        guard let field = resolve(inner) else { throw fail("unknown field \"\(inner)\"") }
+        let field = try column()
         guard field.kind == .string else { throw fail("only a string can be folded") }
         next += 1
         guard take(symbol: ")") else { throw fail("expected )") }
-        return Self.folded(try comparison(of: field))
+        return try marking(Self.folded(try comparison(of: field)), ifKey: field)
+    }
+
+    /// The field or key that the current token names.
+    private func column() throws(ConditionError) -> FieldDefinition {
+        guard case let .word(name) = token.kind else { throw fail("expected a field's name") }
+        guard let field = resolve(name) else { throw fail("unknown field \"\(name)\"") }
+        return field
+    }
+
+    private mutating func marking(_ node: Condition.Node, ifKey field: FieldDefinition) throws(ConditionError) -> Condition.Node {
+        guard isFilter, field.id == KeyColumn.id else { return node }
+        switch node {
+        case let .not(inner): return .not(try marking(inner, ifKey: field))
+        case let .and(bounds): return .and(bounds.map { .key($0) })
+        case .words: return node
+        case .compare(_, .equal, _), .compare(_, .notEqual, _): namedKeys += 1
+        case let .among(_, operands): namedKeys += operands.count
+        default: break
+        }
+        guard namedKeys <= Limits.filterKeys else { throw fail("a filter names at most \(Limits.filterKeys) keys") }
+        return .key(node)
+    }
+
+    /// After an opening parenthesis: whether a name and a comma or the closing one follow. No condition begins so.
+    private var isAtColumnList: Bool {
+        guard case .word = token.kind, case let .symbol(symbol) = tokens[next + 1].kind else { return false }
+        return symbol == "," || symbol == ")"
+    }
+
+    private mutating func wordsInColumnList() throws(ConditionError) -> Condition.Node {
+        try count()
+        var columns: [FieldID] = []
+        repeat {
+            columns.append(try wordColumn(try column()))
+            next += 1
+        } while take(symbol: ",")
+        guard take(symbol: ")") else { throw fail("expected ) or ,") }
+        let negated = take(word: "NOT")
+        guard take(word: "CONTAINS") else { throw fail("expected CONTAINS WORDS") }
+        return try wrap(try words(in: columns), negated)
+    }
+
+    private mutating func wordColumn(_ field: FieldDefinition) throws(ConditionError) -> FieldID {
+        guard field.kind == .string else { throw fail("only a string has words") }
+        wordColumns += 1
+        guard wordColumns <= Limits.filterWordColumns else {
+            throw fail("a filter looks for words in at most \(Limits.filterWordColumns) columns")
+        }
+        return field.id
+    }
+
+    /// What follows CONTAINS.
+    private mutating func words(in columns: [FieldID]) throws(ConditionError) -> Condition.Node {
+        guard take(word: "WORDS") else { throw fail("expected WORDS after CONTAINS") }
+        guard case let .text(text) = token.kind, let words = SearchWords(TextRules.normalised(text)) else {
+            throw fail("CONTAINS WORDS takes 1 to \(Limits.filterWords) words in quotation marks")
+        }
+        next += 1
+        return .words(columns, words)
+    }
+
+    /// What follows BETWEEN.
+    private mutating func bounds(of field: FieldDefinition) throws(ConditionError) -> Condition.Node {
+        guard field.kind != .list else { throw fail("a list cannot be compared") }
+        guard field.kind != .bool else { throw fail("truth values have no order") }
+        try count()
+        let low = try operand(field)
+        guard take(word: "AND") else { throw fail("expected AND between the two bounds") }
+        try count()
+        return .and([.compare(field.id, .greaterOrEqual, low), .compare(field.id, .lessOrEqual, try operand(field))])
     }
 
     private static func folded(_ node: Condition.Node) -> Condition.Node {
@@ -127,6 +204,8 @@ private struct ConditionParser {
         }
         return switch node {
         case let .not(inner): .not(folded(inner))
+        case let .and(bounds): .and(bounds.map { folded($0) })
+        case .words: node
         case let .compare(field, comparison, operand): .folded(.compare(field, comparison, fold(operand)))
         case let .among(field, operands): .folded(.among(field, operands.map(fold)))
         case let .startsWith(field, operand): .folded(.startsWith(field, fold(operand)))
@@ -161,6 +240,11 @@ private struct ConditionParser {
                 level >= .completedDocuments ? String(pattern.unicodeScalars.dropLast()) : String(pattern.dropLast())
             let composed = TextRules.isNFC(beginning) ? nil : literal?(beginning, field)
             return try wrap(.startsWith(field.id, .literal(composed ?? .string(beginning))), negated)
+        }
+        if isFilter {
+            if take(word: "BETWEEN") { return try wrap(try bounds(of: field), negated) }
+            if take(word: "CONTAINS") { return try wrap(try words(in: [try wordColumn(field)]), negated) }
+            if negated { throw fail("expected IN, LIKE, BETWEEN or CONTAINS WORDS after NOT") }
         }
         if negated { throw fail("expected IN or LIKE after NOT") }
         if take(word: "STARTS") {
@@ -198,6 +282,10 @@ private struct ConditionParser {
             return .attribute(name)
         }
         let value = try token.value(for: field, level: level, literal: literal)
+        if respellings != nil, (try? token.value(for: field, level: level, literal: nil)) == nil {
+            let range: Range<Int> = token.position..<token.end
+            respellings?.append((range, value))
+        }
         next += 1
         return .literal(value)
     }

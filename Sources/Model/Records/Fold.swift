@@ -63,7 +63,7 @@ package enum Fold {
 
     /// Calls with each byte of the folded form, until `take` says false.
     @inline(__always)
-    private static func forEachByte(of text: UnsafeRawBufferPointer, _ take: (UInt8) -> Bool) {
+    static func forEachByte(of text: UnsafeRawBufferPointer, _ take: (UInt8) -> Bool) {
         var (offset, hasBegun, owesBlank) = (0, false, false)
         while offset < text.count {
             let first = text[offset]

@@ -6,6 +6,8 @@ package enum Feature {
     package static let orderAndGroups: UInt64 = 2
     /// Erasures, and the condition that there was none.
     package static let erasure: UInt64 = 4
+    /// `CONTAINS WORDS`, `BETWEEN` and the key in filters, orders without an index, and groups without a code list.
+    package static let questions: UInt64 = 8
     /// All features that this build knows.
-    package static let all = watch | orderAndGroups | erasure
+    package static let all = watch | orderAndGroups | erasure | questions
 }

@@ -98,13 +98,13 @@ final class DisclosureBatch {
     /// - Parameters:
     ///   - arrangement: the order of a scan or the group of a count.
     ///   - fields: the personal fields that it and the filter name.
+    ///   - filtersKeys: whether the filter names the key.
     func logQuery(
-        _ selection: Selection, arrangement: String = "", about fields: FieldMask, subject: QuerySubject? = nil,
-        in read: LoggedRead
+        _ selection: Selection, arrangement: String = "", about fields: FieldMask, filtersKeys: Bool = false,
+        subject: QuerySubject? = nil, in read: LoggedRead
     ) -> Bool {
-        guard chargeWholePlan(read, about: fields, andKeys: read.personal.hasKeys && selection.hasKeys) else {
-            return false
-        }
+        let isAboutKeys: Bool = read.personal.hasKeys && (selection.hasKeys || filtersKeys)
+        guard chargeWholePlan(read, about: fields, andKeys: isAboutKeys) else { return false }
         let line: Line = addLine(head(.asked, fields: fields, of: read), of: read)
         (read.id, read.hasLines) = (line.id, true)
         func add(_ name: String, _ text: String) { if !text.isEmpty { lines.addCriterion(name, text) } }
@@ -116,7 +116,7 @@ final class DisclosureBatch {
         add("filter", selection.filter)
         add(read.operation == .count ? "group" : "order", arrangement)
         if let subject {
-            let persons: [String] = subject.keys.compactMap { _ in subject.person }
+            let persons: [String?] = subject.persons.allSatisfy { $0 == nil } ? [] : subject.persons
             lines.add(keys: TextList(subject.keys), persons: TextList(persons), to: line.number)
         }
         return true

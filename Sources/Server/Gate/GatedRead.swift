@@ -53,13 +53,14 @@ package struct GatedRead {
     func logQuery(_ paging: Paging, _ query: Query, in read: LoggedRead, _ view: borrowing ReadView) throws(ReadRefusal)
     {
         let subject: QuerySubject?
-        do throws(StoreError) { subject = try QuerySubject(of: paging.selection, in: read, view) } catch {
+        do throws(StoreError) { subject = try QuerySubject(of: paging.selection, query.keys, in: read, view) } catch {
             throw .store(error)
         }
         let fields: FieldMask = query.fields.intersection(read.personal.fields)
         guard
             gate.batch.logQuery(
-                paging.selection, arrangement: paging.arrangement, about: fields, subject: subject, in: read)
+                paging.selection, arrangement: paging.arrangement, about: fields, filtersKeys: query.keys != nil,
+                subject: subject, in: read)
         else {
             throw .error(gate.limitReached(pausedUntil: read.pauseAtLimit))
         }
@@ -90,6 +91,6 @@ package enum Omission { case tooLarge, limitReached }
 extension PersonalData {
     /// Whether the request itself tells of a person: by a personal field of its query, or by personal keys.
     func isAsked(by selection: Selection, _ query: Query) -> Bool {
-        hasKeys && selection.hasKeys || !query.fields.intersection(fields).isEmpty
+        hasKeys && (selection.hasKeys || query.keys != nil) || !query.fields.intersection(fields).isEmpty
     }
 }

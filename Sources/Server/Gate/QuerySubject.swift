@@ -3,38 +3,70 @@ import Core
 import Store
 import Wire
 
-/// The one person whom the key bounds of a scan or count single out. Its answer tells of that person whether or not the
-/// filter holds, so the filter plays no part here.
+/// The persons whom a scan or count singles out by their keys. Its answer tells of them whether or not the filter holds,
+/// so the filter's other terms play no part here.
 struct QuerySubject {
     private(set) var keys: [String] = []
-    /// Nil if the dataset or the record names no person.
-    private(set) var person: String?
+    /// For each key; nil if the dataset or the record names no person.
+    private(set) var persons: [String?] = []
 
-    /// Nil if the bounds hold no record that the caller sees, or records of several persons. Reads at most
-    /// `Limits.subjectRecords` records, and usually two.
-    init?(of selection: Selection, in read: LoggedRead, _ view: borrowing ReadView) throws(StoreError) {
-        guard selection.hasKeys else { return nil }
-        var isAlone = true
+    /// Nil if the request singles nobody out.
+    init?(
+        of selection: Selection, _ terms: KeyTerms?, in read: LoggedRead, _ view: borrowing ReadView
+    ) throws(StoreError) {
+        guard selection.hasKeys || terms != nil else { return nil }
+        var bounds: Selection = selection
+        if let terms { (bounds.from, bounds.to) = terms.narrowing(from: selection.from, to: selection.to) }
+        if bounds.hasKeys, terms?.sought == nil { try addOnlyPerson(within: bounds, read, view) }
+        let bounded: [String] = keys
+        for key in terms?.named ?? [] where !bounded.contains(where: { $0.utf8.elementsEqual(key) }) {
+            try add(named: key, read, view)
+        }
+        if keys.isEmpty { return nil }
+    }
+
+    /// Adds nothing if the bounds hold visible records of several persons. Reads at most `Limits.subjectRecords` records,
+    /// and usually two.
+    private mutating func addOnlyPerson(
+        within bounds: Selection, _ read: LoggedRead, _ view: borrowing ReadView
+    ) throws(StoreError) {
+        var (found, person, isAlone): ([String], String?, Bool) = ([], nil, true)
         _ = try view.scan(
-            from: .at(selection.from), to: selection.to, prefix: selection.prefix, through: read.plan, for: read.action,
+            from: .at(bounds.from), to: bounds.to, prefix: bounds.prefix, through: read.plan, for: read.action,
             examinedMax: Limits.subjectRecords
         ) { key, record in
-            var number: String?
-            record.withPersonForLog { number = $0.map { String(decoding: $0, as: UTF8.self) } }
-            isAlone = keys.isEmpty || number != nil && number == person
+            let number: String? = Self.person(of: record)
+            isAlone = found.isEmpty || number != nil && number == person
             person = number
-            if keys.count < Limits.subjectKeys {
-                keys.append(key.withUnsafeBytes { String(decoding: $0, as: UTF8.self) })
+            if found.count < Limits.subjectKeys {
+                found.append(key.withUnsafeBytes { String(decoding: $0, as: UTF8.self) })
             }
             return isAlone
         }
-        guard isAlone, !keys.isEmpty else { return nil }
+        if isAlone { (keys, persons) = (found, found.map { _ in person }) }
+    }
+
+    /// Adds the key even if its record is absent or hidden, as a GET does.
+    private mutating func add(named key: [UInt8], _ read: LoggedRead, _ view: borrowing ReadView) throws(StoreError) {
+        let text: String = String(decoding: key, as: UTF8.self)
+        keys.append(text)
+        guard case .field? = read.personal.person else {
+            return persons.append(read.personal.person == nil ? nil : text)
+        }
+        let person: String?? = try view.get(key, through: read.plan, for: read.action) { Self.person(of: $0) }
+        persons.append(person ?? nil)
+    }
+
+    private static func person(of record: borrowing MaskedRecord) -> String? {
+        var number: String?
+        record.withPersonForLog { number = $0.map { String(decoding: $0, as: UTF8.self) } }
+        return number
     }
 }
 
 extension Limits {
     /// Records, hidden ones included, that are read to find a query's subject: about a millisecond of an event loop.
     static let subjectRecords: Int = 10_000
-    /// Keys of one person in an `asked` line, so that it stays one line and is charged once.
+    /// Keys within the bounds in an `asked` line, so that it stays one line and is charged once.
     static let subjectKeys: Int = 4
 }

@@ -46,7 +46,7 @@ extension Catalogue {
             case .compare(let field, let comparison, let operand): .compare(field, comparison, masked(operand, field))
             case .among(let field, let operands): .among(field, operands.map { masked($0, field) })
             case .startsWith(let field, let operand): .startsWith(field, masked(operand, field))
-            case .isNull: node
+            case .isNull, .key, .words: node
             case .folded(let inner): .folded(masked(inner))
             case .not(let inner): .not(masked(inner))
             case .and(let nodes): .and(nodes.map(masked))

@@ -12,12 +12,14 @@ package struct QueryPlan {
         package internal(set) var index: UInt32?
         package internal(set) var entries = 0
         package internal(set) var records = 0
+        /// Bytes of these records in which words were looked for.
+        var foldedBytes: Int = 0
         /// No index ended within `QueryPlan.raceEntries`.
         package internal(set) var isRaceLost = false
 
         /// The cost in records of a scan of the dataset: an entry takes a quarter of that time, a record by its key
         /// eight times.
-        var cost: Int { entries / 4 + records * QueryPlan.recordCost }
+        var cost: Int { entries / 4 + records * QueryPlan.recordCost + foldedBytes / QueryPlan.foldedBytesPerRecord }
     }
 
     package let query: Query
@@ -38,6 +40,8 @@ package struct QueryPlan {
     package var wantedRecords = Int.max
 
     package static let recordCost = 8
+    /// Looking for words in so many bytes costs as much as a record of a scan.
+    static let foldedBytesPerRecord: Int = 32
 
     /// The query has an order, and no index for it.
     package var lacksIndex: Bool { query.order != nil && paths.isEmpty }

@@ -22,11 +22,20 @@ extension ReadView {
         if let found = search.found { return try read(found, &search, body) }
         invariant(!search.lacksIndex, "an order without an index")
         let query = search.query
+        var (keys, start) = (keys, start)
+        if let terms = query.keys { (keys.from, keys.to) = terms.narrowing(from: keys.from, to: keys.to) }
         if let order = query.order {
             var ranges = EntryRange.all(of: search.paths[0], isOrdered: true)
             for slot in ranges.indices { ranges[slot].resume(start, backwards: order.isDescending) }
             let keys = KeyRange(from: keys.from, to: keys.to, prefix: keys.prefix)
             return try merge(ranges, of: search.paths[0], keys, &search, examinedMax: examinedMax, body)
+        }
+        if let terms = query.keys {
+            if start.first.lexicographicallyPrecedes(keys.from) { start = .at(keys.from) }
+            if let sought = terms.sought {
+                let keys = KeyRange(from: start.first, to: keys.to, prefix: keys.prefix)
+                return try seek(sought, within: keys, &search, examinedMax: examinedMax, body)
+            }
         }
         let paths = search.paths.isEmpty ? [] : search.candidates
         if !paths.isEmpty {
@@ -42,10 +51,7 @@ extension ReadView {
             }
         }
         guard search.readsDataset else { return ScanEnd(lastKey: nil, isComplete: false) }
-        return try scan(
-            from: start, to: keys.to, prefix: keys.prefix, through: search.plan, for: query.action,
-            examinedMax: examinedMax
-        ) { key, record in record.answers(query) ? body(key, record) : true }
+        return try scanDataset(search, from: start, to: keys.to, prefix: keys.prefix, examinedMax: examinedMax, body)
     }
 
     /// Reads the record of an entry, through the mask and the whole filter. False if `body` says so.
@@ -53,19 +59,20 @@ extension ReadView {
         _ key: RawSpan, at slot: RecordLocation = .unknown, _ search: inout QueryPlan, _ body: Found
     ) throws(StoreError) -> Bool {
         search.effort.records += 1
-        return try Self.visit(reader.transaction, databases, key, slot, search.plan, search.query, body)
+        return try Self.visit(
+            reader.transaction, databases, key, slot, search.plan, search.query, &search.effort.foldedBytes, body)
     }
 
     private static func visit(
         _ transaction: borrowing ReadTransaction, _ databases: Databases, _ key: RawSpan, _ slot: RecordLocation,
-        _ plan: AccessPlan, _ query: Query, _ body: Found
+        _ plan: AccessPlan, _ query: Query, _ foldedBytes: inout Int, _ body: Found
     ) throws(StoreError) -> Bool {
         do {
             if let bytes = try transaction.get(databases.records, plan.dataset.rawValue, key, at: slot.found) {
                 let view = try RecordView(bytes)
                 try view.verify(key: key)
                 guard let record = MaskedRecord(view, key: key, through: plan, for: query.action),
-                    record.answers(query)
+                    record.answers(query, foldedBytes: &foldedBytes)
                 else { return true }
                 return body(key, record)
             }
